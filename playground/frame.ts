@@ -125,6 +125,14 @@ export interface Cut {
   dest: string;
 }
 
+/** The leader of a term of Raft. */
+export interface Elected {
+  node: string;
+  term: number;
+  /** The time of its first message as the leader, in ms. */
+  atMs: number;
+}
+
 /** A violation. */
 export interface Broken {
   check: string;
@@ -178,6 +186,8 @@ export interface Frame {
   cuts: readonly Cut[];
   /** The groups of the user's latest partition. The links may have changed since. */
   partition?: readonly (readonly string[])[] | undefined;
+  /** The last two leaders of Gyre's Raft, in order. They may have stopped leading. */
+  elected?: readonly Elected[] | undefined;
   broken: readonly Broken[];
   /** Whether the user's code has caused an error since the last frame. */
   hasError: boolean;

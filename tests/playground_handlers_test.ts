@@ -3,6 +3,7 @@ import { assertEquals } from "@std/assert";
 import type { HistoryEntry, LogEntry } from "../lib/sim/mod.ts";
 import { optionsOf } from "../lib/sim/scenarios/linked_run.ts";
 import { runOf } from "../playground/runs.ts";
+import { Circles } from "../playground/worker/circles.ts";
 import { explainSet } from "../playground/worker/lost_set.ts";
 import { lostValueIn } from "../playground/worker/lost_value.ts";
 import {
@@ -13,6 +14,7 @@ import {
   silentIn,
   unheardIn,
 } from "../playground/worker/own_handlers.ts";
+import { wrongFieldIn } from "../playground/worker/wrong_field.ts";
 
 Deno.test("a handler that returned nothing is reported at its line, with the reply's fields", () => {
   const { workload } = optionsOf(runOf("broadcast"));
@@ -146,4 +148,58 @@ Deno.test("a message without a handler is named, unless handlers may be added fo
   assertEquals(unheardIn(["gosip"], `${script}\nnode.on(type, f);`), undefined);
   assertEquals(requestLine(script), 2);
   assertEquals(requestLine(`${script}\n${script}`), undefined);
+});
+
+Deno.test("a wrong field is named at its line, but only if a value is missing somewhere", () => {
+  const fields = new Map([
+    ["add", new Set(["type", "msg_id", "delta"])],
+    ["read_ok", new Set(["type", "value"])],
+  ]);
+  const find = (handler: string, problem = "n0 returned null") =>
+    wrongFieldIn([problem], fields, `\nnode.on(${handler});\nf(body.other);`);
+  const message = 'body.value is undefined: "add" only has body.delta';
+  for (
+    const [handler, line] of [
+      ['"add", ({ body }) => {\nsum += body.value;\n}', 3],
+      ['"add", ({ body: { delta, value: n } }) => f(n)', 2],
+      ['"add", (m) => {\n\nconst { value } = m.body;\n}', 4],
+    ] as const
+  ) {
+    assertEquals(find(handler), { message, line });
+    assertEquals(find(handler, "n0 returned 3"), undefined);
+  }
+  for (
+    const handler of [
+      '"add", ({ body }) => f(body.delta, body.msg_id)',
+      '"gossip", ({ body }) => f(body.known)', // none has arrived
+      '"add", () => node.rpc("n1", {}, (_, { body }) => f(body.value))',
+    ]
+  ) assertEquals(find(handler), undefined, handler);
+});
+
+Deno.test("a message that goes round is reported, but not retries or changing ones", () => {
+  const find = (bodyOf: (hop: number) => object, waitMs = 0) => {
+    const trace = ["c1", ..."01010101".split("").map((i) => `n${i}`)]
+      .flatMap((src, m, all) => [
+        {
+          t: 10 * m + waitMs,
+          e: "send",
+          m,
+          src,
+          dest: all[m + 1] ?? "n0",
+          body: { type: "tell", msg_id: m, ...bodyOf(m) },
+        },
+        { t: 10 * m + 10, e: "recv", m },
+      ]).map((event) => JSON.stringify(event));
+    const circles = new Circles(trace);
+    const found = circles.within(trace.length);
+    assertEquals(circles.within(14), undefined);
+    return found && [found.message.split(". ")[0], found.atMs];
+  };
+  assertEquals(find(() => ({ news: 7 })), [
+    'The same "tell" goes round and round: n0 → n1 → n0',
+    70,
+  ]);
+  assertEquals(find((hop) => ({ news: 7, hop })), undefined);
+  assertEquals(find(() => ({ news: 7 }), 1), undefined);
 });

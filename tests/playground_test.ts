@@ -1575,3 +1575,13 @@ Deno.test("a wrong sum has a hint: nothing or NaN was stored, or a read didn't w
   assertEquals(hint(start, ...write(16), ...write(3)), ""); // it has subtracted
   assertEquals(answer(5, false), "");
 });
+
+Deno.test("lesson 8: the numbers of the news have no gaps", async () => {
+  const { run } = LESSONS.find(({ id }) => id === "gossip")!;
+  const { history } = await new Simulation(optionsOf(run)).run();
+  const news = history.filter(({ f }) => f === "add").map(({ value }) => value);
+  assertEquals(
+    news.slice(0, 100).toSorted((a, b) => Number(a) - Number(b)),
+    Array.from({ length: 100 }, (_, i) => i),
+  );
+});

@@ -51,13 +51,16 @@ export function lacksNews(frame: Frame): boolean {
 export const gossip: Lesson = {
   id: "gossip",
   title: "Missed news",
-  run: runOf("broadcast", {
-    seed: 57, // the first news have no gaps in their numbers, as clients only read later
-    nodes: 5,
-    operations: 120,
-    durationMs: 120_000, // enough to talk about it while n0 is cut off
-    source: GOSSIP,
-  }),
+  run: {
+    ...runOf("broadcast", {
+      seed: 57,
+      nodes: 5,
+      operations: 120,
+      durationMs: 120_000, // enough to talk about it while n0 is cut off
+      source: GOSSIP,
+    }),
+    leavesOut: true, // with this seed, the reads: they would leave gaps in the numbers of the news
+  },
   speed: 0.5,
   idea:
     "A client tells one node some news, and all nodes should know it. So each node regularly tells the others all that it knows. Below each node, you see the numbers of its latest news.",

@@ -15,6 +15,7 @@ const LINKED: Readonly<Record<string, string>> = {
   "1226ft5": "retries",
   "18hcar4": "lost-updates",
   "24zs94": "gossip",
+  "kvibi1": "gossip",
   "18enxe9": "stale-reads",
   "dcntd5": "split-brain",
   "tm481z": "deposed",

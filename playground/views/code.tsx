@@ -36,7 +36,7 @@ async function run(): Promise<void> {
   const current = lesson.value?.run.workload;
   if (current && baseOf(current) !== baseOf(workload)) showLesson(undefined);
   const again = settingsFor(workload, from);
-  const { options } = again ?? runOf(workload, { nodes: 3 });
+  const { options, leavesOut } = again ?? runOf(workload, { nodes: 3 });
   // Changed code is tried with the same changes to the run. Its messages have other numbers.
   const kept = again === settings.value && lesson.value === undefined
     ? interventions.value.filter((one) => !("message" in one))
@@ -45,6 +45,7 @@ async function run(): Promise<void> {
     workload,
     options: kept.length > 0 ? { ...options, interventions: kept } : options,
     source: code,
+    ...leavesOut && { leavesOut },
   };
   // The code of a lesson starts where the lesson does.
   const fromMs = from === lesson.value?.id ? lesson.value?.fromMs : undefined;

@@ -1,5 +1,6 @@
 /** The result so far, the nodes, and the selected node. */
 import type { Frame, NodeView, Verdict } from "../frame.ts";
+import { votersIn } from "../page/leadership.ts";
 import { warnings } from "../page/lesson.ts";
 import {
   codeError,
@@ -10,7 +11,6 @@ import {
   selected,
   violations,
 } from "../page/model.ts";
-import { votersIn } from "../page/opening.ts";
 import { regroup } from "../page/regroup.ts";
 import { isReplicated } from "../runs.ts";
 import { Changes, Hash } from "./changes.tsx";

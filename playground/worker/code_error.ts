@@ -16,6 +16,7 @@ import {
   silentIn,
   unheardIn,
 } from "./own_handlers.ts";
+import { wrongFieldIn } from "./wrong_field.ts";
 
 /** The number of messages in flight per node that is reported. */
 export const FLOOD = 150;
@@ -33,6 +34,12 @@ export interface Evidence {
   rejection: Failure | undefined;
   /** The types of messages that nodes have sent each other without expecting a reply. */
   told: readonly string[];
+  /** The names of the fields that were sent to nodes, by the type of the message. */
+  fields: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The texts of the failed checks. */
+  problems: readonly string[];
+  /** A message that nodes pass on without end. */
+  circle: Failure | undefined;
   /** Whether too many messages are in flight. */
   isFlood: boolean;
 }
@@ -43,8 +50,17 @@ export function codeErrorIn(
 ): Failure | undefined {
   const { simulation: { history }, log, trace } = playback;
   const { nowMs, events } = snapshot;
-  if (known.lastError !== undefined) {
-    const error = placeHandler(known.lastError, script);
+  const { lastError, problems, fields } = known;
+  if (lastError !== undefined) {
+    const error = placeHandler(lastError, script);
+    const wrong = wrongFieldIn([error.message], fields, script);
+    if (wrong !== undefined) {
+      const there = wrong.line === error.line ? "" : `In line ${wrong.line}, `;
+      return {
+        ...error,
+        message: `${error.message}. ${there}${wrong.message}`,
+      };
+    }
     return explainSet(error, trace.slice(0, events));
   }
   return known.rejection ??
@@ -53,6 +69,8 @@ export function codeErrorIn(
     explainErrors(history, log, nowMs, script) ??
     explainReaped(reapedIn(snapshot), log, nowMs, script) ??
     unheardIn(known.told, script) ??
+    wrongFieldIn(problems, fields, script) ??
+    known.circle ??
     (known.isFlood ? floodOf(snapshot) : undefined) ??
     missingKeyIn(
       trace.slice(Math.max(0, events - LINES), events),

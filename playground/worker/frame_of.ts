@@ -45,6 +45,8 @@ export interface Beside {
   hasError?: boolean;
   /** Whether the nodes are Raft replicas. */
   isReplicated?: boolean;
+  /** Their last two leaders. */
+  elected?: Frame["elected"];
 }
 
 /** Creates the frame of a snapshot. */
@@ -83,6 +85,7 @@ export function frameOf(snapshot: Snapshot, beside: Beside): Frame {
       unheard.map((src): Cut => ({ src, dest }))
     ),
     partition: partitionIn(snapshot),
+    elected: beside.elected,
     broken: brokenIn(snapshot, beside.firstBreak),
     hasError: beside.hasError === true,
   };

@@ -196,6 +196,28 @@ export function updateLine(script: string): number | undefined {
   return onlyLine([...script.matchAll(UPDATE)], script);
 }
 
+/** The code that adds a handler. */
+export interface HandlerCode {
+  type: string;
+  /** The number of its first line. */
+  line: number;
+  /** The arguments of `node.on`. */
+  code: string;
+}
+
+/** Returns the handlers whose types are written out. */
+export function handlersIn(script: string): HandlerCode[] {
+  return [...script.matchAll(ON)].map(({ 2: type, index }) => {
+    const rest = script.slice(index);
+    let depth = 0;
+    const end = [...rest.matchAll(/[()]/g)].find(([bracket]) =>
+      (depth += bracket === "(" ? 1 : -1) === 0
+    );
+    const line = script.slice(0, index).split("\n").length;
+    return { type: type!, line, code: rest.slice(0, end?.index) };
+  });
+}
+
 /** Returns the line that adds the handler of a type; `undefined` unless there is exactly one. */
 function lineOf(type: string, script: string): number | undefined {
   const added = [...script.matchAll(ON)].filter((match) => match[2] === type);

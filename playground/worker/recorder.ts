@@ -2,7 +2,7 @@
 import type { HistoryEntry } from "../../lib/sim/mod.ts";
 import { baseType, isReply } from "../../lib/sim/trace/colours.ts";
 import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
-import type { Lost } from "../frame.ts";
+import type { Elected, Lost } from "../frame.ts";
 import type {
   Chart,
   Fate,
@@ -31,6 +31,7 @@ export interface TraceEvent {
     msg_id?: number;
     in_reply_to?: number;
     code?: unknown;
+    term?: unknown;
     /** The fields of requests to services with keys, and of their replies. */
     key?: unknown;
     value?: unknown;
@@ -94,7 +95,11 @@ export class Recorder {
   #ends: Map<string, number> = new Map();
   /** The first line of each type of message that a node sent another one without expecting a reply. */
   #told: Map<string, number> = new Map();
+  /** The names of the fields that were sent to nodes, by the type of the message. */
+  #fields: Map<string, Set<string>> = new Map();
   #sent: Sent[] = [];
+  /** The leaders of Raft, with the lines of their first messages. */
+  #elected: (Elected & { line: number })[] = [];
   /** The lines at which messages were lost. */
   #lost: { line: number; m: number }[] = [];
   /** The lines at which processes started. */
@@ -120,7 +125,9 @@ export class Recorder {
     this.#told = new Map();
     this.#pending = new Map();
     this.#faults = new Map();
+    this.#fields = new Map();
     this.#sent = [];
+    this.#elected = [];
     this.#lost = [];
     this.#starts = [];
     this.#lasting = [];
@@ -138,6 +145,18 @@ export class Recorder {
   told(lines: number): string[] {
     this.#readOn();
     return known(this.#told, lines);
+  }
+
+  /** Returns the names of all fields that were sent to nodes, by the type of the message. */
+  fields(): ReadonlyMap<string, ReadonlySet<string>> {
+    this.#readOn();
+    return this.#fields;
+  }
+
+  /** Returns the last two leaders of Raft in the first lines. */
+  elected(lines: number): Elected[] {
+    this.#readOn();
+    return this.#elected.filter(({ line }) => line < lines).slice(-2);
   }
 
   /** Returns all senders and receivers in the first lines. */
@@ -371,16 +390,25 @@ export class Recorder {
     }
   }
 
-  #takeSent({ m, src, dest, body }: TraceEvent, line: number): void {
+  #takeSent({ t, m, src, dest, body }: TraceEvent, line: number): void {
     this.#sent[m!] = { line, ends: [] };
     for (const id of [src!, dest!]) {
       if (!this.#ends.has(id)) this.#ends.set(id, line);
     }
-    const { msg_id, in_reply_to } = body!;
+    const { msg_id, in_reply_to, term } = body!;
+    if (
+      body!.type === "appendEntries" && typeof term === "number" &&
+      term > (this.#elected.at(-1)?.term ?? 0)
+    ) this.#elected.push({ line, node: src!, term, atMs: t });
     if (
       msg_id === undefined && in_reply_to === undefined &&
       NODE.test(src!) && NODE.test(dest!) && !this.#told.has(body!.type)
     ) this.#told.set(body!.type, line);
+    if (NODE.test(dest!)) {
+      const names = this.#fields.get(body!.type) ?? new Set();
+      for (const name in body!) names.add(name);
+      this.#fields.set(body!.type, names);
+    }
     const type = baseType(body!.type);
     const isSetUp = isSetUpClient(src!) || isSetUpClient(dest!);
     if (!isSetUp && type !== "error" && !this.#types.has(type)) {

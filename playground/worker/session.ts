@@ -17,6 +17,7 @@ import { workloadOf } from "../../lib/sim/workloads/workload.ts";
 import { endOf, isReplicated } from "../runs.ts";
 import { askedByHand } from "./asked.ts";
 import { operationIn } from "./cause.ts";
+import { Circles } from "./circles.ts";
 import { codeErrorIn, FLOOD } from "./code_error.ts";
 import { draw } from "./diagram.ts";
 import { extended } from "./extended.ts";
@@ -62,6 +63,7 @@ interface Run {
   isReplicated: boolean;
   run: ShownRun;
   recorder: Recorder;
+  circles: Circles;
   /** The user's code and its output. Undefined for the library's nodes. */
   own: {
     output: OwnConsole;
@@ -131,6 +133,7 @@ export class SimulatedSession implements Session {
         isReplicated: replicated,
         run: shown,
         recorder: new Recorder(shown.playback.trace),
+        circles: new Circles(shown.playback.trace),
         own: script === undefined ? undefined : { script, output },
         rejection: undefined,
         floodMs: Infinity,
@@ -208,6 +211,7 @@ export class SimulatedSession implements Session {
       await run.playback.intervene(action);
       run.forgetLater();
       recorder.forget();
+      this.#there.circles = new Circles(run.playback.trace);
       this.#forgetBreak();
       const { interventions } = run.playback;
       return { frame: this.#frame(), interventions };
@@ -229,6 +233,13 @@ export class SimulatedSession implements Session {
       const isBefore = firstBreak !== undefined && steps < firstBreak.step;
       const { messages, chart, drawing } = wanted;
       const lines = logOf(log, nowMs, own?.output.until(steps) ?? []);
+      const verdicts = verdictsOf(
+        snapshot.violations,
+        isBefore
+          ? findings.filter(({ outcome }) => outcome !== "fail")
+          : findings,
+        simulation.history,
+      );
       return {
         messages: messages === undefined
           ? undefined
@@ -237,13 +248,7 @@ export class SimulatedSession implements Session {
         logs: wanted.logs ? logsOf(snapshot) : undefined,
         chart: chart ? recorder.chart(events, nowMs) : undefined,
         faults: recorder.faults(),
-        verdicts: verdictsOf(
-          snapshot.violations,
-          isBefore
-            ? findings.filter(({ outcome }) => outcome !== "fail")
-            : findings,
-          simulation.history,
-        ),
+        verdicts,
         remark: snapshot.over
           ? remarkOn(simulation.history, snapshot.counts)
           : undefined,
@@ -265,6 +270,10 @@ export class SimulatedSession implements Session {
           lastError: lines.lastError,
           rejection: this.#rejectionAt(nowMs),
           told: recorder.told(events),
+          fields: recorder.fields(),
+          problems: verdicts.filter(({ outcome }) => outcome === "broken")
+            .map(({ text }) => text),
+          circle: there.circles.within(events),
           isFlood: this.#floods(snapshot),
           workload: workloadOf(options.workload!),
         }),
@@ -452,6 +461,7 @@ export class SimulatedSession implements Session {
       sinceMs,
       firstBreak,
       isReplicated: there.isReplicated,
+      elected: recorder.elected(snapshot.events),
       // A slow machine should report a flood before it gets even slower.
       hasError: this.#hasError ||
         there.own !== undefined && this.#floods(snapshot),

@@ -67,7 +67,7 @@ inPage(
   });
 }`);
     await playground.page.locator(".story")
-      .getByText("messages are on their way. Do nodes pass on").waitFor();
+      .getByText('The same "broadcast" goes round and round').waitFor();
   },
 );
 
@@ -490,16 +490,16 @@ inPage(
     await playground.openEditor("broadcast");
     await playground.write(`export function setUp(node) {
   const seen = new Set();
-  const tell = (message) => {
+  const tell = (message, hops = 0) => {
     seen.add(message);
     for (const id of node.nodeIds) {
-      if (id !== node.nodeId) node.send(id, { type: "tell", message });
+      if (id !== node.nodeId) node.send(id, { type: "tell", message, hops });
     }
   };
   node.on("topology", () => ({}));
   node.on("read", () => ({ messages: [...seen] }));
   node.on("broadcast", ({ body }) => (tell(body.message), {}));
-  node.on("tell", ({ body }) => tell(body.message)); // also if it knows it
+  node.on("tell", ({ body }) => tell(body.message, body.hops + 1)); // also if it knows it
 }`);
     await page.locator(".story.bad").getByText(/More than \d+ messages are on/)
       .waitFor();
@@ -1084,3 +1084,39 @@ inPage(
     ]);
   },
 );
+
+for (
+  const [name, handler, said] of [
+    [
+      "nodes that ask each other in a circle",
+      `node.on("broadcast", async ({ body: { message } }) => {
+    if (seen.has(message)) return {};
+    for (const id of node.nodeIds) {
+      if (id !== node.nodeId) await node.rpc(id, { type: "broadcast", message });
+    }
+    seen.add(message);
+    return {};
+  });`,
+      /The same "broadcast" goes round and round: (n\d) → n\d → \1/,
+    ],
+    [
+      "a handler that reads a wrong field",
+      `node.on("broadcast", ({ body }) => {
+    seen.add(body.value);
+    return {};
+  });`,
+      'Line 6: body.value is undefined: "broadcast" only has body.message',
+    ],
+  ] as const
+) {
+  inPage(`the page names the mistake of ${name}`, async (playground) => {
+    await playground.openEditor("broadcast");
+    await playground.write(`export function setUp(node) {
+  const seen = new Set();
+  node.on("topology", () => ({}));
+  node.on("read", () => ({ messages: [...seen] }));
+  ${handler}
+}`);
+    await playground.page.locator(".code .error").getByText(said).waitFor();
+  });
+}

@@ -88,7 +88,9 @@ inPage(
     await said.getByText(/^n\d leads now, and the others take over its log/)
       .waitFor();
     await playground.change("n1", "Cut off");
-    await said.getByText(/^n\d still reaches most nodes, so it leads on/)
+    await said.getByText(
+      /^n\d still reaches most nodes, so there is no election/,
+    )
       .waitFor();
     await playground.change("n2", "Cut off");
     await playground.change("n3", "Cut off");
@@ -522,5 +524,23 @@ inPage(
     assertEquals(await caption.getByText("crash n0").count(), 0);
     await playground.button("One step").click();
     await caption.getByText("Then: crash n0.").waitFor();
+  },
+);
+
+inPage(
+  "the first page announces an election only if there was one, also for a slow leader",
+  async (playground) => {
+    const said = playground.page.locator(".story");
+    await playground.goTo(800);
+    await playground.change("n0", "Slow down");
+    await said.getByText("n0 is slow, so its messages come late.").waitFor();
+    await playground.goTo(2500);
+    await said.getByText("n4 got three votes").waitFor();
+    await said.getByRole("button", { name: "Speed up n0" }).waitFor();
+    await playground.change("n2", "Crash");
+    await said.getByText("n2 is down. n4 still reaches most nodes").waitFor();
+    await said.getByRole("button", { name: "Restart n2" }).click();
+    await said.getByText("It joins as a follower, and gets the data from n4.")
+      .waitFor();
   },
 );
