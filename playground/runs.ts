@@ -9,21 +9,28 @@ export const REPLICATED: readonly string[] = [
   "txn-rw-register-raft",
 ];
 
-/** The names of all scenarios. `SCENARIOS` would add the code of all nodes to the page. */
+/** The names of all scenarios, first those of the six Gossip Glomers challenges. `SCENARIOS` would add the code of all nodes to the page. */
 export const WORKLOADS: readonly string[] = [
-  "callbacks",
   "echo",
   "unique-ids",
+  "broadcast",
+  "g-counter",
+  "kafka",
+  "txn-rw-register",
   ...REPLICATED,
   "lin-kv-proxy",
   "g-set",
-  "broadcast",
-  "g-counter",
   "pn-counter",
-  "txn-rw-register",
   "txn-list-append-proxy",
-  "kafka",
+  "callbacks",
 ];
+
+/** Returns a workload's name for a list. */
+export function titleOf(workload: string): string {
+  if (workload === "lin-kv") return "lin-kv (key-value)";
+  const challenge = WORKLOADS.indexOf(workload) + 1;
+  return challenge <= 6 ? `${workload} (challenge ${challenge})` : workload;
+}
 
 /** Returns a workload's name without the suffix for its implementation. */
 export function baseOf(workload: string): string {
@@ -85,6 +92,9 @@ export function runOf(workload: string, choices: Choices = {}): LinkedRun {
   };
 }
 
+/** The library's nodes as the page runs them: without disturbances, and Raft with disks, as in its paper. */
+export const TEXTBOOK = { isCalm: true, hasDisks: true } as const;
+
 /** The run of the first visit: five nodes that elect a leader and serve a client. */
 export const OPENING: LinkedRun = {
   ...runOf("lin-kv", {
@@ -95,7 +105,7 @@ export const OPENING: LinkedRun = {
     durationMs: 40_000,
     clientTimeoutMs: 1500, // so that a lost request doesn't seem to be a lasting fault
   }),
-  isCalm: true,
+  ...TEXTBOOK,
 };
 
 /** Returns the time until which clients send requests, in ms. Interventions are possible until then. */

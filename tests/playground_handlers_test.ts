@@ -15,6 +15,7 @@ import {
   unheardIn,
 } from "../playground/worker/own_handlers.ts";
 import { wrongFieldIn } from "../playground/worker/wrong_field.ts";
+import { wrongMemberIn } from "../playground/worker/wrong_member.ts";
 
 Deno.test("a handler that returned nothing is reported at its line, with the reply's fields", () => {
   const { workload } = optionsOf(runOf("broadcast"));
@@ -74,9 +75,9 @@ Deno.test("a lost value has a hint: its message was lost, or the handler that go
   const add = { f: "add", value: 7, node: "n1" } as HistoryEntry;
   const error = "0: no reply from n2 within 2000 ms";
   const explain = (text: string, entry: HistoryEntry, trace: string[] = []) =>
-    lostValueIn({ text }, [entry], trace)?.split(/:|\./)[0];
+    lostValueIn({ text }, [entry], trace)?.text.split(/:|\./)[0];
   const gossip = (dest: string, body: object) => [
-    JSON.stringify({ e: "send", m: 3, src: "n1", dest, body }),
+    JSON.stringify({ t: 9, e: "send", m: 3, src: "n1", dest, body }),
     JSON.stringify({ e: "lost", m: 3, why: "loss" }),
   ];
   for (
@@ -99,7 +100,7 @@ Deno.test("a lost value has a hint: its message was lost, or the handler that go
     assertEquals(explain(text, early, starts(0, 20)), forgot);
     assertEquals(explain(text, early, starts(0, 5)), undefined);
     assertEquals(explain(text, early, starts(20)), undefined);
-    const lost = "A message of n1 with 7 to n0 was lost";
+    const lost = "n1 sent 7 to n0 at 9 ms, but the message was lost";
     assertEquals(explain(text, add, gossip("n0", { news: 7 })), lost);
     assertEquals(explain(text, add, gossip("n0", { all: [6, 7] })), lost);
     for (
@@ -202,4 +203,18 @@ Deno.test("a message that goes round is reported, but not retries or changing on
   ]);
   assertEquals(find((hop) => ({ news: 7, hop })), undefined);
   assertEquals(find(() => ({ news: 7 }), 1), undefined);
+});
+
+Deno.test("a name of another library after `node.` is corrected, unless the code sets it", () => {
+  assertEquals(wrongMemberIn("// node.peers\nconst me = node.id;"), {
+    message: "There is no node.id. Do you mean node.nodeId?",
+    line: 2,
+  });
+  for (
+    const script of [
+      "node.nodeId; node.rpc()",
+      "node.id = 1; f(node.id)",
+      "tree.node.id",
+    ]
+  ) assertEquals(wrongMemberIn(script), undefined, script);
 });

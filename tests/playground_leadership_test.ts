@@ -5,18 +5,24 @@ import { leadershipIn } from "../playground/page/leadership.ts";
 import { OPENING } from "../playground/runs.ts";
 import { SimulatedSession } from "../playground/worker/session.ts";
 
-/** Makes a change every 2 s from 800 ms, and returns the state some time after the last one. */
-async function after(ms: number, ...actions: InterventionAction[]) {
+/** Makes a change every 2 s from 800 ms, and goes to some time after the last one. */
+async function changed(ms: number, actions: InterventionAction[]) {
   const interventions = actions.map((one, i): Intervention => ({
     atMs: 800 + 2000 * i,
     ...one,
   }));
-  const frame = await new SimulatedSession(() => {}).load(
+  const session = new SimulatedSession(() => {});
+  const frame = await session.load(
     { ...OPENING, options: { ...OPENING.options, interventions } },
     { atMs: interventions.at(-1)!.atMs! + ms },
     undefined,
   );
-  return leadershipIn(frame, interventions);
+  return { session, frame, interventions };
+}
+
+async function after(ms: number, ...actions: InterventionAction[]) {
+  const { frame, interventions } = await changed(ms, actions);
+  return leadershipIn(frame, interventions, true);
 }
 
 const NODES = ["n0", "n1", "n2", "n3", "n4"];
@@ -97,4 +103,40 @@ Deno.test("leadership: cut lines replace the leader only if it loses its majorit
     node: "n0",
     how: "cut off",
   });
+});
+
+Deno.test("leadership: with disks, a majority that has crashed comes back", async () => {
+  const [crashes, restarts] = (["crash", "restart"] as const).map((kind) =>
+    ["n0", "n1", "n2"].map((node) => ({ kind, node }))
+  );
+  assertEquals(await after(1500, ...crashes!), {
+    step: "stopped",
+    nodes: ["n0", "n1", "n2"].map((node) => ({ node, how: "down" as const })),
+  });
+  const state = await after(1900, ...crashes!, restarts![0]!);
+  assertEquals(state?.step, "elected");
+});
+
+Deno.test("single steps name the decisions of an election, and of a leader that is cut off", async () => {
+  const { session } = await changed(0, [cutOff("n0")]);
+  const expected = [
+    "Its ring has run out.",
+    "n1 would vote for n4.",
+    "n4 would get 2 votes now.",
+    "They haven’t answered yet, so it asks again.",
+    "n4 begins term 2, and votes for itself.",
+    "n1 moves to term 2, and votes for n4.",
+    "n4 has 2 votes now.",
+    "n4 has a majority, and leads in term 2.",
+    "so it is committed.",
+    "n0 stops leading, as most nodes haven’t answered for too long.",
+    "It is a heartbeat, which refills the ring.",
+  ];
+  const said: string[] = [];
+  while (said.length < 250) said.push((await session.step()).stepText!);
+  assertEquals(
+    expected.filter((text) => !said.some((one) => one.endsWith(text))),
+    [],
+  );
+  assertEquals(said.filter((one) => /^n4 .*run out/.test(one)).length, 1);
 });

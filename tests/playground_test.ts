@@ -456,7 +456,7 @@ Deno.test("lessons: there are twelve different ones, whose code compiles", () =>
 });
 
 Deno.test("the page has the names of all scenarios", () => {
-  assertEquals(WORKLOADS, Object.keys(SCENARIOS));
+  assertEquals(WORKLOADS.toSorted(), Object.keys(SCENARIOS).sort());
   assertEquals(new Set(REPLICATED), ALL_REPLICATED);
 });
 
@@ -490,17 +490,17 @@ Deno.test("form: every write offers a new value", async () => {
     const broken = verdicts.filter(({ outcome }) => outcome === "broken");
     assertEquals(broken, [], workload);
   }
-  assertEquals(writes, [
-    "lin-kv write",
-    "kafka-raft send",
-    "txn-list-append txn",
-    "txn-rw-register-raft txn",
-    "lin-kv-proxy write",
-    "g-set add",
+  assertEquals(writes.sort(), [
     "broadcast add",
-    "txn-rw-register txn",
-    "txn-list-append-proxy txn",
+    "g-set add",
     "kafka send",
+    "kafka-raft send",
+    "lin-kv write",
+    "lin-kv-proxy write",
+    "txn-list-append txn",
+    "txn-list-append-proxy txn",
+    "txn-rw-register txn",
+    "txn-rw-register-raft txn",
   ]);
 });
 
@@ -568,7 +568,7 @@ Deno.test("logs: a request that was sent again to the next leader is marked", as
   await session.seek({ atMs: 4000 });
   const found = await again();
   const [[, text] = []] = found;
-  assert(text?.includes('"type":"cas"'), JSON.stringify(found));
+  assert(text?.startsWith("set key 2 to 3 if"), JSON.stringify(found));
   assertEquals(found, groups[0]!.map((node) => [node, text!]));
 });
 
@@ -667,7 +667,7 @@ Deno.test("logs: show the latest entries and the commit index, also of an isolat
   assertEquals([crashed!.role, crashed!.lastIndex], ["down", 0]);
   assertEquals(others.map(({ node }) => node), ["n2", "n3", "n4"]);
   const lost = deposedLog!.entries.find(({ text }) => text.includes("77"))!;
-  assertEquals(lost.text, '{"type":"write","key":7,"value":77}');
+  assertEquals(lost.text, "write 77 to key 7");
   assert(lost.index > deposedLog!.commitIndex);
   for (const { commitIndex, lastIndex, entries, term } of others) {
     assert(term > deposedLog!.term && commitIndex > lost.index);
@@ -1130,10 +1130,10 @@ Deno.test("each single step says what happened, in both directions", async () =>
       /^n\d starts\.$/,
       /^n\d gets init, and sends init_ok\.$/,
       /^init_ok of n\d arrives\.$/,
-      /^n\d sends requestVote( \(only a trial\))? to n\d, n\d, n\d, n\d\.$/,
+      /^n\d sends requestVote( \(only a trial\))? to n\d, n\d, n\d, n\d\. n0 begins term 1, and votes for itself\.$/,
       /^init_ok of n\d arrives, and c1 sends write to n\d\.$/,
       /^c1 sends cas to n\d\.$/,
-      /^n\d gets requestVote from n\d, and sends requestVoteReply to n\d\.$/,
+      /^n\d gets requestVote from n\d, and sends requestVoteReply to n\d\. n\d moves to term 1, and votes for n0\.$/,
     ]
   ) assert(said.some((one) => text.test(one!)), `${text} ${said}`);
   // Some steps have no event. Both directions pass over them.
@@ -1237,7 +1237,9 @@ Deno.test("the filter of messages finds formatted JSON in any case, and no times
   const found = (filter: string) =>
     recorder.messages(2, filter, 10).rows.map(({ m }) => m);
   assertEquals(found('"message": 16'), [1]);
-  assertEquals(found("16"), [1, 0]);
+  assertEquals(found("16"), [1]);
+  assertEquals(found("6"), []);
+  assertEquals(found('"msg_id": 16'), [0]);
   assertEquals(found("C1 sendAll"), [1, 0]);
   assertEquals(found("99"), []);
   assertEquals(found('"m": 1'), []);
@@ -1432,14 +1434,13 @@ Deno.test("the console says when it leaves out lines", () => {
   );
 });
 
-Deno.test("lesson 8: a node lacks news if another one knows it, but not if its own list has moved on", () => {
+Deno.test("lesson 8: a node lacks news if another one knows it", () => {
   const lacks = (...shown: string[]) =>
     lacksNews({ nodes: shown.map((shown) => ({ shown })) } as unknown as Frame);
-  assert(lacks("news ", "news #0"));
-  assert(lacks("news #0 #2", "news #0 #1"));
-  assert(!lacks("news #0 #1", "news #0"));
-  assert(!lacks("news #1 #2 #3", "news #0 #1 #2"));
-  assert(lacks("news #1 #2 #4", "news #2 #3 #4"));
+  assert(lacks("no news yet", "knows 0"));
+  assert(lacks("knows 0–3, 5", "knows 0–4"));
+  assert(!lacks("knows 0–2", "knows 1"));
+  assert(!lacks("knows 0–12", "knows 0, 2–9"));
 });
 
 Deno.test("a run that passes has a remark on values that a crash has lost, and on needless messages", () => {

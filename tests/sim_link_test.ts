@@ -38,6 +38,7 @@ const RUN: LinkedRun = {
   },
   leavesOut: true,
   isCalm: true,
+  hasDisks: true,
 };
 
 /** Creates a link with any JSON text, also an invalid one. */
@@ -70,6 +71,7 @@ Deno.test("link: decodeLink returns the encoded run, and needs no URL escapes", 
     }, { requiredKeys: ["seed"] }),
     leavesOut: fc.boolean(),
     isCalm: fc.boolean(),
+    hasDisks: fc.boolean(),
     source: text,
   }, { requiredKeys: ["workload", "options"] });
   await fc.assert(fc.asyncProperty(runs, async (run) => {

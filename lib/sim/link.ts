@@ -56,6 +56,12 @@ export interface LinkedRun {
    */
   isCalm?: boolean;
   /**
+   * Whether calm Raft replicas keep their term, vote and log when they crash.
+   *
+   * @default {false}
+   */
+  hasDisks?: boolean;
+  /**
    * The source code of a node, used instead of the workload's own node.
    *
    * @default none
@@ -73,6 +79,7 @@ const FIELDS: Names<LinkedRun> = {
   options: true,
   leavesOut: true,
   isCalm: true,
+  hasDisks: true,
   source: true,
 };
 
@@ -174,7 +181,7 @@ export async function decodeLink(link: string): Promise<LinkedRun> {
 }
 
 function checked(run: unknown): LinkedRun {
-  const { workload, options, leavesOut, isCalm, source } = fieldsOf(
+  const { workload, options, source, ...flags } = fieldsOf(
     run,
     FIELDS,
     "a run",
@@ -184,7 +191,7 @@ function checked(run: unknown): LinkedRun {
       `'workload' must be a string, got ${show(workload)}`,
     );
   }
-  for (const [name, flag] of Object.entries({ leavesOut, isCalm })) {
+  for (const [name, flag] of Object.entries(flags)) {
     if (flag !== undefined && typeof flag !== "boolean") {
       throw broken(`'${name}' must be true or false, got ${show(flag)}`);
     }

@@ -16,8 +16,9 @@ const NODE = `<h1>Your node</h1>
 <li><code>node.on</code> handles a type of request. The result is the reply; Gyre adds its type.</li>
 <li><code>show(fn)</code> displays the result of <code>fn</code> below the node: text, or an object with <code>text</code>, <code>role</code>, <code>term</code>, <code>alert</code> and <code>timers</code>.</li>
 <li><code>throw new RpcError(20, "no such key")</code> replies with an error. Import <code>RpcError</code> from <code>@gyre/node</code>.</li>
-</ul>
-<h2>Other nodes, and a store that all share</h2>
+</ul>`;
+
+const OTHERS = `<h2>Other nodes, and a store that all share</h2>
 <pre>node.send("n1", { type: "news", value: 7 });
 const reply = await node.rpc("n1", { type: "ask" });
 
@@ -47,5 +48,8 @@ export function guideFor(workload: string): string {
         isOpen(name) ? " open" : ""
       }><summary>${name}</summary><dl>${items.join("")}</dl></details>`;
     });
-  return `${NODE}<h2>Requests of the clients</h2>${requests.join("")}`;
+  const [own, ...others] = requests;
+  return `<h1>Requests to answer</h1>${own}${NODE}${OTHERS}<h2>Other workloads</h2>${
+    others.join("")
+  }<p>The rest is the whole API. Its parts on processes and tests are for projects outside this page.</p>`;
 }

@@ -1,5 +1,5 @@
 import type { Frame } from "../frame.ts";
-import { knownLeader, type Lesson, without } from "./lesson.ts";
+import { knownLeader, type Lesson, newClient, without } from "./lesson.ts";
 import { raftRun } from "./raft.ts";
 
 /** Returns the node that is cut off from all others: the old leader, also after it has given up. */
@@ -7,12 +7,6 @@ function isolated({ nodes, cuts }: Frame): string | undefined {
   return nodes.find(({ id }) =>
     cuts.filter(({ src }) => src === id).length === nodes.length - 1
   )?.id;
-}
-
-/** Returns an id that no client has. */
-function newClient({ clients }: Frame): string {
-  const numbers = clients.map((id) => Number(id.slice(1)));
-  return `c${Math.max(0, ...numbers) + 1}`;
 }
 
 export const deposed: Lesson = {

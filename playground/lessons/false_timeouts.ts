@@ -6,8 +6,9 @@ const IMPATIENT = `import type { Node } from "@gyre/node";
 // Waits only 400 ms. That is enough while no node is slow.
 export function setUp(node: Node, { show }) {
   show(() => {
-    const { reaped } = node.stats();
-    return { text: reaped > 0 ? reaped + " timed out" : "", alert: reaped > 0 };
+    const { reaped, late } = node.stats();
+    const text = reaped + " timed out, " + late + " answered late";
+    return reaped > 0 ? { text, alert: true } : {};
   });
 
   let next = 0;
@@ -31,15 +32,16 @@ export const falseTimeouts: Lesson = {
     meanMs: 80,
     source: IMPATIENT,
   }),
+  fromMs: 400,
   speed: 0.25,
   idea:
     "Here a node waits 400 ms. While no node is busy, a reply takes 320 ms at most. No message is ever lost. So no request times out.",
   question: {
     text:
-      "n1 gets busy, and needs 200 ms for each message. What do the others see?",
+      "n1 gets busy, and needs 200 ms for each message. What do the other nodes get?",
     answers: [
       "Timeouts, as if n1 were down",
-      "That n1 is slow",
+      "A warning that n1 is busy",
       "No difference",
     ],
     right: 0,
@@ -58,5 +60,5 @@ export const falseTimeouts: Lesson = {
   ],
   isDone: (seen) => did(seen, "slow") && sum(seen, "late") > 2,
   answer:
-    "Requests time out, although n1 answers each of them. So after a timeout, the work may have been done. If the limit is too short, a busy cluster looks like a broken one.",
+    "Requests time out, although n1 answers each of them, only too late. So after a timeout, the work may have been done. If the limit is too short, a busy cluster looks like a broken one.",
 };

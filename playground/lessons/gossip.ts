@@ -7,8 +7,7 @@ const GOSSIP = `import type { Node } from "@gyre/node";
 // Each node regularly tells all others everything that it knows.
 export function setUp(node: Node, { show }) {
   const known = new Set<number>();
-  const latest = () => [...known].sort((a, b) => a - b).slice(-3);
-  show(() => "news " + latest().map((number) => "#" + number).join(" "));
+  show(() => known.size === 0 ? "no news yet" : "knows " + ranges(known));
 
   node.on("topology", () => ({}));
   node.on("read", () => ({ messages: [...known] }));
@@ -27,25 +26,38 @@ export function setUp(node: Node, { show }) {
     for (const message of body.known) known.add(message);
   });
 }
+
+// Only for the label: "0–2, 5" for 0, 1, 2 and 5.
+function ranges(known: Set<number>) {
+  const sorted = [...known].sort((a, b) => a - b);
+  return sorted.filter((first) => !known.has(first - 1)).map((first) => {
+    const last = sorted.find((one) => one >= first && !known.has(one + 1));
+    return last === first ? first : first + "–" + last;
+  }).join(", ");
+}
 `;
 
 /** The time after which each node has got all that the others knew, in ms. */
 const ROUND_MS = 1000;
 
-/** The number of news that a node shows, as in its code. */
-const MOST_SHOWN = 3;
-
-/** Returns the latest news that each node knows. */
+/** Returns the news that each node shows. */
 function newsIn({ nodes }: Frame): number[][] {
-  return nodes.map(({ shown = "" }) => (shown.match(/\d+/g) ?? []).map(Number));
+  return nodes.map(({ shown = "" }) =>
+    [...shown.matchAll(/(\d+)(?:–(\d+))?/g)].flatMap((
+      [, first, last = first],
+    ) =>
+      Array.from(
+        { length: Number(last) - Number(first) + 1 },
+        (_, i) => Number(first) + i,
+      )
+    )
+  );
 }
 
 /** Whether n0 lacks something that another node knows. */
 export function lacksNews(frame: Frame): boolean {
   const [own = [], ...others] = newsIn(frame);
-  // Earlier news than the first one in a full list is known.
-  const first = own.length < MOST_SHOWN ? -Infinity : Math.min(...own);
-  return others.flat().some((one) => one > first && !own.includes(one));
+  return others.flat().some((one) => !own.includes(one));
 }
 
 export const gossip: Lesson = {
@@ -61,9 +73,10 @@ export const gossip: Lesson = {
     }),
     leavesOut: true, // with this seed, the reads: they would leave gaps in the numbers of the news
   },
+  fromMs: 200,
   speed: 0.5,
   idea:
-    "A client tells one node some news, and all nodes should know it. So each node regularly tells the others all that it knows. Below each node, you see the numbers of its latest news.",
+    "A client tells one node some news, and all nodes should know it. So each node regularly tells the others all that it knows. The news are numbered, and each node shows those that it knows.",
   question: {
     text:
       "n0 is cut off for a while, and misses some news. When does n0 learn it?",

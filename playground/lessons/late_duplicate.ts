@@ -32,11 +32,12 @@ export const lateDuplicate: Lesson = {
     meanMs: 250,
     source: COUNTING,
   }),
+  fromMs: 1700,
   speed: 0.25,
   idea:
-    "A node waits 1.5 s for a reply. Then it gives up, and goes on without it. But the reply may just be slow.",
+    "A node waits 1.5 s for a reply. Then the request times out, and the node goes on without the reply. But the reply may just be slow.",
   question: {
-    text: "What should a node do with a reply after it has given up?",
+    text: "What should a node do with a reply that comes after the timeout?",
     answers: ["Use it", "Ignore it", "Ask again"],
     right: 1,
   },
@@ -50,5 +51,5 @@ export const lateDuplicate: Lesson = {
   ],
   isDone: (seen) => did(seen, "delay") && sum(seen, "late") > 0,
   answer:
-    "The ring ran out first. Gyre counted the late reply and ignored it: each request has exactly one outcome. The same holds for a reply that comes twice.",
+    "The ring ran out first, and the node has acted on that: it may have reported a failure, or asked again. If it also used the late reply, it would act twice on one request. So it ignores the reply.",
 };

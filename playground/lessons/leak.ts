@@ -42,6 +42,12 @@ export const leak: Lesson = {
   isDone: ({ frame }) =>
     (frame.nodes[0]?.pending ?? 0) > 40 &&
     frame.nodes.slice(1).every(({ pending }) => pending < 20),
+  mistake: ({ nodes: [first] }) => ({
+    nodes: ["n0"],
+    text: `n0 keeps ${
+      first!.pending
+    } requests in its memory, and gets more and more.`,
+  }),
   answer:
-    "n0 keeps all its requests for an hour. n1 and n2 remove theirs after 1.5 s, when the time is up. Gyre calls that reaping.",
+    "n0 keeps all its requests for an hour. n1 and n2 remove theirs after 1.5 s, when the time is up. Gyre, the library that these nodes use, calls that reaping.",
 };

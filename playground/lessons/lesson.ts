@@ -30,6 +30,12 @@ export interface Control {
   isOver?(frame: Frame): boolean;
 }
 
+/** The nodes whose text shows a mistake, and a sentence about it. */
+export interface Mistake {
+  nodes: readonly string[];
+  text: string;
+}
+
 /** A lesson: one idea, a question, an action, and a picture that shows the answer. */
 export interface Lesson {
   /** Identifies it in the page and in tests. */
@@ -46,8 +52,8 @@ export interface Lesson {
   task: readonly (string | Control)[];
   /** Whether the picture shows the answer. The run pauses then. */
   isDone(seen: Seen): boolean;
-  /** Returns the nodes whose text shows a mistake, for lessons whose code can't notice it. */
-  wrong?: (frame: Frame) => readonly string[];
+  /** Returns the mistake that the picture shows, for lessons whose code can't notice it. */
+  mistake?: (frame: Frame) => Mistake | undefined;
   /** Explains the picture. */
   answer: string;
   /** Improved code. */
@@ -130,4 +136,10 @@ export function broke({ panels }: Seen): boolean {
 /** Whether a node shows that something is wrong. */
 export function alerts({ frame }: Seen): boolean {
   return frame.nodes.some(({ alert }) => alert);
+}
+
+/** Returns an id that no client has. */
+export function newClient({ clients }: Pick<Frame, "clients">): string {
+  const numbers = clients.map((id) => Number(id.slice(1)));
+  return `c${Math.max(0, ...numbers) + 1}`;
 }

@@ -35,9 +35,10 @@ export const lostRpc: Lesson = {
     meanMs: 250,
     source: GREETING,
   }),
+  fromMs: 1100,
   speed: 0.25,
   idea:
-    "Nodes ask each other. A filled dot is a request, a hollow dot its reply. The blue ring is the time for which a node still waits.",
+    "Clients (c1 to c3) ask the nodes for an echo. Each time, the node also sends a request, “hello”, to another node: a filled dot. Its blue ring is the time for which it still waits for the reply.",
   question: {
     text: "The network loses a request. What does its sender notice?",
     answers: [

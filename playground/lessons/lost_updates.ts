@@ -1,6 +1,7 @@
+import { listed } from "../../lib/util/listed.ts";
 import { runOf } from "../runs.ts";
 import type { Frame } from "../frame.ts";
-import type { Lesson } from "./lesson.ts";
+import type { Lesson, Mistake } from "./lesson.ts";
 
 const READ_AND_WRITE = `import type { Node } from "@gyre/node";
 
@@ -31,18 +32,30 @@ const COMPARE_AND_SET = READ_AND_WRITE.replace(
 );
 
 /** Returns the nodes that have added to the same number. */
-function rivalsIn({ nodes }: Frame): string[] {
-  const read = nodes.map(({ shown }) =>
-    /^(\d+) \+ [1-9]/.exec(shown ?? "")?.[1]
+function rivalsIn({ nodes }: Frame): Mistake | undefined {
+  const sums = nodes.flatMap(({ id, shown = "" }) => {
+    const [, read, delta] = /^(\d+) \+ ([1-9]\d*)/.exec(shown) ?? [];
+    return read === undefined ? [] : [{ id, read, delta: Number(delta) }];
+  });
+  const rivals = sums.filter((one) =>
+    sums.some((other) => other !== one && other.read === one.read)
   );
-  return nodes.filter((_, i) =>
-    read.some((one, j) => i !== j && one !== undefined && one === read[i])
-  ).map(({ id }) => id);
+  if (rivals.length === 0) return undefined;
+  const ids = rivals.map(({ id }) => id);
+  const parts = [Number(rivals[0]!.read), ...rivals.map(({ delta }) => delta)];
+  return {
+    nodes: ids,
+    text: `${listed(ids)} have added to the same ${
+      parts[0]
+    }. The counter should be ${parts.join(" + ")} = ${
+      parts.reduce((a, b) => a + b)
+    }.`,
+  };
 }
 
 export const lostUpdates: Lesson = {
   id: "lost-updates",
-  title: "One number, two nodes",
+  title: "A shared counter",
   run: runOf("g-counter", {
     seed: 59, // the first loss is after 2.5 s, and more follow
     nodes: 3,
@@ -54,15 +67,15 @@ export const lostUpdates: Lesson = {
   fromMs: 2150, // no two nodes show the same number
   speed: 0.1,
   idea:
-    "The nodes keep a counter in lin-kv, a store that they share. To add, a node reads the counter, and writes the sum. Below each node, you see its last addition.",
+    "The nodes share a counter. It is in a small database, the box called lin-kv. To add, a node reads the counter, and writes the sum. Below each node, you see its last addition.",
   question: {
     text: "Two nodes read the same number, and both add to it. What is lost?",
     answers: ["Nothing", "One of the additions", "Both additions"],
     right: 1,
   },
   task: ["Play until two nodes have read the same number."],
-  isDone: ({ frame }) => rivalsIn(frame).length > 0,
-  wrong: rivalsIn,
+  isDone: ({ frame }) => rivalsIn(frame) !== undefined,
+  mistake: rivalsIn,
   answer:
     "Two nodes have read the same number. The second one has overwritten the sum of the first, which is lost. Better code writes only if the number is still the same.",
   better: COMPARE_AND_SET,

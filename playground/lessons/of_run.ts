@@ -15,9 +15,9 @@ const LINKED: Readonly<Record<string, string>> = {
   "1226ft5": "retries",
   "18hcar4": "lost-updates",
   "24zs94": "gossip",
-  "kvibi1": "gossip",
   "18enxe9": "stale-reads",
   "dcntd5": "split-brain",
+  "1htpfez": "election",
   "tm481z": "deposed",
 };
 /** The lessons whose text describes data that only their own code shows. */

@@ -1,6 +1,6 @@
 /** Functions for the lessons about Raft. */
 import type { LinkedRun } from "../../lib/sim/mod.ts";
-import { type Choices, runOf } from "../runs.ts";
+import { type Choices, runOf, TEXTBOOK } from "../runs.ts";
 
 /** Creates a run of `lin-kv` with Raft. */
 export function raftRun(
@@ -8,7 +8,10 @@ export function raftRun(
   choices: Choices = {},
 ): LinkedRun {
   const common = { nodes: 5, meanMs: 30, durationMs: 30_000 };
-  return runOf("lin-kv", { ...common, operations, ...choices });
+  return {
+    ...runOf("lin-kv", { ...common, operations, ...choices }),
+    ...TEXTBOOK,
+  };
 }
 
 /** The term of the first leader. */

@@ -7,18 +7,9 @@ const RETRYING = `import type { Node } from "@gyre/node";
 // and try again if no reply comes within a second.
 export function setUp(node: Node, { show }) {
   let counter = 0;
-  let wanted = 0; // only to show the mistake
-  const seen = new Set<string>();
-  show(() =>
-    node.nodeIds[0] === node.nodeId
-      ? { text: "counter " + counter + ", should be " + wanted, alert: counter !== wanted }
-      : {}
-  );
-
   node.on("apply", ({ body }) => {
-    if (!seen.has(body.id)) wanted += body.delta;
-    seen.add(body.id);
     counter += body.delta;
+    asked.set(body.id, body.delta); // only for the label
     return {};
   });
   node.on("current", () => ({ value: counter }));
@@ -39,16 +30,24 @@ export function setUp(node: Node, { show }) {
     const { value } = await node.rpc("n0", { type: "current" }, { timeoutMs: 1000 });
     return { value };
   });
+
+  // The label below n0.
+  const asked = new Map<string, number>();
+  show(() => {
+    if (node.nodeId !== "n0") return {};
+    const right = [...asked.values()].reduce((a, b) => a + b, 0);
+    return { text: "counter " + counter + ", should be " + right, alert: counter !== right };
+  });
 }
 `;
 
 const ONCE = RETRYING.replace(
-  `    if (!seen.has(body.id)) wanted += body.delta;
-    seen.add(body.id);
+  `  node.on("apply", ({ body }) => {
 `,
-  `    if (seen.has(body.id)) return {}; // done already: only reply again
-    seen.add(body.id);
-    wanted += body.delta;
+  `  const done = new Set<string>();
+  node.on("apply", ({ body }) => {
+    if (done.has(body.id)) return {}; // only reply again
+    done.add(body.id);
 `,
 );
 
@@ -64,6 +63,7 @@ export const retries: Lesson = {
     clientTimeoutMs: 4000,
     source: RETRYING,
   }),
+  fromMs: 500,
   speed: 0.25,
   idea:
     "n0 keeps a counter. The other nodes send it additions (apply). If no reply comes, they try again.",
@@ -90,7 +90,7 @@ export const retries: Lesson = {
     "n0 added the same number twice. The sender can’t know whether the request or the reply was lost. So give each request an id, and do each id only once.",
   better: ONCE,
   fixed: {
-    afterMs: 2500,
+    afterMs: 1500,
     text: "The reply was lost again, but n0 has added the number only once.",
   },
 };

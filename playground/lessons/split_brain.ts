@@ -51,9 +51,10 @@ export const splitBrain: Lesson = {
     durationMs: 30_000,
     source: TWO_LEADERS,
   }),
+  fromMs: 320,
   speed: 0.25,
   idea:
-    "Clients ask any node for a new number. No number may be handed out twice. So only the leader, n0, hands them out. If the others don’t hear n0 for a second, n1 takes over.",
+    "Clients can always reach all nodes, and ask any of them for a new number. No number may be handed out twice. So only the leader, n0, hands them out. If the others don’t hear n0 for a second, n1 takes over.",
   question: {
     text: "n0 is not down, but cut off from the others. How many nodes lead?",
     answers: ["None", "One", "Two"],

@@ -48,7 +48,7 @@ export const staleReads: Lesson = {
     ],
     right: 1,
   },
-  task: ["Play until a client gets an old value. The run stops there."],
+  task: ["Play, and watch the results below the nodes until the run stops."],
   isDone: broke,
   answer:
     "A client read a value that another one had replaced before. That is a stale read. The order was right, so seq-kv has kept its promise: it is sequentially consistent. Another store, lin-kv, is linearizable: each read sees the latest write. Better code uses it.",

@@ -8,14 +8,14 @@ const WAIT = 3000; // ms
 // Measures the time for a reply by the wall clock: a mistake.
 export function setUp(node: Node, { wallNow, show }) {
   const waiting = new Set<{ deadline: number; stop: AbortController }>();
-  let tooEarly = 0;
+  let tooEarly = false;
   show(() => ({
     timers: [...waiting].map(({ deadline }) => ({
       leftMs: deadline - wallNow(),
       ofMs: WAIT,
     })),
-    text: tooEarly > 0 ? "gave up " + tooEarly + " × too early" : "",
-    alert: tooEarly > 0,
+    text: tooEarly ? "gave up too early" : "",
+    alert: tooEarly,
   }));
 
   let next = 0;
@@ -35,7 +35,7 @@ export function setUp(node: Node, { wallNow, show }) {
     for (const { deadline, stop } of waiting) {
       if (wallNow() < deadline) continue;
       stop.abort(); // gives up
-      tooEarly++; // each reply comes within 1.5 s
+      tooEarly = true; // each reply comes within 1.5 s
     }
   });
 }
@@ -53,9 +53,10 @@ export const wallClock: Lesson = {
     rpcTimeoutMs: 3000, // the details of a node show it, too
     source: BY_WALL_CLOCK,
   }),
+  fromMs: 600,
   speed: 0.1,
   idea:
-    "These nodes wait 3 s for each reply, measured by the wall clock: the time of day. The orange ring is the time left. Every reply comes within 1.5 s.",
+    "These nodes have a timer of their own, the orange ring. It waits 3 s for each reply, by the wall clock: the time of day. Every reply comes within 1.5 s.",
   question: {
     text:
       "The wall clock of n0 is set ahead by a minute. What happens to the requests that wait?",
@@ -83,5 +84,5 @@ export const wallClock: Lesson = {
   ],
   isDone: (seen) => did(seen, "clock") && alerts(seen),
   answer:
-    "The ring was empty at once, although the reply would have come in time. Measure waiting time with a clock that never jumps: node.now(). Gyre’s own time limits use it.",
+    "The ring was empty at once, although the reply would have come in time. Measure waiting time with a clock that never jumps, like a stopwatch. The blue rings of the other lessons do that.",
 };

@@ -93,6 +93,9 @@ export function nameOf(source: string): string {
   const known = [file.value, ...allFiles.value, fileFor(workload)]
     .find(({ code }) => code === source);
   if (known !== undefined) return known.name;
+  if (runState.value === "changed" && isOwn.value) {
+    return `${file.value.name}, before your changes`;
+  }
   if (source === exampleOf(workload)) return `the example for ${workload}`;
   const lesson = lessonWith(source);
   return lesson === -1

@@ -14,8 +14,8 @@ export interface Loss {
 export type Stuck =
   /** So many nodes have lost their memory that the others can't elect a leader, and only a leader could admit them again. */
   | { step: "too few"; left: number }
-  /** Paused nodes are missing for a majority. */
-  | { step: "paused"; nodes: readonly string[] }
+  /** Nodes that can come back with their memory are missing for a majority. */
+  | { step: "stopped"; nodes: readonly Loss[] }
   /** No group has a majority. */
   | { step: "split" }
   /** Lines are cut inside a group, and no node gets enough votes. */
@@ -74,10 +74,12 @@ export function votesNeeded({ nodes }: Frame): number {
  *
  * @param at The current state.
  * @param changes The changes so far.
+ * @param hasDisks Whether nodes keep their memory when they crash.
  */
 export function leadershipIn(
   at: Frame,
   changes: readonly Intervention[],
+  hasDisks: boolean,
 ): Leadership | undefined {
   const last = changes.at(-1);
   if (last === undefined) return undefined;
@@ -87,7 +89,7 @@ export function leadershipIn(
     ...at,
     nodes: at.nodes.filter(({ id }) => most?.includes(id) ?? true),
   };
-  const stuck = stuckIn(at, there) ?? cutIn(at, there, last);
+  const stuck = stuckIn(at, there, hasDisks) ?? cutIn(at, there, last);
   if (stuck !== undefined) return stuck;
   const [latest, before] = at.elected?.toReversed() ?? [];
   if (latest === undefined) return undefined;
@@ -168,18 +170,28 @@ function awaySince(changes: readonly Intervention[]): number | undefined {
  *
  * @param at All nodes.
  * @param there The largest group.
+ * @param hasDisks Whether nodes keep their memory when they crash.
  */
-function stuckIn(at: Frame, there: Frame): Stuck | undefined {
+function stuckIn(
+  at: Frame,
+  there: Frame,
+  hasDisks: boolean,
+): Stuck | undefined {
   const needed = votesNeeded(at);
-  const haveStarted = at.nodes.every(({ state }) => state !== "starting");
+  const haveStarted = at.nodes.every(({ state }) =>
+    state !== "starting" && !(hasDisks && state === "joining")
+  );
   if (!haveStarted || votersIn(there) >= needed) return undefined;
-  const paused = there.nodes.filter(({ state }) => state === "paused")
-    .map(({ id }) => id);
-  if (votersIn(there) + paused.length >= needed) {
-    return { step: "paused", nodes: paused };
+  const stopped = there.nodes.flatMap(({ id: node, state: how }): Loss[] =>
+    how === "paused" || how === "down" && hasDisks ? [{ node, how }] : []
+  );
+  if (votersIn(there) + stopped.length >= needed) {
+    return { step: "stopped", nodes: stopped };
   }
   const left = votersIn(at);
-  return left >= needed ? { step: "split" } : { step: "too few", left };
+  return left >= needed || hasDisks
+    ? { step: "split" }
+    : { step: "too few", left };
 }
 
 /**

@@ -40,7 +40,7 @@ export const lessonsDone = signal<ReadonlySet<string>>(
 export const warnings = computed((): readonly NodeView[] => {
   const { value: at } = words;
   if (at === undefined) return [];
-  const wrong = isDone.value ? lesson.value?.wrong?.(at) : undefined;
+  const wrong = isDone.value ? lesson.value?.mistake?.(at)?.nodes : undefined;
   return at.nodes.filter(({ id, alert }) => alert || wrong?.includes(id));
 });
 

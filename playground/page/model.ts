@@ -59,8 +59,6 @@ export const shownMs = signal(0);
 export const soughtMs = signal<number | undefined>(undefined);
 /** The latest time that the run has reached, in ms. */
 export const reachedMs = signal(0);
-/** The latest time before the user's last change, in ms. The time line keeps its length. */
-export const reachedBeforeMs = signal(0);
 export const panels = signal<Panels | undefined>(undefined);
 export const playing = signal(false);
 export const speed = signal(0.1);

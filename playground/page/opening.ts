@@ -17,7 +17,7 @@ export type Opening =
 export const closedFor = signal<LinkedRun | undefined>(undefined);
 
 /** Whether the run is the one of the first exercise. */
-const isOpening = computed((): boolean => {
+export const isOpening = computed((): boolean => {
   const { workload, options, source } = recipe.value;
   const { options: first } = OPENING;
   return source === undefined && workload === OPENING.workload &&
@@ -29,14 +29,14 @@ const isOpening = computed((): boolean => {
 const leadership = computed((): Leadership | undefined => {
   const at = words.value;
   return at !== undefined && isReplicated(recipe.value)
-    ? leadershipIn(at, changesUntil(at.nowMs))
+    ? leadershipIn(at, changesUntil(at.nowMs), recipe.value.hasDisks === true)
     : undefined;
 });
 
 /** Whether there can't be a leader again without the user's help, also in a lesson. */
 export const isStuck = computed((): boolean => {
   const step = leadership.value?.step;
-  return step === "too few" || step === "paused" || step === "cut";
+  return step === "too few" || step === "stopped" || step === "cut";
 });
 
 /** The leader that the exercise asks the user to crash: the first one. */

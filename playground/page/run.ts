@@ -29,7 +29,6 @@ import {
   noticeOf,
   panels,
   playing,
-  reachedBeforeMs,
   reachedMs,
   recipe,
   select,
@@ -76,7 +75,7 @@ function show(next: Frame, when: "now" | "soon"): void {
   frame.value = next;
   reachedMs.value = Math.max(reachedMs.value, next.nowMs);
   const now = performance.now();
-  if (at === "now" || now - wordsAt > WORDS_MS) {
+  if (at === "now" || now - wordsAt > WORDS_MS || hasOtherRoles(next)) {
     wordsAt = now;
     words.value = next;
   }
@@ -101,6 +100,14 @@ function show(next: Frame, when: "now" | "soon"): void {
   const isDue = now - panelsAt > PANELS_MS || next.hasError;
   if (at === "now" || isDue || !playing.value) refreshPanels();
   if (!playing.value || isDue) writeAddressSoon(interventions.value);
+}
+
+/** Whether the labels of the nodes would contradict their colours in a frame. */
+function hasOtherRoles({ nodes }: Frame): boolean {
+  return nodes.some(({ role, term }, i) => {
+    const shown = words.value?.nodes[i];
+    return role !== shown?.role || term !== shown?.term;
+  });
 }
 
 /** Shows an error of the worker. */
@@ -234,7 +241,6 @@ export async function begin(
     : { ...rest, options: others };
   settings.value = recipe.value;
   interventions.value = [];
-  reachedBeforeMs.value = 0;
   earlier.value = [];
   selected.value = undefined;
   details.value = undefined;
@@ -407,11 +413,17 @@ export async function showCause(event: number): Promise<void> {
     await refreshPanels();
     return;
   }
-  const { m, atMs, endedMs = atMs } = cause;
   tab.value = "messages";
-  select({ kind: "message", m });
-  await seek({ atMs: (atMs + endedMs) / 2 });
+  await goToMessage(cause);
   notice.value = said;
+}
+
+/** Goes to a time at which a message is on its way, or is lost, and selects it. */
+export function goToMessage(
+  { m, atMs, endedMs = atMs, fate }: MessageDetails,
+): Promise<void> {
+  select({ kind: "message", m });
+  return seek({ atMs: fate === "lost" ? endedMs : (atMs + endedMs) / 2 });
 }
 
 /**
@@ -439,7 +451,6 @@ export async function intervene(
     violations.value = violations.value.filter(({ atMs }) =>
       atMs <= next.nowMs
     );
-    reachedBeforeMs.value = Math.max(reachedBeforeMs.value, reachedMs.value);
     reachedMs.value = next.nowMs;
     earlier.value = [...earlier.value, interventions.value];
     interventions.value = made.interventions;
@@ -467,7 +478,6 @@ export async function changeInterventions(
   playing.value = false;
   const before = interventions.value;
   const [known, reached] = [violations.value, reachedMs.value];
-  reachedBeforeMs.value = Math.max(reachedBeforeMs.value, reached);
   // Steps may have changed, so it returns to the time.
   const made = await load({ atMs: frame.value?.nowMs ?? 0 }, next);
   if (made === undefined) {

@@ -8,7 +8,8 @@ import type { Intervened, Point, Session } from "../protocol.ts";
 import { draw } from "../worker/diagram.ts";
 import { errorOf } from "../worker/error_of.ts";
 import { countsOf, termOf } from "../worker/frame_of.ts";
-import { Recorder, ROWS, type TraceEvent } from "../worker/recorder.ts";
+import { Recorder, ROWS } from "../worker/recorder.ts";
+import type { TraceEvent } from "../worker/trace_event.ts";
 import type { Recording } from "./recording.ts";
 
 /** The shortest time for which a message is shown on its way, in ms: without latency, it would not be seen. */

@@ -14,7 +14,8 @@ import { Painter } from "../page/painter.ts";
 import { theme } from "../page/theme.ts";
 import { DARK, LIGHT } from "./colours.ts";
 import { onTheWay, type Point } from "./geometry.ts";
-import type { Layout } from "./layout.ts";
+import { groupOf } from "./groups.ts";
+import { GAP, type Layout } from "./layout.ts";
 import { pointedAt } from "./pointed.ts";
 import { layout, pictureMs } from "./stage.ts";
 
@@ -72,12 +73,17 @@ class Flashes {
   }
 
   /** Returns the lost messages with the remaining part of their time. */
-  lost(now: number, { places }: Layout): { at: Point; left: number }[] {
+  lost(now: number, { places, areas }: Layout): { at: Point; left: number }[] {
     return this.#lost.flatMap((one) => {
       const { src, dest, part } = one;
       const [from, to] = [places.get(src), places.get(dest)];
       if (from === undefined || to === undefined) return [];
-      return [{ at: onTheWay(from, to, part), left: this.#leftOf(one, now) }];
+      // Between groups, it ends at the first border.
+      const [border = part] = areas.slice(1)
+        .map(({ x }) => (x - GAP / 2 - from.x) / (to.x - from.x))
+        .filter((one) => 0 < one && one < 1 && [src, dest].every(groupOf))
+        .sort((a, b) => a - b);
+      return [{ at: onTheWay(from, to, border), left: this.#leftOf(one, now) }];
     });
   }
 

@@ -18,6 +18,7 @@ import {
 import { changeInterventions, seek, undo, wholeHash } from "../page/run.ts";
 import { activeUntil } from "../runs.ts";
 import { EditChange } from "./edit_change.tsx";
+import { unbroken } from "./unbroken.ts";
 
 export function Changes() {
   const list = interventions.value;
@@ -180,7 +181,7 @@ function Line(
               >
                 {timeOf(one)}
               </button>{" "}
-              {text}
+              {unbroken(text)}
               {outcome?.outcome === "to come" && (
                 <span class="soft">, not yet</span>
               )}

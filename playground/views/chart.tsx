@@ -1,4 +1,5 @@
 /** The number of pending requests over time. */
+import type { Frame } from "../frame.ts";
 import type { Chart as ChartData } from "../panels.ts";
 import { ms } from "../page/model.ts";
 
@@ -12,7 +13,10 @@ const SIZE = {
 };
 
 export function Chart(
-  { chart: { points, most }, nowMs }: { chart: ChartData; nowMs: number },
+  { chart: { points, most }, at: { nowMs, nodes } }: {
+    chart: ChartData;
+    at: Frame;
+  },
 ) {
   const { width, height, digit, right, top, bottom } = SIZE;
   const high = Math.max(4, most);
@@ -24,11 +28,11 @@ export function Chart(
   const line = points.map(([atMs, count], i) =>
     i === 0 ? `M${x(atMs)} ${y(count)}` : `H${x(atMs)}V${y(count)}`
   ).join("");
-  const now = points.at(-1)?.[1] ?? 0;
+  const now = nodes.reduce((sum, { pending }) => sum + pending, 0);
   return (
     <figure class="chart">
       <figcaption>
-        Requests of nodes that wait for a reply: {now}
+        Waiting requests of all nodes together: {now}
       </figcaption>
       <svg
         viewBox={`0 0 ${width} ${height}`}

@@ -19,13 +19,14 @@ import {
   lesson,
   notice,
   panels,
+  playing,
   settings,
   words,
 } from "../page/model.ts";
 import { explained } from "../page/documentation.ts";
 import { settingsFor } from "../page/own_settings.ts";
 import { begin, togglePlay } from "../page/run.ts";
-import { baseOf, runOf, WORKLOADS } from "../runs.ts";
+import { baseOf, runOf, titleOf, WORKLOADS } from "../runs.ts";
 import { FileName } from "./file_name.tsx";
 import { Log } from "./log.tsx";
 
@@ -59,6 +60,14 @@ async function run(): Promise<void> {
   isRepeating.value = before !== undefined;
   const whose = before === undefined ? "your" : "better";
   notice.value = { tone: "plain", text: `The same again, with ${whose} code.` };
+}
+
+/** Says whether the code in the editor runs. */
+function stateText(): string {
+  if (isOff.value) return "not running";
+  if (runState.value !== "running" || playing.value) return runState.value;
+  if (codeError.value !== undefined) return "stopped";
+  return words.value?.ended ? "finished" : "paused";
 }
 
 export function Code() {
@@ -110,7 +119,9 @@ export function Code() {
             ))}
             <optgroup label="New node for">
               {names.map((name) => (
-                <option key={name} value={`new ${name}`}>{name}</option>
+                <option key={name} value={`new ${name}`}>
+                  {titleOf(name)}
+                </option>
               ))}
             </optgroup>
           </select>
@@ -125,11 +136,7 @@ export function Code() {
           Run
         </button>
         <span class="soft state">
-          {isOff.value
-            ? "not running"
-            : runState.value === "running" && words.value?.ended
-            ? "finished"
-            : runState.value}
+          {stateText()}
         </span>
         <button
           type="button"

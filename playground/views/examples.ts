@@ -30,7 +30,7 @@ const BROADCAST = `import type { Node } from "@gyre/node";
 // Tells all others at once, and never again: what gets lost is lost.
 export function setUp(node: Node, { show }) {
   const known = new Set<number>();
-  show(() => [...known].length + " messages");
+  show(() => "knows " + known.size);
 
   node.on("topology", () => ({}));
   node.on("read", () => ({ messages: [...known] }));
@@ -69,7 +69,7 @@ const SET = `import type { Node } from "@gyre/node";
 // Each node keeps its own set, and tells nobody: that can't be enough.
 export function setUp(node: Node, { show }) {
   const known = new Set<number>();
-  show(() => known.size + " elements");
+  show(() => "knows " + known.size);
 
   node.on("add", ({ body }) => {
     known.add(body.element);

@@ -1,9 +1,16 @@
 /** The legend below the network. It explains only what the picture contains. */
 import { useRef } from "preact/hooks";
 import type { Flying } from "../frame.ts";
-import { busy, recipe, types, words } from "../page/model.ts";
+import {
+  busy,
+  interventions,
+  panels,
+  recipe,
+  types,
+  words,
+} from "../page/model.ts";
 import { theme } from "../page/theme.ts";
-import { colourOf, DARK, LIGHT } from "./colours.ts";
+import { colourOf, DARK, LIGHT, termColours } from "./colours.ts";
 import { groups } from "./groups.ts";
 
 type ErrorKind = NonNullable<Flying["error"]>;
@@ -11,6 +18,10 @@ type ErrorKind = NonNullable<Flying["error"]>;
 /** Explains types whose names are abbreviations. */
 const MEANINGS: Readonly<Record<string, string>> = {
   cas: "cas (compare and set)",
+};
+const ERRORS: Readonly<Record<ErrorKind, string>> = {
+  refused: "error: not done",
+  failed: "error: maybe done",
 };
 /** The maximum number of message types. */
 const MOST_TYPES = 5;
@@ -42,6 +53,8 @@ export function Legend() {
   const isOneWay = cuts.some(({ src, dest }) =>
     !cuts.some((other) => other.src === dest && other.dest === src)
   );
+  const hasLosses = cuts.length > 0 || interventions.value.length > 0 ||
+    (panels.value?.faults.length ?? 0) > 0;
   return (
     <ul class="legend" aria-label="Legend">
       {hasTerms || known.length === 0
@@ -53,11 +66,19 @@ export function Legend() {
       {(words.value?.clients.length ?? 0) > 0 && (
         <li>
           <span class="dot square" style={{ "--of": palette.soft }} />{" "}
-          of a client
+          to or from a client
         </li>
       )}
-      {cuts.length > 0 && <li>pale: will be lost</li>}
-      {isOneWay && <li>× on a solid line: cut in one direction</li>}
+      {hasLosses && (
+        <li>
+          <b class="error">✕</b> lost{cuts.length > 0 && " (pale: soon lost)"}
+        </li>
+      )}
+      {isOneWay && (
+        <li>
+          <b class="error">┃</b> cut towards the nearer node
+        </li>
+      )}
       {(words.value?.unanswered.length ?? 0) > 0 && (
         <li>
           <span class="client silent">
@@ -72,7 +93,7 @@ export function Legend() {
           {dot(
             colourOf({ type: "", error, term: undefined }, [], palette),
             true,
-          )} {error}
+          )} {ERRORS[error]}
         </li>
       ))}
       {(words.value?.clients.length ?? 0) > 1 && (
@@ -80,7 +101,13 @@ export function Legend() {
           <span class="client">c1</span> client, orange if it waits for long
         </li>
       )}
-      {hasTerms && <li>one colour per term</li>}
+      {hasTerms && (
+        <li>
+          {[1, 2].map((term) => dot(termColours(term, palette.isDark).strong))}
+          {" "}
+          one colour per term
+        </li>
+      )}
       {hasTimers && (
         <li>
           {ring(palette.timer)}

@@ -32,6 +32,7 @@ import {
   togglePlay,
 } from "../page/run.ts";
 import { activeUntil, runOf } from "../runs.ts";
+import { unbroken } from "./unbroken.ts";
 import { Legend } from "./legend.tsx";
 
 /** A punctuation mark after a control. */
@@ -80,13 +81,15 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
         </button>
       </header>
       <h2 id="lesson-title">{lesson.title}</h2>
-      {!isDone.value && <p>{lesson.idea}</p>}
+      {!isDone.value && <p>{unbroken(lesson.idea)}</p>}
       <Guess question={lesson.question} />
       {hasGuessed && (
         <p class="task">
           <b>{isDone.value ? "✓" : "Try it:"}</b>{" "}
           {lesson.task.map((part, i) => {
-            if (typeof part === "string") return part.replace(MARK, "");
+            if (typeof part === "string") {
+              return unbroken(part.replace(MARK, ""));
+            }
             const next = lesson.task[i + 1];
             return (
               <span class="kept" key={`${lesson.id} ${i}`}>
@@ -117,7 +120,7 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
                 : `Answer: ${lesson.question
                   .answers[lesson.question.right]!}. `}
             </b>
-            {lesson.answer}
+            {unbroken(lesson.answer)}
           </p>
           <p class="row">
             {lesson.better !== undefined && (
@@ -154,7 +157,7 @@ function Guess({ question }: { question: Question }) {
   const { text, answers, right } = question;
   return (
     <fieldset class="guess">
-      <legend>{text}</legend>
+      <legend>{unbroken(text)}</legend>
       {answers.map((answer, i) => {
         const isChosen = guess.value === i;
         const mark = !isDone.value

@@ -15,7 +15,8 @@ export function Log({ all, isOwn: isOwnOnly = false }: {
   if (lines.length === 0) {
     return (
       <p class="empty">
-        Nothing yet. <code>console.log</code> in your code writes here.
+        Nothing yet. <code>console.log</code>{" "}
+        in your JavaScript or TypeScript writes here.
       </p>
     );
   }

@@ -15,7 +15,7 @@ import {
 import { regroup } from "../page/regroup.ts";
 import { hold, intervene, refreshPanels, release } from "../page/run.ts";
 import { useFocusInside } from "./focus.ts";
-import { groups } from "./groups.ts";
+import { GROUP_NAMES, groups, MOST_GROUPS } from "./groups.ts";
 import type { Point } from "./geometry.ts";
 import type { Layout } from "./layout.ts";
 import { placeOf } from "./message_place.ts";
@@ -54,7 +54,7 @@ export function Menu({ what }: { what: Selected }) {
       const entries = hasLines.value
         ? linesOf(node.id, at)
         : [...forNode(node, at), {
-          name: "Lines…",
+          name: "Cut one line…",
           action: () => {
             hasLines.value = true;
             menuOpen.value = true;
@@ -131,12 +131,16 @@ function forNode({ id, state }: NodeView, { nodes }: Frame): Entry[] {
       action: { kind: "partition", groups: [all] },
     });
   }
-  if (group?.length === 1 && groups.value.length > 2) {
+  for (const [number, other] of groups.value.slice(0, MOST_GROUPS).entries()) {
+    if (other === group || group?.length === 1 && groups.value.length === 2) {
+      continue;
+    }
     entries.push({
-      name: "Reconnect",
-      action: () => regroup(id, 0),
+      name: `Move to group ${GROUP_NAMES[number]}`,
+      action: () => regroup(id, number),
     });
-  } else if (group?.length !== 1 && nodes.length > 1) {
+  }
+  if (group?.length !== 1 && nodes.length > 1) {
     const number = Math.max(1, groups.value.length);
     entries.push({
       name: "Cut off",
@@ -244,7 +248,6 @@ function Box({ name, said, entries, what, children }: {
       {what.kind !== "link" && (
         <button
           type="button"
-          class="more"
           onClick={() => {
             menuOpen.value = false;
             tab.value = what.kind === "node" ? "nodes" : "messages";
@@ -256,7 +259,7 @@ function Box({ name, said, entries, what, children }: {
             );
           }}
         >
-          Details
+          {what.kind === "node" ? "Details and requests" : "Details"}
         </button>
       )}
     </div>

@@ -7,8 +7,9 @@ import {
   panels,
   select,
   selected,
+  words,
 } from "../page/model.ts";
-import { lookUpSelected, refreshPanels } from "../page/run.ts";
+import { goToMessage, lookUpSelected, refreshPanels } from "../page/run.ts";
 
 export function Messages() {
   const found = panels.value?.messages;
@@ -57,10 +58,19 @@ export function Messages() {
               {found.found === found.all
                 ? `${found.all} messages`
                 : `${found.found} of ${found.all} messages`}
+              {found.rows.some(isHidden) &&
+                ". Clients that aren’t in the picture set the nodes up and test them."}
             </p>
           </>
         ))}
     </div>
+  );
+}
+
+/** Whether a message belongs to a client that the simulator has added. */
+function isHidden({ src, dest }: MessageRow): boolean {
+  return [src, dest].some((id) =>
+    /^c\d/.test(id) && !words.value?.clients.includes(id)
   );
 }
 
@@ -112,7 +122,17 @@ export function Selected() {
     <section class="selected-message" aria-label="Message">
       <p>
         <strong>{type}</strong> {src} → {dest}{" "}
-        <span class="soft">{ms(atMs)}, {stateOf(message)}</span>
+        <span class="soft">{ms(atMs)}, {stateOf(message)}</span>{" "}
+        {message.endedMs !== undefined &&
+          message.endedMs < words.value!.nowMs && (
+          <button
+            type="button"
+            class="link"
+            onClick={() => goToMessage(message)}
+          >
+            Go to that moment
+          </button>
+        )}
       </p>
       <pre tabIndex={0}>{pretty(body)}</pre>
     </section>

@@ -174,6 +174,11 @@ function Things() {
             style={{ left: `${place.x}px`, top: `${place.y}px` }}
           >
             {clients.length === 1 && clients[0] === id ? `client ${id}` : id}
+            {at?.stored?.store === id && (
+              <>
+                : <b>{at.stored.value}</b>
+              </>
+            )}
             {waits && clients.length === 1 &&
               (waits.isLost
                 ? `: ${waits.node} has lost its request`

@@ -1,22 +1,14 @@
 /** The result so far, the nodes, and the selected node. */
-import type { Frame, NodeView, Verdict } from "../frame.ts";
-import { votersIn } from "../page/leadership.ts";
-import { warnings } from "../page/lesson.ts";
-import {
-  codeError,
-  ms,
-  panels,
-  recipe,
-  select,
-  selected,
-  violations,
-} from "../page/model.ts";
+import type { Frame, NodeView } from "../frame.ts";
+import { panels, recipe, select, selected } from "../page/model.ts";
+import { isOpening } from "../page/opening.ts";
 import { regroup } from "../page/regroup.ts";
 import { isReplicated } from "../runs.ts";
-import { Changes, Hash } from "./changes.tsx";
+import { Changes } from "./changes.tsx";
 import { Chart } from "./chart.tsx";
 import { GROUP_NAMES, groupOf, groups } from "./groups.ts";
 import { NodeDetails } from "./node_details.tsx";
+import { Result } from "./result.tsx";
 
 export function Overview({ at }: { at: Frame }) {
   const chosen = selected.value;
@@ -30,98 +22,27 @@ export function Overview({ at }: { at: Frame }) {
       <Nodes at={at} />
       {node && <NodeDetails node={node} at={at} key={node.id} />}
       <Changes />
-      {!node && chart && chart.most > 0 && (
-        <Chart chart={chart} nowMs={at.nowMs} />
-      )}
+      {!node && isOpening.value && <About />}
+      {!node && chart && chart.most > 0 && <Chart chart={chart} at={at} />}
     </div>
   );
 }
 
-/** The maximum number of nodes in a warning. */
-const MOST_WARNINGS = 3;
-
-/** The result of the exercise in one sentence. The library's own checks are folded away. */
-function Result({ at }: { at: Frame }) {
-  const { ended, nowMs, nodes } = at;
-  const verdicts = panels.value?.verdicts ?? [];
-  const broken = verdicts.find(({ outcome }) => outcome === "broken");
-  const hasRequests = !isReplicated(recipe.value);
-  const warned = nodes.flatMap(({ id, shown, counts: { reaped } }) =>
-    warnings.value.some((one) => one.id === id)
-      ? `${id}: ${shown}`
-      : hasRequests && reaped > 0
-      ? `${id}: ${reaped} timed out`
-      : []
-  );
-  const voters = votersIn(at);
-  const haveStarted = nodes.every(({ state }) => state !== "starting");
-  if (!hasRequests && haveStarted && voters <= nodes.length / 2) {
-    warned.unshift(`Only ${voters} of ${nodes.length} nodes can vote`);
-  }
-  if (warned.length > MOST_WARNINGS) {
-    warned.splice(MOST_WARNINGS, Infinity, "…");
-  }
-  const warning = warned.join("; ");
-  const later = violations.value.find(({ atMs }) => atMs >= nowMs);
-  const [kind, sign, sentence] = broken
-    ? ["broken", "✗", broken.said]
-    : codeError.value
-    ? ["broken", "✗", codeError.value.message]
-    : later
-    ? ["warning", "!", `At ${ms(later.atMs)}: ${later.said}`]
-    : ended
-    ? ["holds", "✓", `All checks passed.${warning && ` ${warning}.`}`]
-    : warning
-    ? ["warning", "!", warning]
-    : ["holds", "✓", "No check has failed so far."];
-  const own = verdicts.filter(({ isOwn }) => isOwn);
-  const others = verdicts.filter(({ isOwn }) => !isOwn);
+/** Tells a first visitor what the page is. */
+function About() {
   return (
-    <section
-      class={`result ${kind}`}
-      aria-label="Result"
-    >
+    <section class="about soft" aria-label="About">
       <p>
-        <strong>{sign}</strong> {sentence}
+        This page simulates servers that work together while things fail. These
+        five use Raft, a way to agree on data by electing a leader. Each
+        election begins a new term. Nodes in different groups can’t reach each
+        other.
       </p>
-      <details>
-        <summary>Checks</summary>
-        <Verdicts verdicts={own} />
-        <details>
-          <summary>{others.length} checks of the library</summary>
-          <Verdicts verdicts={others} />
-          <Hash />
-        </details>
-      </details>
+      <p>
+        They are written with Gyre, a TypeScript library for such nodes. Under
+        “Code”, you can write your own, also for the Gossip Glomers challenges.
+      </p>
     </section>
-  );
-}
-
-const SIGNS: Record<Verdict["outcome"], string> = {
-  holds: "✓",
-  broken: "✗",
-  unknown: "?",
-};
-const SAID: Record<Verdict["outcome"], string> = {
-  holds: "passes so far",
-  broken: "failed",
-  unknown: "not decided yet",
-};
-
-function Verdicts({ verdicts }: { verdicts: readonly Verdict[] }) {
-  return (
-    <ul class="verdicts">
-      {verdicts.map(({ name, outcome, text }, i) => (
-        <li key={`${name} ${i}`} class={outcome}>
-          <span class="sign" role="img" aria-label={SAID[outcome]}>
-            {SIGNS[outcome]}
-          </span>
-          <span>
-            <b>{name}</b>: {text}
-          </span>
-        </li>
-      ))}
-    </ul>
   );
 }
 

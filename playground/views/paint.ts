@@ -113,15 +113,18 @@ function paintLinks(
   for (const link of links) if (isGone(link)) line(link.a, link.b);
   ctx.stroke();
   ctx.setLineDash([]);
-  ctx.lineWidth = 2;
+  ctx.lineWidth = 3;
   for (const { a, b, cut: [there, back] } of links.filter(isCut)) {
     const [from, to] = [places.get(a)!, places.get(b)!];
-    // A link that is cut one way has its cross near the receiver.
+    // A link that is cut one way has its bar near the receiver.
     const part = there && back ? 0.5 : there ? 0.72 : 0.28;
-    cross(ctx, {
-      x: from.x + (to.x - from.x) * part,
-      y: from.y + (to.y - from.y) * part,
-    }, 4.5);
+    const [dx, dy] = [to.x - from.x, to.y - from.y];
+    const [x, y] = [from.x + dx * part, from.y + dy * part];
+    const across = 8 / Math.hypot(dx, dy);
+    ctx.beginPath();
+    ctx.moveTo(x - dy * across, y + dx * across);
+    ctx.lineTo(x + dy * across, y - dx * across);
+    ctx.stroke();
   }
 }
 
@@ -374,14 +377,20 @@ function paintFlying(
   const { frame, scale, palette, types, marked } = picture;
   // Copying an image to whole pixels is twice as fast.
   const whole = (px: number) => Math.round(px * scale) / scale;
-  // Where terms have colours, other messages have none.
+  // Where terms have colours, types have none.
   const hasTerms = frame.nodes.some(({ term }) => term !== undefined);
   for (const { message, at } of flying) {
-    const isPlain = hasTerms && message.term === undefined && !message.error;
-    const colour = isPlain ? palette.ink : colourOf(message, types, palette);
+    const { src, dest, error } = message;
     // As the boxes of clients, so that it doesn't seem to come from a node on its way.
-    const isSquare = frame.clients.includes(message.src) ||
-      frame.clients.includes(message.dest);
+    const isSquare = frame.clients.includes(src) ||
+      frame.clients.includes(dest);
+    const term = message.term ??
+      (hasTerms && !isSquare && !error
+        ? frame.nodes.find(({ id }) => id === src)?.term
+        : undefined);
+    const colour = hasTerms && term === undefined && !error
+      ? palette.ink
+      : colourOf({ ...message, term }, types, palette);
     const dot = dotOf(
       colour,
       palette.ground,

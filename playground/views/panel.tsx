@@ -22,7 +22,7 @@ const TABS: readonly (readonly [PanelTab, string])[] = [
   ["nodes", "Overview"],
   ["messages", "Messages"],
   ["diagram", "Diagram"],
-  ["logs", "Raft"],
+  ["logs", "Raft logs"],
   ["log", "Log"],
   ["code", "Code"],
 ];
@@ -32,9 +32,9 @@ export function Panel() {
     tab.value = next;
     refreshPanels();
   };
-  const tabs = TABS.filter(([id]) =>
-    id !== "logs" || isReplicated(recipe.value)
-  );
+  // Next to Raft's logs, the nodes' output would be mistaken for them.
+  const unused = isReplicated(recipe.value) ? "log" : "logs";
+  const tabs = TABS.filter(([id]) => id !== unused || id === tab.value);
   return (
     <section class="panel" aria-label="Details">
       <Tabs name="Details" tabs={tabs} chosen={tab.value} choose={choose}>

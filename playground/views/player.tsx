@@ -7,7 +7,6 @@ import {
   ms,
   panels,
   playing,
-  reachedBeforeMs,
   reachedMs,
   soughtMs,
   speed,
@@ -19,9 +18,6 @@ import { writeAddressSoon } from "../page/links.ts";
 import { back, goToViolation, seek, step, togglePlay } from "../page/run.ts";
 import { goTo, textOf, timeOf } from "./changes.tsx";
 import { BACK, PAUSE, PLAY, START, STEP } from "./icons.tsx";
-
-/** The lengths of the time line, in s. It grows with the run. */
-const LENGTHS = [5, 10, 20, 40, 60, 120, 240, 600, 1200, 3600, 36_000];
 
 /** Formats a speed. */
 function speedText(factor: number): string {
@@ -105,6 +101,8 @@ interface Mark {
   atMs: number;
   untilMs: number;
   text: string;
+  /** The words on a fault's bar. */
+  label?: string;
   go: () => void;
 }
 
@@ -128,6 +126,7 @@ function marks(): Mark[] {
       kind: "fault",
       atMs,
       untilMs: Math.min(untilMs, reachedMs.value),
+      label: text,
       text: `${text} from ${ms(atMs)}${
         untilMs === Infinity ? "" : ` to ${ms(untilMs)}`
       }`,
@@ -143,22 +142,23 @@ function marks(): Mark[] {
   ].sort((a, b) => a.atMs - b.atMs);
 }
 
+/** The part of the time line that a label needs, in %. */
+const LABEL_ROOM = 11;
+
 function TimeLine() {
   const at = words.value;
   const nowMs = at?.nowMs ?? 0;
   const marked = marks();
   const moments = marked.filter(({ atMs }, i) => marked[i + 1]?.atMs !== atMs);
-  const neededMs = 1.1 * Math.max(
-    reachedMs.value,
-    reachedBeforeMs.value,
-    nowMs,
-    marked.at(-1)?.atMs ?? 0,
-  );
-  const length = LENGTHS.find((s) => s * 1000 >= neededMs) ?? neededMs / 1000;
-  const endMs = Math.ceil(
-    Math.min(length * 1000, Math.max(at?.endMs ?? Infinity, reachedMs.value)),
-  );
-  const part = (atMs: number) => Math.min(100, 100 * atMs / endMs);
+  const endMs = Math.max(at?.endMs ?? 1, reachedMs.value);
+  // Places grow with the root of the time: the first seconds, which people watch, get more room.
+  const part = (atMs: number) => Math.min(100, 100 * Math.sqrt(atMs / endMs));
+  /** Whether no other label follows soon after a time. */
+  const hasRoom = (fromMs: number) =>
+    part(fromMs) < 100 - LABEL_ROOM &&
+    marked.filter(({ label, atMs }) =>
+        label && atMs >= fromMs && part(atMs) < part(fromMs) + LABEL_ROOM
+      ).length === 1;
   /** The border between two moments. A click goes to the nearer one. */
   const middle = (i: number) => {
     const [before, after] = [moments[i - 1], moments[i]];
@@ -172,24 +172,28 @@ function TimeLine() {
         aria-label="Time in the run"
         aria-valuetext={ms(nowMs)}
         min={0}
-        max={endMs}
-        step={1}
-        value={Math.round(soughtMs.value ?? nowMs)}
+        max={Math.sqrt(endMs)}
+        step="any"
+        value={Math.sqrt(soughtMs.value ?? nowMs)}
         disabled={at === undefined}
-        onInput={(event) => seek({ atMs: Number(event.currentTarget.value) })}
+        onInput={(event) =>
+          seek({ atMs: Math.round(event.currentTarget.valueAsNumber ** 2) })}
       />
       <div class="marks">
-        {marked.map(({ kind, atMs, untilMs, text, go }, i) => (
+        {at && <small class="last">{Math.round(endMs / 1000)} s</small>}
+        {marked.map(({ kind, atMs, untilMs, text, label, go }, i) => (
           <span
             key={i}
             class={kind}
             title={text}
             style={{ left: `${part(atMs)}%`, right: `${100 - part(untilMs)}%` }}
             onClick={go}
-          />
+          >
+            {label && hasRoom(atMs) && <small>{label}</small>}
+          </span>
         ))}
         {moments.map(({ atMs, text, go }, i) => {
-          const left = part(atMs);
+          const [left, before, after] = [part(atMs), middle(i), middle(i + 1)];
           return (
             <button
               key={i}
@@ -197,8 +201,8 @@ function TimeLine() {
               aria-label={`Go to ${text}`}
               title={text}
               style={{
-                left: `max(${left}% - 13px, ${middle(i)}%)`,
-                right: `max(${100 - left}% - 13px, ${100 - middle(i + 1)}%)`,
+                left: edge(left, before, after),
+                right: edge(100 - left, 100 - after, 100 - before),
               }}
               onClick={go}
             />
@@ -207,6 +211,14 @@ function TimeLine() {
       </div>
     </div>
   );
+}
+
+/**
+ * Returns one edge of a mark's button, which is 26 px wide if its neighbours leave room.
+ * All places are in % from that side.
+ */
+function edge(mark: number, near: number, far: number): string {
+  return `max(min(${mark}% - 13px, ${far}% - 26px), ${near}%)`;
 }
 
 /** The simulated time. It changes slowly enough to be readable. */

@@ -11,6 +11,10 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
   const indexes = Array.from({ length: last - first + 1 }, (_, i) => first + i);
   return (
     <div class="stack">
+      <p class="soft">
+        Each node keeps a log of all changes to the data. The leader commits an
+        entry once most nodes have it.
+      </p>
       <div class="table logs" tabIndex={0}>
         <table>
           <caption class="hidden">

@@ -15,6 +15,8 @@ import {
 } from "../page/model.ts";
 import { closedFor, firstLeader, type Opening } from "../page/opening.ts";
 import { changeInterventions, intervene, togglePlay } from "../page/run.ts";
+import { newClient } from "../lessons/lesson.ts";
+import { newValue } from "./requests.ts";
 import { Do, NextLesson, nextLesson } from "./do.tsx";
 
 export function RaftStory({ at }: { at: Opening }) {
@@ -26,8 +28,9 @@ export function RaftStory({ at }: { at: Opening }) {
     case "crash":
       return (
         <p>
-          Five nodes keep the data of one client. {at.leader} leads them.{" "}
-          {coming > 0
+          Five simulated servers, or nodes, keep a client’s data. {at.leader}
+          {" "}
+          leads them. {coming > 0
             ? (
               <>
                 Your earlier changes will be repeated.{" "}
@@ -44,7 +47,7 @@ export function RaftStory({ at }: { at: Opening }) {
         <p>
           {at.lost && `${at.lost.node} is ${at.lost.how}. `}
           {at.leader} still reaches most nodes, so there is no election.{" "}
-          {at.lost ? <Mend lost={at.lost} /> : <Connect />}
+          {at.lost ? <Mend lost={[at.lost]} /> : <Connect />}
           {firstLeader.value && (
             <>
               {" or "}
@@ -74,11 +77,11 @@ export function RaftStory({ at }: { at: Opening }) {
           disk. <Do act={undoLastCrash}>Undo the last crash</Do>
         </p>
       );
-    case "paused":
+    case "stopped":
       return (
         <p>
           A leader needs {neededVotes()} votes, and too few nodes can vote.{" "}
-          <Do act={() => resume(at.nodes)}>Resume {listed(at.nodes)}</Do>
+          <Mend lost={at.nodes} />
         </p>
       );
     case "split":
@@ -101,7 +104,7 @@ export function RaftStory({ at }: { at: Opening }) {
           {at.old !== undefined
             ? `${at.old} still believes that it leads, until it hears from ${at.leader}, the leader of term ${at.term}.`
             : at.isNew
-            ? `${at.leader} leads now, and the others take over its log. Entries that differ are replaced, and recent requests are sent again.`
+            ? `${at.leader} leads now, and the others take over its log. Entries that differ are replaced. Nodes send their unanswered requests to it again.`
             : `${at.leader} still leads, and sends the others what they have missed.`}
           {" "}
           <Next />
@@ -110,19 +113,58 @@ export function RaftStory({ at }: { at: Opening }) {
     case "restarted":
       return (
         <p>
-          {at.node}{" "}
-          keeps nothing on disk, so it has lost its memory. It joins as a
-          follower, and gets the data from {at.leader}. <Next />
+          {recipe.value.hasDisks
+            ? `${at.node} has read its log from its disk, and follows ${at.leader}, which sends it what it has missed.`
+            : `${at.node} keeps nothing on disk, so it has lost its memory. It joins as a follower, and gets the data from ${at.leader}.`}
+          {" "}
+          <Next />
         </p>
       );
     case "elected":
       return (
         <p>
           {at.leader} got {neededVotes()} votes, and leads now, in term{" "}
-          {at.term}. {at.lost ? <Offers lost={at.lost} /> : <Next />}
+          {at.term}. {at.lost === undefined
+            ? <Next />
+            : at.lost.how === "cut off"
+            ? <OldLeader node={at.lost.node} />
+            : <Offers lost={at.lost} />}
         </p>
       );
   }
+}
+
+/** Says what has become of a leader that is cut off. */
+function OldLeader({ node }: { node: string }) {
+  const { role } = words.value!.nodes.find(({ id }) => id === node)!;
+  const { value: list } = interventions;
+  const last = list.at(-1)!;
+  // Only at that moment does the node still take a write into its log.
+  const write = async () => {
+    const value = Number(
+      newValue(recipe.value.options.operations ?? 100, list),
+    );
+    const operation = { f: "write", key: 0, value };
+    const client = newClient(words.value!);
+    const ask = { kind: "ask", client, node, operation } as const;
+    tab.value = "logs";
+    await changeInterventions([...list, { ...ask, atMs: last.atMs! + 1 }]);
+  };
+  const canWrite = recipe.value.workload === "lin-kv" && last.kind !== "ask";
+  return (
+    <>
+      {role === "leader"
+        ? `${node} still believes that it leads. `
+        : `${node} has stopped leading, as most nodes didn’t answer. `}
+      {canWrite && (
+        <>
+          <Do act={write}>What if it had got a write?</Do>
+          {" "}
+        </>
+      )}
+      <Connect />
+    </>
+  );
 }
 
 function electionText(
@@ -160,15 +202,10 @@ function neededVotes(): string {
   return NUMBERS[count] ?? String(count);
 }
 
-/** Continues several nodes. */
-async function resume(nodes: readonly string[]): Promise<void> {
-  for (const node of nodes) await intervene({ kind: "resume", node });
-  if (!playing.value) togglePlay();
-}
-
-/** Makes an intervention, and plays, so that its effect is visible. */
-async function change(action: InterventionAction): Promise<void> {
-  if (await intervene(action) && !playing.value) togglePlay();
+/** Makes interventions, and plays, so that their effect is visible. Logs would change too soon to be seen. */
+async function change(...actions: InterventionAction[]): Promise<void> {
+  for (const action of actions) if (!await intervene(action)) return;
+  if (!playing.value && tab.value !== "logs") togglePlay();
 }
 
 /** Removes the last crash, and the restarts of its node after it. */
@@ -211,16 +248,28 @@ function Connect() {
   );
 }
 
-/** Brings a node back. */
-function Mend({ lost: { node, how } }: { lost: Loss }) {
-  if (how === "cut off") return <Connect />;
-  const [name, action]: [string, InterventionAction] = how === "down"
-    ? ["Restart", { kind: "restart", node }]
-    : how === "paused"
-    ? ["Resume", { kind: "resume", node }]
-    : ["Speed up", { kind: "slow", node, messageMs: 0 }];
-  return <Do act={() => change(action)}>{name} {node}</Do>;
+/** Brings nodes back. */
+function Mend({ lost }: { lost: readonly Loss[] }) {
+  if (lost[0]!.how === "cut off") return <Connect />;
+  const actions = lost.map(({ node, how }): InterventionAction =>
+    how === "slow"
+      ? { kind: "slow", node, messageMs: 0 }
+      : { kind: how === "down" ? "restart" : "resume", node }
+  );
+  const [kind, other] = new Set(actions.map(({ kind }) => kind));
+  return (
+    <Do act={() => change(...actions)}>
+      {other ? "Bring back" : VERBS[kind!]}{" "}
+      {listed(lost.map(({ node }) => node))}
+    </Do>
+  );
 }
+
+const VERBS: Readonly<Record<string, string>> = {
+  restart: "Restart",
+  resume: "Resume",
+  slow: "Speed up",
+};
 
 /** The ways to go on after an election. */
 function Offers({ lost }: { lost: Loss }) {
@@ -231,7 +280,7 @@ function Offers({ lost }: { lost: Loss }) {
   };
   return (
     <>
-      <Mend lost={lost} />
+      <Mend lost={[lost]} />
       {nextLesson.value && ", "}
       <NextLesson isInside />
       {" or "}

@@ -1,6 +1,7 @@
 /** A form that sends a client's request to a node. */
 import { signal, useSignal } from "@preact/signals";
 import type { Frame } from "../frame.ts";
+import { newClient } from "../lessons/lesson.ts";
 import { frame, interventions, panels, recipe, words } from "../page/model.ts";
 import { intervene } from "../page/run.ts";
 import { homeOf } from "./layout.ts";
@@ -156,6 +157,5 @@ function freeClient(
     waitingClients.every((one) => one.id !== id) &&
     (homeOf(id, ids, homes) === node || isOnly && !(id in homes))
   );
-  return free ??
-    `c${1 + Math.max(0, ...clients.map((id) => Number(id.slice(1))))}`;
+  return free ?? newClient({ clients });
 }

@@ -13,10 +13,17 @@ import {
 } from "../page/files.ts";
 import { showLesson } from "../page/lesson.ts";
 import { addEntry, ownLesson } from "../page/links.ts";
-import { drawer, settings } from "../page/model.ts";
+import { drawer, settings, tab } from "../page/model.ts";
 import { kindsOf } from "./faults.ts";
 import { begin, togglePlay } from "../page/run.ts";
-import { baseOf, OPENING, runOf, WORKLOADS } from "../runs.ts";
+import {
+  baseOf,
+  OPENING,
+  runOf,
+  TEXTBOOK,
+  titleOf,
+  WORKLOADS,
+} from "../runs.ts";
 import { useFocusInside } from "./focus.ts";
 
 const DISTRIBUTIONS: readonly Latency["distribution"][] = [
@@ -84,9 +91,11 @@ export function SetupDrawer() {
     const next = { workload: workload.value, options: draft.value };
     if (node === undefined) openFile(isSame ? file.value : usual);
     else openFor(node, next.workload);
+    // The user has yet to write it.
+    if (node !== undefined && !isStored(node.id)) tab.value = "code";
     await begin({
       ...next,
-      ...node === undefined ? { isCalm: true } : { source: node.code },
+      ...node === undefined ? TEXTBOOK : { source: node.code },
     });
     togglePlay();
   };
@@ -105,7 +114,7 @@ export function SetupDrawer() {
         }}
       >
         <label class="stacked">
-          Requests
+          Workload
           <select
             value={workload}
             onChange={({ currentTarget: { value } }) => {
@@ -118,7 +127,7 @@ export function SetupDrawer() {
           >
             {WORKLOADS.map((name) => (
               <option key={name} value={name}>
-                {name === "lin-kv" ? "lin-kv (key-value)" : name}
+                {titleOf(name)}
               </option>
             ))}
           </select>
@@ -163,7 +172,7 @@ export function SetupDrawer() {
           change={(operations) => set({ operations })}
         />
         <NumberField
-          label="Requests spread over, s"
+          label="Duration, s"
           value={(options.durationMs ?? 10_000) / 1000}
           max={600}
           change={(s) => set({ durationMs: s * 1000 })}

@@ -1,7 +1,7 @@
 /** Notices a message that nodes pass on to each other without end. */
 import { canonical } from "../../lib/util/canonical.ts";
 import type { Failure } from "../failure.ts";
-import type { TraceEvent } from "./recorder.ts";
+import type { TraceEvent } from "./trace_event.ts";
 
 /** The number of times that a node passes on the same message, from which it will hardly stop. */
 const ROUNDS = 4;

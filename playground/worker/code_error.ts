@@ -17,6 +17,7 @@ import {
   unheardIn,
 } from "./own_handlers.ts";
 import { wrongFieldIn } from "./wrong_field.ts";
+import { wrongMemberIn } from "./wrong_member.ts";
 
 /** The number of messages in flight per node that is reported. */
 export const FLOOD = 150;
@@ -51,6 +52,10 @@ export function codeErrorIn(
   const { simulation: { history }, log, trace } = playback;
   const { nowMs, events } = snapshot;
   const { lastError, problems, fields } = known;
+  const hasTrouble =
+    (lastError ?? known.rejection ?? problems[0] ?? known.circle) !== undefined;
+  const misspelt = hasTrouble ? wrongMemberIn(script) : undefined;
+  if (misspelt !== undefined) return misspelt;
   if (lastError !== undefined) {
     const error = placeHandler(lastError, script);
     const wrong = wrongFieldIn([error.message], fields, script);

@@ -4,7 +4,7 @@ import { hastyReadIn } from "./hasty_read.ts";
 import { lostAdditionIn } from "./lost_addition.ts";
 import { noNumberIn } from "./no_number.ts";
 import { readsOldIn } from "./old_read.ts";
-import type { TraceEvent } from "./recorder.ts";
+import type { TraceEvent } from "./trace_event.ts";
 
 /**
  * Returns a sentence about the probable cause; `undefined` if nothing is known.

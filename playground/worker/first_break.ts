@@ -11,6 +11,8 @@ export interface FirstBreak {
   /** A sentence about it, and its cause. */
   said: string;
   cause: string;
+  /** The number of a lost message that has caused it. */
+  lost: number | undefined;
   step: number;
   /** The number of the first trace event of the step. */
   event: number;
@@ -64,14 +66,23 @@ export async function goToFirstBreak(
   const warning = playback.log.find((entry) =>
     entry.level === "warn" && entry.atMs <= atMs
   )?.text;
+  const { text: missing, lost } = lostValueIn(finding, history, trace) ?? {};
   const hint = (finding.check === "counter" ? counterHint(trace) : undefined) ??
-    lostValueIn(finding, history, trace) ??
+    missing ??
     (warning && `The log warns: ${warning}`);
   const text = causeOf(finding, history, trace);
   const cause = hint === undefined
     ? text
-    : `${text.replace(/\.$/, "")}. ${hint}`;
-  return { finding, said: saidOf(finding, history), cause, step, event, atMs };
+    : missing ?? `${text.replace(/\.$/, "")}. ${hint}`; // it names the node and the value, too
+  return {
+    finding,
+    said: saidOf(finding, history),
+    cause,
+    lost,
+    step,
+    event,
+    atMs,
+  };
 }
 
 /** Whether an operation ends in some lines of the trace. */

@@ -1,6 +1,6 @@
 /** Notices nodes that overwrite a stored sum after a restart. */
 import { STORED } from "../../lib/maelstrom/services.ts";
-import { STORE, type TraceEvent } from "./recorder.ts";
+import { STORE, type TraceEvent } from "./trace_event.ts";
 
 /**
  * Explains the first write of a node that replaces a stored sum by a smaller one, as

@@ -37,6 +37,7 @@ export interface Beside {
   firstBreak?: FirstBreak | undefined;
   /** The receivers that are neither nodes nor clients. */
   services: readonly string[];
+  stored?: Frame["stored"];
   /** The ids of the clients to show. */
   clients: readonly string[];
   /** The messages that were lost since the last frame. */
@@ -75,6 +76,7 @@ export function frameOf(snapshot: Snapshot, beside: Beside): Frame {
       gaveUp && beside.clients.includes(id)
     ).map(({ id }) => id),
     services: beside.services,
+    stored: beside.stored,
     flying: snapshot.messages.map((message) => flying(message, snapshot)),
     lost: beside.lost,
     callbacksEnded: nodes.flatMap(({ id: node, ended }) =>
@@ -170,9 +172,13 @@ function delayOf(
   return last;
 }
 
-/** Returns the term in a message's body. */
-export function termOf({ term }: Body): number | undefined {
-  return typeof term === "number" ? term : undefined;
+/** Returns the term in which a message was sent. */
+export function termOf(
+  { term, preVote, voteGranted }: Body,
+): number | undefined {
+  if (typeof term !== "number") return undefined;
+  // Raft's trial is about the next term, which has not begun.
+  return preVote === true && voteGranted !== false ? term - 1 : term;
 }
 
 function nodeView(

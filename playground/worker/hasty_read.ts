@@ -1,5 +1,5 @@
 /** Notices nodes that answer a client although they have just asked a store. */
-import { STORE, type TraceEvent } from "./recorder.ts";
+import { STORE, type TraceEvent } from "./trace_event.ts";
 
 /** A client's request that a node has just got. */
 interface Request {

@@ -54,5 +54,14 @@ function textOf({ members, command }: Entry): string {
   if (members) return `the members are ${members.map(serverOf).join(", ")}`;
   if (command === undefined) return "a new leader begins";
   const { command: asked } = command as SessionCommand;
-  return beginningOf(JSON.stringify(asked), MOST_SHOWN);
+  const { type, key, value, from, to } = asked as Record<string, unknown>;
+  const [name, written, old, next] = [key, value, from, to].map((one) =>
+    JSON.stringify(one)
+  );
+  const text = type === "write"
+    ? `write ${written} to key ${name}`
+    : type === "cas"
+    ? `set key ${name} to ${next} if it is ${old}`
+    : JSON.stringify(asked);
+  return beginningOf(text, MOST_SHOWN);
 }

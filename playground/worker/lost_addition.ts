@@ -1,5 +1,5 @@
 /** Finds an addition that a later write has overwritten in a store that the nodes share. */
-import { STORE, type TraceEvent } from "./recorder.ts";
+import { STORE, type TraceEvent } from "./trace_event.ts";
 
 /** An addition that was overwritten. */
 export interface LostAddition {

@@ -1,12 +1,18 @@
 /** Explains a value that a node lacks: it has restarted, the message was lost, or the handler that got it has stopped. */
 import type { Finding, HistoryEntry } from "../../lib/sim/mod.ts";
-import type { TraceEvent } from "./recorder.ts";
+import type { TraceEvent } from "./trace_event.ts";
 
 /** The first value that a node lacks, and the node, in the text of a check. */
 const LACKS =
   / contains (\S+), but (n\d+)'s|^(n\d+)'s .*is missing \d+ of \d+ \w+: ([^,]+)/;
 /** The error of a handler whose request to another node had no reply. */
 const TIMEOUT = /no reply from n\d+ within [\d.]+ ms/;
+
+/** A hint, and the number of the lost message that it is about. */
+export interface LostValue {
+  text: string;
+  lost?: number;
+}
 
 /**
  * Returns the hint; `undefined` if nothing is known.
@@ -19,7 +25,7 @@ export function lostValueIn(
   { text }: Pick<Finding, "text">,
   history: readonly HistoryEntry[],
   trace: readonly string[],
-): string | undefined {
+): LostValue | undefined {
   const [, one, there, here, other] = LACKS.exec(text) ?? [];
   const [element, node] = [one ?? other, there ?? here];
   if (element === undefined) return undefined;
@@ -29,21 +35,33 @@ export function lostValueIn(
     ) ?? {};
   const restartMs = restartOf(node!, trace);
   if (restartMs !== undefined && restartMs > invokedAt) {
-    return `${node} restarted at ${
-      Math.round(restartMs)
-    } ms, and forgot ${element}. The others must send it again. No client repeats earlier requests such as topology`;
+    return {
+      text: `${node} restarted at ${
+        Math.round(restartMs)
+      } ms, and forgot ${element}. The others must send it again. No client repeats earlier requests such as topology`,
+    };
   }
-  const sender = senderOf(element, node!, trace);
-  if (sender !== undefined) {
-    return `A message of ${sender} with ${element} to ${node} was lost. Send it again until ${node} answers`;
+  const message = lostWith(element, node!, trace);
+  if (message !== undefined) {
+    const { src, m: lost, t, why } = message;
+    const where = why === "partition" ? " in a partition" : "";
+    return {
+      text: `${src} sent ${element} to ${node} at ${
+        Math.round(t)
+      } ms, but the message was lost${where}. Send it again until ${node} answers`,
+      lost: lost!,
+    };
   }
   const entry = history.find(({ f, value, error = "" }) =>
     f === "add" && JSON.stringify(value) === element && TIMEOUT.test(error)
   );
   return entry &&
-    `${entry.node} got ${element}, but its handler stopped at an error: ${
-      TIMEOUT.exec(entry.error!)![0]
-    }. So its later lines didn't run. Catch the error, and try again`;
+    {
+      text:
+        `${entry.node} got ${element}, but its handler stopped at an error: ${
+          TIMEOUT.exec(entry.error!)![0]
+        }. So its later lines didn't run. Catch the error, and try again`,
+    };
 }
 
 /** Returns the time of a node's last restart, in ms. */
@@ -56,26 +74,29 @@ function restartOf(node: string, trace: readonly string[]): number | undefined {
     : (JSON.parse(starts.at(-1)!) as TraceEvent).t;
 }
 
-/** Returns the node whose message with a value has not reached another node. */
-function senderOf(
+/** Returns the first message with a value that has not reached a node, and the reason. */
+function lostWith(
   element: string,
   node: string,
   trace: readonly string[],
-): string | undefined {
-  const lost = new Set(
+): TraceEvent | undefined {
+  const lost = new Map(
     trace.filter((line) => line.includes('"e":"lost"'))
-      .map((line) => (JSON.parse(line) as TraceEvent).m),
+      .map((line): TraceEvent => JSON.parse(line)).map((
+        { m, why },
+      ) => [m, why!]),
   );
   const value = new RegExp(`[:[,]${RegExp.escape(element)}[\\],}]`);
   for (const line of trace) {
     if (!line.includes(`"dest":"${node}"`) || !value.test(line)) continue;
-    const { e, m, src, body }: TraceEvent = JSON.parse(line);
+    const event: TraceEvent = JSON.parse(line);
+    const { e, m, src, body } = event;
     const isNews = e === "send" && /^n\d/.test(src!) && lost.has(m) &&
       Object.entries(body!).some(([name, field]) =>
         !/^(msg_id|in_reply_to)$/.test(name) &&
         value.test(`[${JSON.stringify(field)}]`)
       );
-    if (isNews) return src;
+    if (isNews) return { ...event, why: lost.get(m)! };
   }
   return undefined;
 }

@@ -3,7 +3,7 @@ import { STORED } from "../../lib/maelstrom/services.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
 import { updateLine } from "./own_handlers.ts";
-import { STORE, type TraceEvent } from "./recorder.ts";
+import { STORE, type TraceEvent } from "./trace_event.ts";
 
 /** The number of the latest trace lines to look at. */
 export const LINES = 2000;

@@ -1,5 +1,5 @@
 /** Notices nodes that store no number where a sum should be. */
-import { STORE, type TraceEvent } from "./recorder.ts";
+import { STORE, type TraceEvent } from "./trace_event.ts";
 
 /**
  * Explains the first request to store `null` or nothing; `undefined` if there is none.

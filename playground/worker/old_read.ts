@@ -1,6 +1,6 @@
 /** Notices reads of old values from `seq-kv`, which may return them. */
 import { ErrorCode } from "../../lib/util/errors.ts";
-import type { TraceEvent } from "./recorder.ts";
+import type { TraceEvent } from "./trace_event.ts";
 
 const STORE = "seq-kv";
 

@@ -2,7 +2,7 @@
 import type { HistoryEntry } from "../../lib/sim/mod.ts";
 import { baseType, isReply } from "../../lib/sim/trace/colours.ts";
 import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
-import type { Elected, Lost } from "../frame.ts";
+import type { Elected, Frame, Lost } from "../frame.ts";
 import type {
   Chart,
   Fate,
@@ -11,45 +11,12 @@ import type {
   PastFault,
 } from "../panels.ts";
 import { errorOf } from "./error_of.ts";
+import { StoredNumber } from "./stored_number.ts";
 import { beginningOf } from "./text.ts";
+import type { TraceEvent } from "./trace_event.ts";
 
 /** The maximum number of messages and log lines to show. */
 export const ROWS = 200;
-
-/** A service with keys that all nodes share. */
-export const STORE = /^(?:lin|seq|lww)-kv$/;
-
-/** The fields of trace lines that the page uses. */
-export interface TraceEvent {
-  t: number;
-  e: string;
-  m?: number;
-  src?: string;
-  dest?: string;
-  body?: {
-    type: string;
-    msg_id?: number;
-    in_reply_to?: number;
-    code?: unknown;
-    term?: unknown;
-    /** The fields of requests to services with keys, and of their replies. */
-    key?: unknown;
-    value?: unknown;
-    to?: unknown;
-  };
-  node?: string;
-  id?: number;
-  /** The outcome of an RPC. */
-  how?: string;
-  /** The error of a client's request. */
-  error?: string;
-  fault?: number;
-  kind?: string;
-  why?: string;
-  garbled?: boolean;
-  /** By receiver: the senders that a partition cuts off. */
-  drops?: Readonly<Record<string, readonly string[]>>;
-}
 
 /** The end of a message, or of one of its copies. */
 interface End {
@@ -97,6 +64,7 @@ export class Recorder {
   #told: Map<string, number> = new Map();
   /** The names of the fields that were sent to nodes, by the type of the message. */
   #fields: Map<string, Set<string>> = new Map();
+  #stored = new StoredNumber();
   #sent: Sent[] = [];
   /** The leaders of Raft, with the lines of their first messages. */
   #elected: (Elected & { line: number })[] = [];
@@ -126,6 +94,7 @@ export class Recorder {
     this.#pending = new Map();
     this.#faults = new Map();
     this.#fields = new Map();
+    this.#stored = new StoredNumber();
     this.#sent = [];
     this.#elected = [];
     this.#lost = [];
@@ -151,6 +120,12 @@ export class Recorder {
   fields(): ReadonlyMap<string, ReadonlySet<string>> {
     this.#readOn();
     return this.#fields;
+  }
+
+  /** Returns the number in a store after the first lines. */
+  stored(lines: number): Frame["stored"] {
+    this.#readOn();
+    return this.#stored.after(lines);
   }
 
   /** Returns the last two leaders of Raft in the first lines. */
@@ -181,7 +156,7 @@ export class Recorder {
     const rows: MessageRow[] = [];
     const wanted = filter.toLowerCase()
       .replace(/([:,])\s+/g, "$1") // as in the trace
-      .split(/\s+/).filter(Boolean);
+      .split(/\s+/).filter(Boolean).map(patternOf);
     let found = 0;
     let all = 0;
     for (let m = this.#sent.length - 1; m >= 0; m--) {
@@ -194,7 +169,7 @@ export class Recorder {
         const text = `${line.slice(line.indexOf('"src"'))} ${
           end?.fate ?? ON_ITS_WAY
         } ${end?.why ?? ""}`.toLowerCase();
-        if (!wanted.every((word) => text.includes(word))) continue;
+        if (!wanted.every((word) => word.test(text))) continue;
       }
       found++;
       if (rows.length < most) rows.push(this.#row(m, lines, BODY_SHOWN));
@@ -353,6 +328,7 @@ export class Recorder {
     const { e, t, m, node, id, fault, why } = event;
     switch (e) {
       case "send":
+        this.#stored.take(event, line);
         return this.#takeSent(event, line);
       case "recv":
         return this.#end(m!, {
@@ -464,4 +440,11 @@ function endOf({ ends }: Sent, lines: number): End | undefined {
 /** Returns the names within the first lines. */
 function known(since: ReadonlyMap<string, number>, lines: number): string[] {
   return [...since].filter(([, line]) => line < lines).map(([what]) => what);
+}
+
+/** Returns the pattern for a word of a filter. A number is neither a part of another one, nor the id of a message. */
+function patternOf(word: string): RegExp {
+  const before = /^\d+$/.test(word) ? '(?<!\\w|"msg_id":|"in_reply_to":)' : "";
+  const after = /\d$/.test(word) ? "(?!\\d)" : "";
+  return new RegExp(before + RegExp.escape(word) + after);
 }

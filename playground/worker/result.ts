@@ -1,6 +1,6 @@
 /** Says in plain words what a check has found. */
 import type { Finding, HistoryEntry, Violation } from "../../lib/sim/mod.ts";
-import type { TraceEvent } from "./recorder.ts";
+import type { TraceEvent } from "./trace_event.ts";
 
 /** What a failed check means, by its name. */
 const MEANINGS: Readonly<Record<string, string>> = {
@@ -142,10 +142,10 @@ export function causeOf(
   );
   if (got.length === 2) {
     return got.map((entry) => {
-      const { process, node, completedAt } = entry;
+      const { node, completedAt } = entry;
       const source = sourceOf(entry, id!, trace);
       const from = source === node ? node : `${source} through ${node}`;
-      return `${process.split(".")[0]} got ${id} from ${from} at ${
+      return `${clientOf(entry)} got ${id} from ${from} at ${
         Math.round(completedAt)
       } ms.`;
     }).join(" ");
@@ -172,7 +172,15 @@ export function causeOf(
     JSON.stringify(value ?? null)
   );
   if (written === seen) return plain(text, history);
-  return `${write.node} wrote ${written} to key ${key}. After that, ${read.node} read ${seen}.`;
+  return `${
+    clientOf(write)
+  } wrote ${written} to key ${key} through ${write.node}. After that, ${
+    clientOf(read)
+  } read ${seen} through ${read.node}.`;
+}
+
+function clientOf({ process }: HistoryEntry): string {
+  return process.split(".")[0]!;
 }
 
 /** Returns the node that a client's value comes from. The node that the client asked may have got it from another one. */

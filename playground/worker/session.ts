@@ -34,6 +34,7 @@ import { OwnConsole } from "./own_console.ts";
 import { explainTimeout, requestLine } from "./own_handlers.ts";
 import { CodeFailure, errorText, loadCode, placeIn } from "./own_node.ts";
 import { withoutEntries } from "./processes.ts";
+import { raftStepText } from "./raft_step.ts";
 import { Recorder, ROWS } from "./recorder.ts";
 import { remarkOn } from "./remark.ts";
 import { ShownRun } from "./shown_run.ts";
@@ -372,7 +373,8 @@ export class SimulatedSession implements Session {
         : run.state.violations.find((one) => one.event === event)?.text;
       const { history } = run.playback.simulation;
       const operation = operationIn(text ?? "", history);
-      const m = (operation && recorder.replyTo(operation)) ??
+      const lost = firstBreak?.event === event ? firstBreak.lost : undefined;
+      const m = lost ?? (operation && recorder.replyTo(operation)) ??
         recorder.messageAt(event);
       return m === undefined
         ? undefined
@@ -402,7 +404,7 @@ export class SimulatedSession implements Session {
       {
         message: message.includes("the node is not connected")
           ? "In setUp, the node can't send yet. A handler can, such as that of init"
-          : `${message} (no code catches this error)`,
+          : `${message} (no code catches this error). A try only catches it with await before the call`,
         line: requestLine(there.own.script),
         ...place,
       };
@@ -440,16 +442,19 @@ export class SimulatedSession implements Session {
 
   /** Returns the frame after a single step, and says what happened in it. */
   #stepFrame(): Frame {
-    const { run, recorder } = this.#there;
-    const { steps, events } = run.state;
-    const before = run.eventsAfter(steps - 1);
-    return {
-      ...this.#frame(),
-      stepText: before === undefined ? undefined : stepText(
-        run.playback.trace.slice(before, events),
-        (m) => recorder.message(events, m),
-      ),
-    };
+    const { run, recorder, isReplicated } = this.#there;
+    const { state } = run;
+    let from = state.steps - 1;
+    while (from > 0 && run.isSilent(from)) from--; // a leader may give up in silence
+    const before = run.stateAfter(from);
+    if (before === undefined) return this.#frame();
+    const lines = run.playback.trace.slice(before.events, state.events);
+    const messageOf = (m: number) => recorder.message(state.events, m);
+    const texts = [
+      stepText(lines, messageOf),
+      isReplicated && raftStepText(lines, messageOf, [before, state]),
+    ];
+    return { ...this.#frame(), stepText: texts.filter(Boolean).join(" ") };
   }
 
   #frame(): Frame {
@@ -468,6 +473,7 @@ export class SimulatedSession implements Session {
       endMs: endOf(options),
       lost: recorder.lost(sinceEvents, snapshot.events, snapshot.nowMs),
       services: othersOf(snapshot, ends),
+      stored: recorder.stored(snapshot.events),
       // The others are those that the simulator adds for its own requests.
       clients: snapshot.clients.map(({ id }) => id).filter((id, i) =>
         i < (options.clients ?? snapshot.nodes.length) ||

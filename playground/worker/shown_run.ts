@@ -59,8 +59,8 @@ export class ShownRun {
 
   /** Whether nothing happened in a step near the current one, as far as is known. */
   isSilent(step: number): boolean {
-    const events = this.eventsAfter(step);
-    return events !== undefined && events === this.eventsAfter(step - 1);
+    const events = this.stateAfter(step)?.events;
+    return events !== undefined && events === this.stateAfter(step - 1)?.events;
   }
 
   /** Whether the simulation is not at the current state. */
@@ -68,9 +68,9 @@ export class ShownRun {
     return this.#past !== undefined;
   }
 
-  /** Returns the number of trace lines after a step near the current one, if it is known. */
-  eventsAfter(step: number): number | undefined {
-    return this.#states.at(step)?.events;
+  /** Returns the state after a step near the current one, if it is known. */
+  stateAfter(step: number): Snapshot | undefined {
+    return this.#states.at(step);
   }
 
   /**

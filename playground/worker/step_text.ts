@@ -1,7 +1,7 @@
 /** Says what happened in a single step. */
 import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
 import type { MessageRow } from "../panels.ts";
-import type { TraceEvent } from "./recorder.ts";
+import type { TraceEvent } from "./trace_event.ts";
 
 /** A message's type, ends and body. */
 type Named = Pick<MessageRow, "type" | "src" | "dest" | "body">;

@@ -105,14 +105,12 @@ export class Playground {
   /** Goes to a time, in ms. */
   async goTo(ms: number): Promise<void> {
     const timeLine = this.page.getByLabel("Time in the run");
-    await timeLine.evaluate((input, ms) => {
+    await timeLine.and(this.page.locator(":enabled")).evaluate((input, ms) => {
       const range = input as unknown as {
-        max: string;
         value: string;
         dispatchEvent(event: Event): void;
       };
-      range.max = String(Math.max(Number(range.max), ms)); // it grows with the run
-      range.value = String(ms);
+      range.value = String(Math.sqrt(ms));
       range.dispatchEvent(new Event("input", { bubbles: true }));
     }, ms);
     const text = ms < 10_000 ? `${ms} ms` : `${(ms / 1000).toFixed(2)} s`;

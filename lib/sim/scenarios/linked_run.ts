@@ -41,15 +41,12 @@ export function withFewerKinds(workload: Workload, seed: number): Workload {
   };
 }
 
-/** The nodes of scenarios whose seed would otherwise choose others. Replicas keep their logs. */
-const CALM: Readonly<Record<string, Scenario["setUp"]>> = {
-  callbacks,
-  ...Object.fromEntries(
-    [...REPLICATED].map((
-      name,
-    ) => [name, replica(name, { compactAfter: 1000 })]),
-  ),
-};
+/** Returns other nodes for a scenario whose seed would vary its own. Replicas keep their whole logs. */
+function calm(name: string, hasDisks: boolean): Scenario["setUp"] | undefined {
+  if (name === "callbacks") return callbacks;
+  if (!REPLICATED.has(name)) return undefined;
+  return replica(name, { compactAfter: 1000 }, hasDisks);
+}
 
 /**
  * Returns the options of the simulation that a link describes.
@@ -58,7 +55,13 @@ const CALM: Readonly<Record<string, Scenario["setUp"]>> = {
  * @throws {Error} There is no scenario with the link's workload.
  */
 export function optionsOf(
-  { workload: name, options, leavesOut = false, isCalm = false }: LinkedRun,
+  {
+    workload: name,
+    options,
+    leavesOut = false,
+    isCalm = false,
+    hasDisks = false,
+  }: LinkedRun,
 ): SimulationOptions {
   const scenario = Object.hasOwn(SCENARIOS, name) && SCENARIOS[name];
   if (!scenario) {
@@ -70,7 +73,7 @@ export function optionsOf(
   }
   const { workload, checks } = scenario;
   const { setUp, crashes } = isCalm
-    ? { ...scenario, setUp: CALM[name] ?? scenario.setUp }
+    ? { ...scenario, setUp: calm(name, hasDisks) ?? scenario.setUp }
     : REPLICATED.has(name)
     ? seededReplicas(name, options)
     : scenario;

@@ -44,7 +44,7 @@ const STATES: Readonly<
   async violation(playground) {
     const { page } = playground;
     await playground.button("New run").click();
-    await page.getByLabel("Requests").first().selectOption("g-counter");
+    await page.getByLabel("Workload").selectOption("g-counter");
     await page.getByLabel("duplication").check();
     await playground.button("Start").click();
     await page.getByLabel("Speed").selectOption("Infinity");

@@ -270,7 +270,7 @@ inPage(
     await state.getByText("running", { exact: true }).waitFor();
     await page.locator(".cm-content").fill(MINE);
     await state.getByText("changed").waitFor();
-    await running.getByText("the example for broadcast").waitFor();
+    await running.getByText("My broadcast node, before your changes").waitFor();
   },
 );
 
@@ -948,7 +948,7 @@ inPage(
   async (playground) => {
     const { page } = playground;
     const running = page.getByTitle("The node that is running");
-    const requests = page.getByLabel("Requests").first();
+    const requests = page.getByLabel("Workload");
     const node = page.locator(".setup select").nth(1);
     await playground.openEditor("unique-ids");
     await playground.write(MINE); // it answers "echo"
@@ -1049,7 +1049,7 @@ inPage(
 inPage(
   "after a closed lesson, the user's own node gets the usual requests, not those of the lesson",
   async (playground) => {
-    await playground.openLesson("One number, two nodes");
+    await playground.openLesson("A shared counter");
     await playground.button("Close").click();
     await playground.openEditor("g-counter");
     await playground.write(`export function setUp(node) {
@@ -1075,7 +1075,7 @@ inPage(
     await playground.write(MINE);
     await page.getByLabel("File").selectOption("new g-counter");
     await playground.button("New run").click();
-    await page.getByLabel("Requests").first().selectOption("broadcast");
+    await page.getByLabel("Workload").selectOption("broadcast");
     const nodes = page.locator(".setup select").nth(1).locator("option");
     assertEquals(await nodes.allInnerTexts(), [
       "Gyre’s own node",

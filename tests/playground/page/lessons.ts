@@ -29,12 +29,14 @@ for (const [number, lesson] of LESSONS.entries()) {
     const next = number + 1 < LESSONS.length ? "Next lesson" : "Write my node";
     const box = (await playground.button(next).boundingBox())!;
     assert(box.y + box.height <= 800, `"${next}" is at ${box.y} px`);
+    if (lesson.run.source === undefined) return;
     await playground.tab("Log").click();
     await page.locator(".panel :is(.log, .empty)").first().waitFor();
     assertEquals(await page.getByText("was read before init").count(), 0);
     if (better === undefined) return;
     await playground.button("Show better code").click();
     await page.locator(".cm-added").first().waitFor();
+    if (lesson.id === "retries") return; // it only adds lines
     await page.locator(".cm-removed").first().waitFor();
   });
 }
@@ -211,7 +213,9 @@ inPage(
     const result = page.locator(".result p");
     await playground.openLesson("Requests that wait");
     await playground.goTo(3000);
-    await result.getByText(/^! n1: \d+ timed out; n2: \d+ timed out$/)
+    await page.locator(".result").getByText(
+      /^\d+ requests between nodes timed out/,
+    )
       .waitFor();
     await playground.openLesson("The time of day");
     await playground.goTo(800); // n0 waits for a reply
@@ -221,7 +225,7 @@ inPage(
     await playground.button("Set").click();
     await playground.changes().first().waitFor();
     await playground.goTo(1000);
-    await result.getByText("n0: gave up 1 × too early").waitFor();
+    await result.getByText("n0: gave up too early").waitFor();
     await page.getByRole("columnheader", { name: "gave up" }).waitFor();
     await page.getByText(/^0 answered, 0 timed out, 1 given up, /).waitFor();
     const { scrollWidth, clientWidth } = await page.locator(".table.nodes")
@@ -346,7 +350,7 @@ async function runBetter(
 for (
   const [title, act, said] of [
     ["Trying again", "Drop the next reply", "has added the number only once"],
-    ["One number, two nodes", undefined, "the store refused the second sum"],
+    ["A shared counter", undefined, "the store refused the second sum"],
     ["Reading after a write", undefined, "the client got the latest value"],
   ] as const
 ) {
@@ -406,13 +410,11 @@ inPage(
     const said = page.locator(".story");
     assertEquals(await said.innerText(), "");
     for (const id of ["n0", "n1", "n2"]) await playground.change(id, "Crash");
-    await said.getByText("Only 2 nodes can vote").waitFor();
-    await playground.button("Undo the last crash").click();
-    await said.getByText("Only 2 nodes").waitFor({ state: "detached" });
-    await playground.playUntil(
-      playground.button(/^n\d, up, leader · term 2/),
-      "1",
-    );
+    await said.getByText("too few nodes can vote").waitFor();
+    await page.getByLabel("Speed").selectOption("1");
+    await playground.button("Restart n0, n1 and n2").click();
+    await said.getByText("too few nodes").waitFor({ state: "detached" });
+    await playground.button(/^n\d, up, leader · term 2/).waitFor();
   },
 );
 
@@ -434,7 +436,20 @@ inPage(
     await playground.change("n2", "Crash");
     await enabled.click();
     await disabled.waitFor();
-    await playground.button("Undo the last crash").click();
+    await playground.button("Undo the last").click();
     await enabled.waitFor();
+  },
+);
+
+inPage(
+  "lesson 7 shows the stored sum beside the right one",
+  async (playground) => {
+    const { page } = playground;
+    await playground.openLesson("A shared counter");
+    await page.locator(".guess button").first().click();
+    await playground.button("Play").first().click();
+    await page.locator(".result").getByText("should be 6 + 1 + 1 = 8")
+      .waitFor();
+    assertEquals(await page.locator(".service").innerText(), "lin-kv: 7");
   },
 );

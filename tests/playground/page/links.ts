@@ -81,11 +81,11 @@ inPage(
       await page.waitForURL((url) => url.hash.endsWith(`@1500..${end}`));
       assertEquals(await speedAt(new URL(page.url()).hash), [speed, "1500 ms"]);
     }
-    await playground.tab("Raft").click();
+    await playground.tab("Raft logs").click();
     await playground.button("Share").click();
     await page.waitForURL((url) => url.hash.endsWith("@1500..0..3"));
     const { hash } = new URL(page.url());
-    assertEquals(await speedAt(hash, "Raft"), ["Infinity", "1500 ms"]);
+    assertEquals(await speedAt(hash, "Raft logs"), ["Infinity", "1500 ms"]);
     const old = new URL(page.url()).hash.replace(/\.\.0\.\.3$/, "");
     assert(old.endsWith("@1500"));
     assertEquals(await speedAt(old), ["0.25", "1500 ms"]);
@@ -217,7 +217,7 @@ inPage(
   async (playground) => {
     const { page } = playground;
     await playground.button("New run").click();
-    const requests = page.getByLabel("Requests").first();
+    const requests = page.getByLabel("Workload");
     const workloads = await requests.locator("option").evaluateAll((options) =>
       options.map((option) => (option as unknown as { value: string }).value)
     );
@@ -232,7 +232,7 @@ inPage(
         Seed: "7",
         Clients: "2",
         "Number of requests": "20",
-        "Requests spread over, s": "3",
+        "Duration, s": "3",
         "Mean latency, ms": "20",
       };
       for (const [label, value] of Object.entries(fields)) {

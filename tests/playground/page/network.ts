@@ -38,7 +38,7 @@ inPage(
       await playground.node(id).click();
       const node = (await playground.node(id).boundingBox())!;
       assert(distanceOf((await menu.boundingBox())!, node) < 30, id);
-      if (id === "n0") await playground.tab("Raft").click();
+      if (id === "n0") await playground.tab("Raft logs").click();
       else await page.keyboard.press("Escape");
       await menu.waitFor({ state: "detached" });
     }
@@ -482,7 +482,7 @@ inPage("a line can be cut with the keyboard", async (playground) => {
   const { page } = playground;
   const menu = page.getByRole("dialog", { name: "Change n0" });
   await playground.node("n0").press("Enter");
-  await menu.getByRole("button", { name: "Lines…" }).press("Enter");
+  await menu.getByRole("button", { name: "Cut one line…" }).press("Enter");
   await menu.getByRole("button", { name: "n0 – n1" }).and(
     page.locator(":focus"),
   ).press("ArrowDown");

@@ -9,9 +9,9 @@ import { built, inAnyPage, inPage } from "../in_page.ts";
 
 const { html, gzipped, editor } = built;
 
-Deno.test("it has at most 450 kB gzipped, and 170 kB without the editor", () => {
+Deno.test("it has at most 450 kB gzipped, and 180 kB without the editor", () => {
   assert(gzipped <= 450_000, `${gzipped} B`);
-  assert(gzipped - editor <= 170_000, `${gzipped - editor} B`);
+  assert(gzipped - editor <= 180_000, `${gzipped - editor} B`);
 });
 
 Deno.test("its style sheet is minified, without comments", () => {

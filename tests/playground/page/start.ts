@@ -38,7 +38,7 @@ inPage(
 );
 
 inPage(
-  "the first page explains an election, also after later changes, and says for whom the client waits",
+  "without disks, the first page explains an election, also after later changes, and says for whom the client waits",
   async (playground) => {
     const { page } = playground;
     const said = page.locator(".story");
@@ -67,6 +67,7 @@ inPage(
     await playground.button("Undo the last crash").click();
     await said.getByText(/^n\d got three votes/).waitFor();
   },
+  { hash: `#${await encodeLink({ ...OPENING, hasDisks: false })}@0` },
 );
 
 inPage(
@@ -320,7 +321,7 @@ inPage(
     const { page } = playground;
     await playground.goTo(1600);
     const check = async (shown: ReturnType<Playground["tab"]>) => {
-      await playground.button("Details").click();
+      await playground.button(/^Details( and requests)?$/).click();
       await shown.waitFor();
       const network = (await page.locator(".middle").boundingBox())!;
       const player = (await page.locator(".player").boundingBox())!;
@@ -540,7 +541,36 @@ inPage(
     await playground.change("n2", "Crash");
     await said.getByText("n2 is down. n4 still reaches most nodes").waitFor();
     await said.getByRole("button", { name: "Restart n2" }).click();
-    await said.getByText("It joins as a follower, and gets the data from n4.")
+    await said.getByText("n2 has read its log from its disk, and follows n4")
       .waitFor();
+  },
+);
+
+inPage(
+  "a leader that is cut off can get a write afterwards, which only its own log has",
+  async (playground) => {
+    const { page } = playground;
+    await playground.goTo(800);
+    await playground.change("n0", "Cut off");
+    await playground.goTo(2500);
+    await page.getByText("n0 has stopped leading, as most nodes").waitFor();
+    await playground.button("What if it had got a write?").click();
+    const write = page.locator(".entries tr").filter({ hasText: "write 1001" });
+    await write.getByText("not known to be committed").waitFor({
+      state: "attached",
+    });
+  },
+);
+
+inPage(
+  "the first page says what it is, and a crashed majority comes back from its disks",
+  async (playground) => {
+    const { page } = playground;
+    await page.getByLabel("About").getByText("a TypeScript library").waitFor();
+    await playground.goTo(800);
+    for (const id of ["n0", "n1", "n2"]) await playground.change(id, "Crash");
+    await page.getByLabel("Speed").selectOption("1");
+    await playground.button("Restart n0, n1 and n2").click();
+    await page.locator(".story").getByText(/^n\d got three votes/).waitFor();
   },
 );

@@ -35,7 +35,7 @@ inPage(
     await page.evaluate(`{
       document.querySelector(".lessons button").click();
       const time = document.querySelector("input[type=range]");
-      time.value = "700";
+      time.value = Math.sqrt(700);
       time.dispatchEvent(new Event("input", { bubbles: true }));
     }`);
     await page.locator(".node").nth(3).waitFor({ state: "detached" });
@@ -264,17 +264,20 @@ inPage(
 );
 
 inPage(
-  "the time line ends soon after a violation, however far the run was past it",
+  "the time line shows the whole run from the start, and keeps its scale",
   async (playground) => {
     const { page } = playground;
     await playground.button("New run").click();
-    await page.getByLabel("Requests").first().selectOption("g-counter");
+    await page.getByLabel("Workload").selectOption("g-counter");
     await page.getByLabel("duplication").check();
     await playground.button("Start").click();
+    await page.locator(".marks").getByText("36 s").waitFor();
+    const timeLine = page.getByLabel("Time in the run");
+    const max = await timeLine.getAttribute("max");
     await page.getByLabel("Speed").selectOption("Infinity");
     await page.locator(".story.bad").getByText(/^Wrong count/).waitFor();
-    const timeLine = page.getByLabel("Time in the run");
-    assertEquals(await timeLine.getAttribute("max"), "10000");
+    assertEquals(await timeLine.getAttribute("max"), max);
+    await page.locator(".marks").getByText("duplication").first().waitFor();
   },
 );
 
@@ -285,7 +288,7 @@ inPage(
     await playground.goTo(20_000);
     await page.evaluate(`(() => {
       const line = document.querySelector("[type=range]");
-      line.value = 1000;
+      line.value = Math.sqrt(1000);
       line.dispatchEvent(new Event("input", { bubbles: true }));
       document.querySelector("[aria-label='One step back']").click();
     })()`);
@@ -311,9 +314,9 @@ inPage(
   async (playground) => {
     const { page } = playground;
     await playground.goTo(1000);
-    await playground.tab("Raft").click();
+    await playground.tab("Raft logs").click();
     await playground.afterwards(() => page.keyboard.press("ArrowRight"));
-    await playground.tab("Raft").and(page.locator("[aria-selected=true]"))
+    await playground.tab("Raft logs").and(page.locator("[aria-selected=true]"))
       .waitFor();
   },
 );

@@ -96,7 +96,7 @@ inPage(
     await playground.button("Send").click();
     await playground.done(2);
     await playground.goTo(4000);
-    await playground.tab("Raft").click();
+    await playground.tab("Raft logs").click();
     const table = page.getByRole("table", {
       name: "The end of each node's log",
     });
@@ -107,9 +107,9 @@ inPage(
     await own.filter({ hasText: /^1/ }).waitFor();
     // Other nodes have no such log.
     await playground.button("New run").click();
-    await page.getByLabel("Requests").first().selectOption("echo");
+    await page.getByLabel("Workload").selectOption("echo");
     await playground.button("Start").click();
-    await playground.tab("Raft").waitFor({ state: "detached" });
+    await playground.tab("Raft logs").waitFor({ state: "detached" });
   },
   { hash: `#${await encodeLink(runOf("lin-kv", { meanMs: 30 }))}@1000` },
 );

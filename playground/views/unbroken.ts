@@ -1,0 +1,4 @@
+/** Keeps each time in a text on one line with its unit. */
+export function unbroken(text: string): string {
+  return text.replace(/(\d) (?=m?s\b)/g, "$1\u00a0");
+}

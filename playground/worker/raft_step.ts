@@ -1,0 +1,146 @@
+/** Says what a Raft node has decided in a single step. */
+import type { Snapshot } from "../../lib/sim/mod.ts";
+import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
+import { plural } from "../../lib/util/plural.ts";
+import type { MessageRow } from "../panels.ts";
+import type { TraceEvent } from "./trace_event.ts";
+
+/** The fields of Raft's messages that the sentences use. */
+interface Fields {
+  type: string;
+  term: number;
+  preVote?: boolean;
+  voteGranted?: boolean;
+  entries?: readonly unknown[];
+}
+
+/** A step, seen from the node that has acted in it. */
+interface Step {
+  node: string;
+  before: ReplicaSnapshot;
+  after: ReplicaSnapshot;
+  got: (Fields & { src: string }) | undefined;
+  sent: readonly Fields[];
+}
+
+/**
+ * Returns a sentence for each node that has decided something.
+ *
+ * @param lines The trace lines of the step.
+ * @param messageOf Returns a message by its number.
+ * @param states The states before and after the step.
+ */
+export function raftStepText(
+  lines: readonly string[],
+  messageOf: (
+    m: number,
+  ) => Pick<MessageRow, "src" | "dest" | "body"> | undefined,
+  states: readonly [before: Snapshot, after: Snapshot],
+): string {
+  const events = lines.map((line): TraceEvent => JSON.parse(line));
+  const arrival = events.find(({ e }) => e === "recv");
+  const message = arrival && messageOf(arrival.m!);
+  const got = message && { ...JSON.parse(message.body), src: message.src };
+  const texts = states[1].nodes.flatMap(({ id: node }, i) => {
+    const [before, after] = states.map(({ nodes }) =>
+      nodes[i]!.shown as ReplicaSnapshot | undefined
+    );
+    if (before === undefined || after === undefined) return [];
+    const sent = events.filter(({ e, src }) => e === "send" && src === node)
+      .map(({ body }) => body as Fields);
+    const step = {
+      node,
+      before,
+      after,
+      sent,
+      got: message?.dest === node ? got : undefined,
+    };
+    return voteIn(step) ?? roleIn(step) ?? progressIn(step) ?? [];
+  });
+  return texts.join(" ");
+}
+
+/** Describes the answer to a request for a vote. */
+function voteIn({ node, before, after, got, sent }: Step): string | undefined {
+  if (got?.type !== "requestVote") return undefined;
+  const { src, term, preVote } = got;
+  const reply = sent.find(({ type }) => type === "requestVoteReply");
+  if (reply === undefined) {
+    return after.role === "leader"
+      ? `${node} ignores it, as it leads.`
+      : `${node} ignores it, as it has just heard from a leader.`;
+  }
+  const isNewTerm = after.term > before.term;
+  if (reply.voteGranted) {
+    if (preVote) return `${node} would vote for ${src}.`;
+    return isNewTerm
+      ? `${node} moves to term ${term}, and votes for ${src}.`
+      : `Its one vote in term ${term} goes to ${src}, however often it is asked.`;
+  }
+  const why = after.term > term
+    ? "its own term is later"
+    : isNewTerm || after.term < term
+    ? "its own log is newer"
+    : `term ${term} has begun with another candidate`;
+  return `${node} says no: ${why}.`;
+}
+
+/** Describes a change of the role or the term. */
+function roleIn({ node, before, after, sent }: Step): string | undefined {
+  const { role, term } = after;
+  const isNewTerm = term > before.term;
+  if (role === "preCandidate") {
+    // Its timer starts again with each attempt.
+    const isNew = role !== before.role ||
+      sent.length > 0 && after.election!.leftMs > before.election!.leftMs;
+    return isNew ? "Its ring has run out." : undefined;
+  }
+  if (role === before.role && !isNewTerm) return undefined;
+  if (role === "leader") {
+    return `${node} has a majority, and leads in term ${term}.`;
+  }
+  if (role === "candidate") {
+    return `${node} begins term ${term}, and votes for itself.`;
+  }
+  if (before.role !== "leader") {
+    return isNewTerm
+      ? `${node} moves to term ${term}.`
+      : `${node} is a follower again.`;
+  }
+  return isNewTerm
+    ? `${node} learns of term ${term}, and stops leading.`
+    : `${node} stops leading, as most nodes haven’t answered for too long.`;
+}
+
+/** Describes votes that are counted, and entries that are stored or committed. */
+function progressIn(
+  { node, before, after, got, sent }: Step,
+): string | undefined {
+  const { votes, commitIndex, lastIndex, term } = after;
+  if (got?.type === "requestVoteReply") {
+    if (votes === undefined || votes === before.votes) {
+      return got.voteGranted
+        ? "This yes changes nothing any more."
+        : "It is a no.";
+    }
+    return `${node} ${got.preVote ? "would get" : "has"} ${
+      plural(votes, "vote")
+    } now.`;
+  }
+  if (sent.some(({ type }) => type === "requestVote")) {
+    return "They haven’t answered yet, so it asks again.";
+  }
+  if (commitIndex > before.commitIndex && after.role === "leader") {
+    return `Most nodes have entry ${commitIndex}, so it is committed.`;
+  }
+  if (got?.type !== "appendEntries") return undefined;
+  if (got.term < term) {
+    return `${node} refuses it, as term ${got.term} is over.`;
+  }
+  if (got.entries!.length === 0) {
+    return "It is a heartbeat, which refills the ring.";
+  }
+  return lastIndex === before.lastIndex
+    ? undefined
+    : `${node}’s log ends with entry ${lastIndex} now.`;
+}

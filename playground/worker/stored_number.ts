@@ -1,0 +1,40 @@
+/** Follows the number in a store, such as a counter that the nodes share. */
+import type { Frame } from "../frame.ts";
+import { STORE, type TraceEvent } from "./trace_event.ts";
+
+/** Reads the messages of a trace in order. */
+export class StoredNumber {
+  /** The requests to write that have no reply yet, by sender and id. */
+  readonly #asked = new Map<string, TraceEvent>();
+  readonly #values: { line: number; stored: Frame["stored"] }[] = [];
+  /** The store and the key of the first write. */
+  #only: string | undefined;
+  #hasOthers = false;
+
+  /** Reads a message that was sent. */
+  take(event: TraceEvent, line: number): void {
+    if (this.#hasOthers) return;
+    const { src, dest, body } = event;
+    const { type, msg_id, in_reply_to } = body!;
+    if (STORE.test(dest!) && (type === "write" || type === "cas")) {
+      this.#asked.set(`${src} ${msg_id}`, event);
+    }
+    if (!STORE.test(src!)) return;
+    const request = this.#asked.get(`${dest} ${in_reply_to}`);
+    this.#asked.delete(`${dest} ${in_reply_to}`);
+    if (request === undefined || type === "error") return;
+    const { key, to, value = to } = request.body!;
+    const name = `${src} ${JSON.stringify(key)}`;
+    this.#hasOthers = (this.#only ??= name) !== name;
+    const isShown = !this.#hasOthers && typeof value === "number";
+    this.#values.push({
+      line,
+      stored: isShown ? { store: src!, value } : undefined,
+    });
+  }
+
+  /** Returns the number after the first lines of the trace. */
+  after(lines: number): Frame["stored"] {
+    return this.#values.findLast(({ line }) => line < lines)?.stored;
+  }
+}
