@@ -10,11 +10,11 @@ const { process, setImmediate } = globalThis as {
 /**
  * `process.nextTick` in Deno, Node.js and Bun: it runs after all microtasks and
  * before real events such as timers, which therefore can't interrupt a
- * simulation. Browsers have only `setTimeout`, which is slower. `MessageChannel`
- * is unsuitable: Deno may deliver a message before all microtasks have run.
+ * simulation. Browsers get a message, as their `setTimeout` takes 4 ms. That doesn't
+ * work in Deno, which may deliver it before all microtasks have run.
  */
 const schedule: Schedule = process?.nextTick?.bind(process) ??
-  setImmediate ?? ((fn) => setTimeout(fn, 0));
+  setImmediate ?? afterMessage;
 
 /**
  * Resolves after a number of microtask turns. Chained promises take half the time
@@ -46,14 +46,21 @@ export async function nextTurn(): Promise<void> {
   await message(); // and this message comes after it
 }
 
-/** Resolves after one task, without the 4 ms that `setTimeout` takes. */
+/** Resolves after one task. */
 function message(): Promise<void> {
-  const { port1, port2 } = new MessageChannel();
-  return new Promise((resolve) => {
-    port1.onmessage = () => {
-      port1.close();
-      resolve();
-    };
-    port2.postMessage(undefined);
-  });
+  return new Promise(afterMessage);
+}
+
+/** The channel for such tasks. Only browsers create it: it would keep a process alive. */
+let channel: MessageChannel | undefined;
+const waiting: (() => void)[] = [];
+
+/** Calls a function in a task of its own. */
+function afterMessage(fn: () => void): void {
+  if (channel === undefined) {
+    channel = new MessageChannel();
+    channel.port1.onmessage = () => waiting.shift()!();
+  }
+  waiting.push(fn);
+  channel.port2.postMessage(undefined);
 }

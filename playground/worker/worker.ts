@@ -1,5 +1,4 @@
 /** The entry point of the simulation worker. */
-import "./set_immediate.ts"; // first, because other modules look for it
 import type { Failure } from "../failure.ts";
 import type { Asked, Told } from "../protocol.ts";
 import { lockDown } from "./lockdown.ts";
