@@ -178,8 +178,8 @@ export interface Frame {
   unanswered: readonly string[];
   /** The receivers that are neither nodes nor clients: services, and ids that don't exist. */
   services: readonly string[];
-  /** The latest number in a store, if nodes have written a single key only. */
-  stored?: { store: string; value: number } | undefined;
+  /** The latest number under the main key of a store. */
+  stored?: { store: string; key: string; value: number } | undefined;
   flying: readonly Flying[];
   /** The messages that were lost since the last frame. */
   lost: readonly Lost[];

@@ -125,6 +125,8 @@ export interface Panels {
   diagram: string | undefined;
   /** The types of messages, in the order of their colours. */
   types: readonly string[];
+  /** Those of them that nodes have sent, other than as replies. */
+  nodeTypes: readonly string[];
   interventions: readonly InterventionOutcome[];
   /** The message that each intervention changed, such as "read n0 → n1". */
   changed: readonly (string | undefined)[];

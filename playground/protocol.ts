@@ -40,8 +40,12 @@ export interface Session {
   advance(toMs: number): Promise<Frame>;
   /** Goes forward or back to a point. */
   seek(to: Point): Promise<Frame>;
-  /** Goes to the next event, usually one step forward. */
-  step(): Promise<Frame>;
+  /**
+   * Goes to the next event, usually one step forward.
+   *
+   * @param isDecision Whether to go on until a Raft node has another role, term, number of votes or log.
+   */
+  step(isDecision?: boolean): Promise<Frame>;
   /** Goes to the event before, usually one step back. */
   back(): Promise<Frame>;
   /** Makes an intervention at the current time. */

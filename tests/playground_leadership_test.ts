@@ -1,5 +1,5 @@
 /** What the playground says about the leader after the user's changes. */
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import type { Intervention, InterventionAction } from "../lib/sim/mod.ts";
 import { leadershipIn } from "../playground/page/leadership.ts";
 import { OPENING } from "../playground/runs.ts";
@@ -135,8 +135,25 @@ Deno.test("single steps name the decisions of an election, and of a leader that 
   const said: string[] = [];
   while (said.length < 250) said.push((await session.step()).stepText!);
   assertEquals(
-    expected.filter((text) => !said.some((one) => one.endsWith(text))),
+    expected.filter((text) => !said.some((one) => one.includes(text))),
     [],
   );
   assertEquals(said.filter((one) => /^n4 .*run out/.test(one)).length, 1);
+});
+
+Deno.test("going from decision to decision passes an election in ten steps, and stops where a log is repaired", async () => {
+  const until = async (session: SimulatedSession, text: string) => {
+    for (let count = 1; count < 50; count++) {
+      if ((await session.step(true)).stepText!.includes(text)) return count;
+    }
+    throw new Error(`Nothing says: ${text}`);
+  };
+  const { session } = await changed(100, [cutOff("n0")]);
+  const operation = { f: "write", key: 0, value: 77 };
+  await session.intervene({ kind: "ask", client: "c2", node: "n0", operation });
+  await until(session, "Its ring has run out");
+  assert(await until(session, "has a majority") <= 10);
+  await session.seek({ atMs: 2500 });
+  await session.intervene(CONNECT);
+  await until(session, "n0 drops entry 5 of term 1");
 });

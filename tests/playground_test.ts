@@ -568,7 +568,10 @@ Deno.test("logs: a request that was sent again to the next leader is marked", as
   await session.seek({ atMs: 4000 });
   const found = await again();
   const [[, text] = []] = found;
-  assert(text?.startsWith("set key 2 to 3 if"), JSON.stringify(found));
+  assert(
+    text?.startsWith("compare and set key 2: 1 → 3"),
+    JSON.stringify(found),
+  );
   assertEquals(found, groups[0]!.map((node) => [node, text!]));
 });
 
@@ -994,11 +997,11 @@ Deno.test("causeOf names nodes and times instead of the numbers of requests", ()
       ],
       [
         "n0 made no progress after the faults. It was sent 6 requests; the last one, add (operation 5), failed: 20: key does not exist",
-        "n0 was sent 6 requests; the last one, add (the request at 2344 ms), failed: 20: key does not exist. kv.readOr(key, 0) reads 0 then",
+        "n0 was sent 6 requests; the last one, add (the request at 2344 ms), failed: 20: key does not exist. kv.readOr(key, 0) returns 0 for a missing key",
       ],
       [
         "n2 made no progress while n0 and n1 were out of reach (40000 to 48000 ms), although 3 of 5 nodes must be enough. It was sent 6 requests; the last one, add (operation 5), failed: 20: key does not exist",
-        "n2 was sent 6 requests; the last one, add (the request at 2344 ms), failed: 20: key does not exist. kv.readOr(key, 0) reads 0 then",
+        "n2 was sent 6 requests; the last one, add (the request at 2344 ms), failed: 20: key does not exist. kv.readOr(key, 0) returns 0 for a missing key",
       ],
       [
         "n1 returned 3, but n0 had returned 4 in operation 5",
@@ -1292,7 +1295,7 @@ Deno.test("a wrong sum has a hint: an overwritten number, an old one, or a repea
     return hint(start, first, leaves, again, arrives, write(second, 8).flat());
   });
   assert(own!.includes("n0 overwrote its own sum 7: another of its requests"));
-  assert(other!.includes("n1 overwrote the sum 7 of n0, as it had read 5"));
+  assert(other!.includes("n1 read 5, then n0 stored 7. At "));
   // One after the other, and a node that knows its own sum: nothing is lost.
   const right = [
     ...[start, read("n0", 5), write("n0", 7).flat()],

@@ -39,5 +39,5 @@ export const election: Lesson = {
       .some((kind) => did(seen, kind)) &&
     (leaderIn(seen.frame)?.term ?? 0) > FIRST_TERM,
   answer:
-    "When a node’s ring runs out, it asks whether it could win (pre-candidate), and then for votes. The first to get three of five votes leads. Each node votes once per term, and only for a node whose data is as new as its own. The new term has a new colour.",
+    "When a node’s ring runs out, it asks whether it could win (pre-candidate), and then for votes. The first to get three of five votes leads. Each node votes once per term, and only for a node whose data is at least as new as its own. The new term has a new colour.",
 };

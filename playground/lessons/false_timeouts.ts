@@ -7,7 +7,7 @@ const IMPATIENT = `import type { Node } from "@gyre/node";
 export function setUp(node: Node, { show }) {
   show(() => {
     const { reaped, late } = node.stats();
-    const text = reaped + " timed out, " + late + " answered late";
+    const text = reaped + " timed out (" + late + " of them answered)";
     return reaped > 0 ? { text, alert: true } : {};
   });
 

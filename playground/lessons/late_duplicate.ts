@@ -47,7 +47,7 @@ export const lateDuplicate: Lesson = {
       message: m,
       ms: 2000,
     })),
-    " by 2 s, and follow the hollow dot.",
+    " by 2 s, and follow the dot with the orange circle.",
   ],
   isDone: (seen) => did(seen, "delay") && sum(seen, "late") > 0,
   answer:

@@ -38,7 +38,7 @@ export const lostRpc: Lesson = {
   fromMs: 1100,
   speed: 0.25,
   idea:
-    "Clients (c1 to c3) ask the nodes for an echo. Each time, the node also sends a request, “hello”, to another node: a filled dot. Its blue ring is the time for which it still waits for the reply.",
+    "For each client’s question, a node sends a request to another node: the gold dot. It waits for the reply while a blue ring shrinks, one per request.",
   question: {
     text: "The network loses a request. What does its sender notice?",
     answers: [
@@ -57,5 +57,5 @@ export const lostRpc: Lesson = {
   ],
   isDone: (seen) => did(seen, "drop") && sum(seen, "reaped") > 0,
   answer:
-    "The ring ran out: the request has timed out. Nothing else told the sender. That is why every request needs a time limit.",
+    "The ring of that request ran out, and turned red: it has timed out. Nothing else told the sender. That is why every request needs a time limit.",
 };

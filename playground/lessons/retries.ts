@@ -66,7 +66,7 @@ export const retries: Lesson = {
   fromMs: 500,
   speed: 0.25,
   idea:
-    "n0 keeps a counter. The other nodes send it additions (apply). If no reply comes, they try again.",
+    "n0 keeps a counter. The other nodes ask it to add numbers, with requests called “apply”. If no reply comes, they try again.",
   question: {
     text:
       "n0 has made an addition, but its reply is lost. What does the counter show in the end?",
@@ -83,7 +83,7 @@ export const retries: Lesson = {
         return found && { kind: "drop", message: found.m };
       },
     },
-    " of n0 to “apply”, and watch the counter below n0.",
+    " from n0, and watch the counter below it.",
   ],
   isDone: (seen) => did(seen, "drop") && alerts(seen),
   answer:

@@ -75,5 +75,5 @@ export const splitBrain: Lesson = {
     (did(seen, "partition") || did(seen, "cut")) && !did(seen, "crash") &&
     broke(seen),
   answer:
-    "Both leaders have handed out the same number. Followers pass on the numbers of their leader, and clients reach both sides. The next lesson shows a way out: only a node with the votes of a majority may lead.",
+    "Both leaders have handed out the same number. Followers pass on the numbers of their leader, and clients reach both sides. The next two lessons show a way out: a leader needs a majority, both to be elected and to answer.",
 };

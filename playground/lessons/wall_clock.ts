@@ -56,10 +56,10 @@ export const wallClock: Lesson = {
   fromMs: 600,
   speed: 0.1,
   idea:
-    "These nodes have a timer of their own, the orange ring. It waits 3 s for each reply, by the wall clock: the time of day. Every reply comes within 1.5 s.",
+    "These nodes wait 3 s for each reply, by the wall clock: the time of day, as in Date.now(). Such a timer is an orange ring here. Every reply comes within 1.5 s.",
   question: {
     text:
-      "The wall clock of n0 is set ahead by a minute. What happens to the requests that wait?",
+      "Suddenly, the wall clock of n0 jumps a minute ahead. What happens to the requests that wait?",
     answers: [
       "Nothing",
       "They wait a minute longer",
@@ -84,5 +84,5 @@ export const wallClock: Lesson = {
   ],
   isDone: (seen) => did(seen, "clock") && alerts(seen),
   answer:
-    "The ring was empty at once, although the reply would have come in time. Measure waiting time with a clock that never jumps, like a stopwatch. The blue rings of the other lessons do that.",
+    "The ring was empty at once, although the reply would have come in time. Measure waiting time with a clock that never jumps, like performance.now(). The blue rings of the other lessons do that.",
 };

@@ -1,6 +1,6 @@
 /** Keyboard shortcuts of the page. */
 import { drawer, menuOpen } from "./model.ts";
-import { back, step, togglePlay } from "./run.ts";
+import { back, step, stepToDecision, togglePlay } from "./run.ts";
 
 /** Elements that take text. */
 const TAKES_TEXT =
@@ -32,7 +32,8 @@ export function listenToKeys(): void {
     const { target } = event;
     if (target instanceof Element && target.matches(key.except)) return;
     event.preventDefault();
-    if (event.key !== " " || !event.repeat) key.does();
+    if (event.key === "ArrowRight" && event.shiftKey) stepToDecision();
+    else if (event.key !== " " || !event.repeat) key.does();
   }, { capture: true });
   // Buttons are pressed when Space is released.
   document.addEventListener("keyup", (event) => {

@@ -4,6 +4,7 @@ import type { NodeView } from "../frame.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import {
   drawer,
+  frame,
   interventions,
   lesson,
   notice,
@@ -16,7 +17,7 @@ import {
 } from "./model.ts";
 import { fileFor, openFile, openSource } from "./files.ts";
 import { addEntry } from "./links.ts";
-import { begin, pause } from "./run.ts";
+import { begin, pause, seek, togglePlay } from "./run.ts";
 import { store, stored } from "./storage.ts";
 
 /** The number of the user's answer to the lesson's question. */
@@ -58,6 +59,27 @@ export async function beginLesson(next: Lesson): Promise<void> {
   await begin(next.run, { atMs: next.fromMs ?? 0 });
 }
 
+/** The time before a lesson's action or answer from which it is shown again, in ms of real time. */
+const BEFORE_MS = 2000;
+/** Whether a lesson that is done plays again, up to its answer. */
+const isReplaying = signal(false);
+
+/** Plays the lesson again from shortly before its action. */
+export async function watchAgain(): Promise<void> {
+  const { atMs = doneMs.value! } = interventions.value[0] ?? {};
+  const fromMs = atMs - BEFORE_MS * lesson.value!.speed;
+  await seek({ atMs: Math.max(0, fromMs) });
+  await togglePlay();
+  isReplaying.value = true;
+}
+
+effect(() => {
+  if (!isReplaying.value) return;
+  if (playing.value && (frame.value?.nowMs ?? 0) < doneMs.value!) return;
+  isReplaying.value = false;
+  pause();
+});
+
 /** Shows the text of a lesson, without a new run. */
 export function showLesson(next: Lesson | undefined): void {
   lesson.value = next;
@@ -70,11 +92,11 @@ export function showLesson(next: Lesson | undefined): void {
 
 // Notices when the task is done, and pauses, so that the picture shows the answer.
 effect(() => {
-  const [current, frame, found] = [lesson.value, words.value, panels.value];
-  if (!current || !frame || !found || isDone.value) return;
+  const [current, at, found] = [lesson.value, words.value, panels.value];
+  if (!current || !at || !found || isDone.value) return;
   if (guess.value === undefined) return; // first the guess
-  if (!current.isDone({ frame, panels: found, run: recipe.value })) return;
-  doneMs.value = frame.nowMs;
+  if (!current.isDone({ frame: at, panels: found, run: recipe.value })) return;
+  doneMs.value = at.nowMs;
   if (playing.value) pause();
   lessonsDone.value = new Set([...lessonsDone.value, current.id]);
   store("lessons", [...lessonsDone.value]);

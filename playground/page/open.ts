@@ -80,15 +80,16 @@ async function openLinked(linked: Linked): Promise<void> {
 
 /** Opens a link to a violation, or to its cause. Returns whether the violation was found. */
 async function openViolation(
-  { run, atMs = 0, tab: shown }: Linked,
+  { run, atMs = 0 }: Linked,
 ): Promise<boolean> {
+  const { value: shown } = tab;
   if (await begin(run) === undefined) return false;
   notice.value = { tone: "plain", text: "Looking for the wrong answer…" };
   if (!await goToFirstViolation(KNOWN_MS)) return false;
   const broken = violations.value.find((one) => one.atMs >= atMs - 1);
   if (broken === undefined) return false;
   if (atMs < broken.atMs - 1) await showCause(broken.event);
-  if (shown !== undefined) tab.value = shown;
+  tab.value = shown;
   return true;
 }
 

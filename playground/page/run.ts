@@ -340,12 +340,21 @@ export async function extend(): Promise<void> {
 }
 
 /** Pauses, and goes one step forward. */
-export async function step(): Promise<void> {
+export function step(): Promise<void> {
+  return forward(false);
+}
+
+/** Pauses, and goes to the next step in which a node of Gyre's Raft decides something. */
+export function stepToDecision(): Promise<void> {
+  return forward(isReplicated(recipe.value));
+}
+
+async function forward(isDecision: boolean): Promise<void> {
   isHeld = false;
   if (!await isLoaded()) return;
   playing.value = false;
   notice.value = undefined;
-  await framed(remote.call("step"));
+  await framed(remote.call("step", isDecision));
   explainStep();
 }
 

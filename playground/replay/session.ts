@@ -165,6 +165,7 @@ export class RecordedSession implements Session {
       breaks: false,
       diagram: drawing && this.#diagram(drawing),
       types: this.#recorder.types(this.#times.length),
+      nodeTypes: this.#recorder.nodeTypes(this.#times.length),
       interventions: [],
       changed: [],
       asked: [],

@@ -28,6 +28,9 @@ const REPAINT_MS = 2000;
 /** The simulated time from which a step is a jump: then the picture shows nothing of the time in between, in ms. */
 const JUMP_MS = 1000;
 
+/** The simulated time for which a timeout belongs to the moment, in ms. */
+const RECENT_MS = 300;
+
 /** The farthest part of its way at which a lost message is marked, so that its receiver doesn't cover the cross. */
 const FARTHEST = 0.8;
 
@@ -64,12 +67,25 @@ class Flashes {
 
   /** Removes what is over. Returns whether something still changes. */
   fade(now: number): boolean {
-    for (const [node, { since }] of this.ended) {
-      if (now - since >= FLASH_MS) this.ended.delete(node);
+    for (const [node, one] of this.ended) {
+      if (this.leftOfEnded(one, now) === 0) this.ended.delete(node);
     }
     this.#lost = this.#lost.filter((one) => this.#leftOf(one, now) > 0);
-    return this.ended.size > 0 ||
+    return [...this.ended.values()].some((one) =>
+      this.leftOfEnded(one, now) < 1
+    ) ||
       this.#lost.some((one) => this.#leftOf(one, now) < 1);
+  }
+
+  /** Returns the remaining part of a flash. That of a timeout stays while the run is paused just after it. */
+  leftOfEnded(
+    { ended, since }: { ended: Ended; since: number },
+    now: number,
+  ): number {
+    const afterMs = this.#beforeMs - ended.atMs;
+    const stays = !playing.peek() && ended.how === "reaped" && 0 <= afterMs &&
+      afterMs < RECENT_MS;
+    return stays ? 1 : leftAt(now, since);
   }
 
   /** Returns the lost messages with the remaining part of their time. */
@@ -139,9 +155,9 @@ export function Canvas() {
         marked: pointedAt.value?.m ??
           (chosen?.kind === "message" ? chosen.m : undefined),
         link: chosen?.kind === "link" && menuOpen.value ? chosen : undefined,
-        flashes: Array.from(flashes.ended.values(), ({ ended, since }) => ({
-          ended,
-          left: leftAt(now, since),
+        flashes: Array.from(flashes.ended.values(), (one) => ({
+          ended: one.ended,
+          left: flashes.leftOfEnded(one, now),
         })),
         lost: flashes.lost(now, layout.value),
       });

@@ -65,8 +65,9 @@ export function Changes() {
       </ol>
       {isOver && (
         <p class="soft">
-          When the clients’ requests ended, at{" "}
-          {ms(endMs)}, all nodes were started and connected again.
+          At{" "}
+          {ms(endMs)}, the time for faults was over: all nodes were started and
+          connected again.
         </p>
       )}
     </section>
@@ -120,7 +121,7 @@ function partitionText(groups: readonly (readonly string[])[]): string {
   const all = others.length === 0 ? groups : [...groups, others];
   return all.length === 1
     ? "connect all nodes"
-    : `partition: ${all.map((group) => group.join(", ")).join(" | ")}`;
+    : `partition: ${all.map((group) => group.join(",\u00a0")).join(" | ")}`;
 }
 
 /** Describes a request of a client. */

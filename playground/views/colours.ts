@@ -1,10 +1,5 @@
 /** The colours of the network, which are the same in all views. */
-import {
-  baseType,
-  COLOURS,
-  FAILED,
-  REFUSED,
-} from "../../lib/sim/trace/colours.ts";
+import { baseType, COLOURS } from "../../lib/sim/trace/colours.ts";
 import type { Flying, How, NodeState } from "../frame.ts";
 
 /** The colours of a theme. */
@@ -101,19 +96,16 @@ export type Types = readonly string[];
 
 /**
  * Returns a message's colour: that of its term, or of its type. A reply has the colour
- * of its request, unless it is an error.
+ * of its request.
  */
 export function colourOf(
-  { type, error, term }: Pick<Flying, "type" | "error" | "term">,
+  { type, term }: Pick<Flying, "type" | "term">,
   types: Types,
   palette: Palette,
 ): string {
   if (term !== undefined) return termColours(term, palette.isDark).strong;
-  const plain = error === "failed"
-    ? FAILED
-    : error === "refused"
-    ? REFUSED
-    : COLOURS[Math.max(0, types.indexOf(baseType(type))) % COLOURS.length]!;
+  const plain =
+    COLOURS[Math.max(0, types.indexOf(baseType(type))) % COLOURS.length]!;
   return palette.isDark ? lighter(plain) : plain;
 }
 

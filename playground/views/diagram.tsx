@@ -11,6 +11,7 @@ import {
   words,
 } from "../page/model.ts";
 import { lookUpSelected, refreshPanels } from "../page/run.ts";
+import { RaftMessages } from "./raft_messages.tsx";
 
 /** The width of the scrollbar, in px. */
 const SCROLLBAR = 18;
@@ -90,6 +91,7 @@ export function Diagram() {
           with clients
         </label>
       </p>
+      <RaftMessages />
       <div
         class="spacetime"
         ref={box}
@@ -145,6 +147,8 @@ function headings(drawing: Element): Element[] {
     const heading = document.createElement("span");
     heading.textContent = text.dataset["lane"]!;
     heading.style.left = `${text.getAttribute("x")}px`;
+    // A long name begins at its lane, where it doesn't cover the one before.
+    if (heading.textContent.length > 3) heading.className = "long";
     headings.set(heading.textContent, heading);
     text.remove();
   }

@@ -174,7 +174,9 @@ export function layOut(
   services.forEach((id, i) =>
     places.set(
       id,
-      services.length === 1 && nodes.length > 1
+      services.length === 1 && isApart
+        ? freest(areas[1]!.x - GAP / 2, height, [...places.values()])
+        : services.length === 1 && nodes.length > 1
         ? inside
         : around(middle, { x: ring, y: ring }, (i + 0.5) / services.length),
     )

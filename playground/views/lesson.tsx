@@ -12,12 +12,14 @@ import {
   isDone,
   repeated,
   showLesson,
+  watchAgain,
 } from "../page/lesson.ts";
 import { addEntry } from "../page/links.ts";
 import {
   changesUntil,
   frame,
   interventions,
+  notice,
   playing,
   recipe,
   select,
@@ -81,7 +83,7 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
         </button>
       </header>
       <h2 id="lesson-title">{lesson.title}</h2>
-      {!isDone.value && <p>{unbroken(lesson.idea)}</p>}
+      <p class={isDone.value ? "idea soft" : "idea"}>{unbroken(lesson.idea)}</p>
       <Guess question={lesson.question} />
       {hasGuessed && (
         <p class="task">
@@ -123,6 +125,11 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
             {unbroken(lesson.answer)}
           </p>
           <p class="row">
+            {recipe.value.source === lesson.run.source && (
+              <button type="button" class="button" onClick={watchAgain}>
+                Watch again
+              </button>
+            )}
             {lesson.better !== undefined && (
               <button
                 type="button"
@@ -130,6 +137,11 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
                 onClick={() => {
                   openBetter(lesson);
                   tab.value = "code";
+                  notice.value = {
+                    tone: "plain",
+                    text:
+                      "Green lines are new. Press “Run” to see what they change.",
+                  };
                 }}
               >
                 Show better code
@@ -240,7 +252,8 @@ function Act({ control, isFirst }: { control: Control; isFirst: boolean }) {
     });
   }, [at, state.value]);
   const isWaiting = state.value === "waits" || state.value === "acts";
-  const isDisabled = at !== undefined && control.isOver?.(at) === true ||
+  const isDisabled = isDone.value && !isWaiting ||
+    at !== undefined && control.isOver?.(at) === true ||
     !isWaiting && isPossible && lasts(at!, possible) ||
     !isFirst && (state.value === "ready" && !wasPossible.current ||
         state.value === "done" && !isPossible);
@@ -288,8 +301,7 @@ function Project() {
         Write my node
       </button>
       <p>
-        For a project with tests, get Gyre, the library behind this page, and
-        run this in its folder:
+        For a project with tests, run this in the folder of Gyre’s source code:
       </p>
       <pre tabIndex={0}>deno task new ../my-node</pre>
     </div>

@@ -2,6 +2,7 @@
 import { LESSONS } from "../lessons/mod.ts";
 import { beginLesson, lessonsDone } from "../page/lesson.ts";
 import { lesson as current } from "../page/model.ts";
+import { isReplicated } from "../runs.ts";
 import { useFocusInside } from "./focus.ts";
 
 export function Lessons() {
@@ -21,6 +22,7 @@ export function Lessons() {
               onClick={() => beginLesson(lesson)}
             >
               <span class="soft">{i + 1}</span> {lesson.title}
+              {isReplicated(lesson.run) && <small class="soft">Raft</small>}
               {lessonsDone.value.has(lesson.id) && (
                 <span class="done" role="img" aria-label="done">✓</span>
               )}

@@ -259,7 +259,7 @@ function Box({ name, said, entries, what, children }: {
             );
           }}
         >
-          {what.kind === "node" ? "Details and requests" : "Details"}
+          {what.kind === "node" ? "Requests and clocks…" : "Details"}
         </button>
       )}
     </div>

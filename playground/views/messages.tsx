@@ -10,11 +10,13 @@ import {
   words,
 } from "../page/model.ts";
 import { goToMessage, lookUpSelected, refreshPanels } from "../page/run.ts";
+import { RaftMessages } from "./raft_messages.tsx";
 
 export function Messages() {
   const found = panels.value?.messages;
   return (
     <div class="fill">
+      <RaftMessages />
       <Selected />
       <label class="stacked">
         Filter
@@ -59,7 +61,7 @@ export function Messages() {
                 ? `${found.all} messages`
                 : `${found.found} of ${found.all} messages`}
               {found.rows.some(isHidden) &&
-                ". Clients that aren’t in the picture set the nodes up and test them."}
+                ". The picture leaves out the extra clients of the checks."}
             </p>
           </>
         ))}

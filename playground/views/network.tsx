@@ -27,6 +27,7 @@ import { MOST_LINKED } from "./links.ts";
 import { messageAt } from "./message_place.ts";
 import { pointedAt } from "./pointed.ts";
 import { layout, pictureMs, size, things } from "./stage.ts";
+import { waitsLong } from "./waiting_client.ts";
 
 export function Network() {
   return (
@@ -161,9 +162,7 @@ function Things() {
       )}
       {[...clients, ...services].map((id) => {
         const place = places.get(id);
-        const waits = at?.waitingClients.find((one) =>
-          one.id === id && at.nowMs - one.sinceMs > WAITS_MS
-        );
+        const waits = at && waitsLong(id, at);
         const gaveUp = at?.unanswered.includes(id) === true;
         return place && (
           <span
@@ -175,9 +174,9 @@ function Things() {
           >
             {clients.length === 1 && clients[0] === id ? `client ${id}` : id}
             {at?.stored?.store === id && (
-              <>
-                : <b>{at.stored.value}</b>
-              </>
+              <small>
+                {at.stored.key} = <b>{at.stored.value}</b>
+              </small>
             )}
             {waits && clients.length === 1 &&
               (waits.isLost
@@ -190,6 +189,3 @@ function Things() {
     </>
   );
 }
-
-/** The time after which a client is shown as waiting, in ms. */
-const WAITS_MS = 400;

@@ -31,7 +31,7 @@ export function Overview({ at }: { at: Frame }) {
 /** Tells a first visitor what the page is. */
 function About() {
   return (
-    <section class="about soft" aria-label="About">
+    <section class="about" aria-label="About">
       <p>
         This page simulates servers that work together while things fail. These
         five use Raft, a way to agree on data by electing a leader. Each
@@ -40,8 +40,15 @@ function About() {
       </p>
       <p>
         They are written with Gyre, a TypeScript library for such nodes. Under
-        “Code”, you can write your own, also for the Gossip Glomers challenges.
+        “Code”, you can write your own, also for Fly.io’s “Gossip Glomers”
+        exercises.
       </p>
+      <details>
+        <summary>For those who know Raft’s paper</summary>
+        These nodes have two common additions. A node first holds a trial vote,
+        as a pre-candidate (PreVote). And a leader steps down if most nodes stop
+        answering it (CheckQuorum).
+      </details>
     </section>
   );
 }

@@ -385,19 +385,15 @@ function paintFlying(
     const isSquare = frame.clients.includes(src) ||
       frame.clients.includes(dest);
     const term = message.term ??
-      (hasTerms && !isSquare && !error
+      (hasTerms && !isSquare
         ? frame.nodes.find(({ id }) => id === src)?.term
         : undefined);
-    const colour = hasTerms && term === undefined && !error
-      ? palette.ink
-      : colourOf({ ...message, term }, types, palette);
-    const dot = dotOf(
-      colour,
-      palette.ground,
-      message.isReply,
-      isSquare,
-      scale,
-    );
+    const colour = error
+      ? palette.cut
+      : isSquare || hasTerms && term === undefined
+      ? palette.soft
+      : colourOf({ type: message.type, term }, types, palette);
+    const dot = dotOf(colour, palette.ground, message.isReply, isSquare, scale);
     const size = dot.width / scale;
     ctx.globalAlpha = message.isCut ? fadingAt(message, picture.shownMs) : 1;
     ctx.drawImage(

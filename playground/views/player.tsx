@@ -1,23 +1,22 @@
-/** The time controls: play, steps, speed, and the time line with its marks. */
+/** The time controls: play, steps, speed and the clock. */
 import {
   busy,
   frame,
   interventions,
   isOff,
   ms,
-  panels,
   playing,
-  reachedMs,
+  recipe,
   soughtMs,
   speed,
   SPEEDS,
-  violations,
   words,
 } from "../page/model.ts";
 import { writeAddressSoon } from "../page/links.ts";
-import { back, goToViolation, seek, step, togglePlay } from "../page/run.ts";
-import { goTo, textOf, timeOf } from "./changes.tsx";
+import { back, seek, step, stepToDecision, togglePlay } from "../page/run.ts";
+import { isReplicated } from "../runs.ts";
 import { BACK, PAUSE, PLAY, START, STEP } from "./icons.tsx";
+import { TimeLine } from "./time_line.tsx";
 
 /** Formats a speed. */
 function speedText(factor: number): string {
@@ -74,6 +73,17 @@ export function Player() {
         >
           {STEP}
         </button>
+        {isReplicated(recipe.value) && (
+          <button
+            type="button"
+            class="button decision"
+            title="Skips to the next timeout, vote or change of a log (Shift+→)"
+            disabled={at === undefined || at.ended}
+            onClick={stepToDecision}
+          >
+            Next decision
+          </button>
+        )}
       </div>
       <select
         aria-label="Speed"
@@ -95,132 +105,6 @@ export function Player() {
   );
 }
 
-/** A moment that the time line marks. */
-interface Mark {
-  kind: "fault" | "change" | "violation";
-  atMs: number;
-  untilMs: number;
-  text: string;
-  /** The words on a fault's bar. */
-  label?: string;
-  go: () => void;
-}
-
-/** Returns the marks, in the order of their times. */
-function marks(): Mark[] {
-  const { faults = [], changed = [] } = panels.value ?? {};
-  return [
-    ...interventions.value.map((one, i): Mark => {
-      const { atMs = 0 } = one;
-      return {
-        kind: "change",
-        atMs,
-        untilMs: atMs,
-        text: `${textOf(one, changed[i])} at ${timeOf(one)}`,
-        go: () => goTo(one),
-      };
-    }),
-    ...faults.filter(({ fromMs }) => fromMs <= reachedMs.value).map((
-      { text, fromMs: atMs, untilMs },
-    ): Mark => ({
-      kind: "fault",
-      atMs,
-      untilMs: Math.min(untilMs, reachedMs.value),
-      label: text,
-      text: `${text} from ${ms(atMs)}${
-        untilMs === Infinity ? "" : ` to ${ms(untilMs)}`
-      }`,
-      go: () => seek({ atMs }),
-    })),
-    ...violations.value.slice(0, 1).map(({ event, atMs, said }): Mark => ({
-      kind: "violation",
-      atMs,
-      untilMs: atMs,
-      text: `the violation: ${said}`,
-      go: () => goToViolation(event),
-    })),
-  ].sort((a, b) => a.atMs - b.atMs);
-}
-
-/** The part of the time line that a label needs, in %. */
-const LABEL_ROOM = 11;
-
-function TimeLine() {
-  const at = words.value;
-  const nowMs = at?.nowMs ?? 0;
-  const marked = marks();
-  const moments = marked.filter(({ atMs }, i) => marked[i + 1]?.atMs !== atMs);
-  const endMs = Math.max(at?.endMs ?? 1, reachedMs.value);
-  // Places grow with the root of the time: the first seconds, which people watch, get more room.
-  const part = (atMs: number) => Math.min(100, 100 * Math.sqrt(atMs / endMs));
-  /** Whether no other label follows soon after a time. */
-  const hasRoom = (fromMs: number) =>
-    part(fromMs) < 100 - LABEL_ROOM &&
-    marked.filter(({ label, atMs }) =>
-        label && atMs >= fromMs && part(atMs) < part(fromMs) + LABEL_ROOM
-      ).length === 1;
-  /** The border between two moments. A click goes to the nearer one. */
-  const middle = (i: number) => {
-    const [before, after] = [moments[i - 1], moments[i]];
-    return ((before ? part(before.atMs) : -100) +
-      (after ? part(after.atMs) : 200)) / 2;
-  };
-  return (
-    <div class="time-line">
-      <input
-        type="range"
-        aria-label="Time in the run"
-        aria-valuetext={ms(nowMs)}
-        min={0}
-        max={Math.sqrt(endMs)}
-        step="any"
-        value={Math.sqrt(soughtMs.value ?? nowMs)}
-        disabled={at === undefined}
-        onInput={(event) =>
-          seek({ atMs: Math.round(event.currentTarget.valueAsNumber ** 2) })}
-      />
-      <div class="marks">
-        {at && <small class="last">{Math.round(endMs / 1000)} s</small>}
-        {marked.map(({ kind, atMs, untilMs, text, label, go }, i) => (
-          <span
-            key={i}
-            class={kind}
-            title={text}
-            style={{ left: `${part(atMs)}%`, right: `${100 - part(untilMs)}%` }}
-            onClick={go}
-          >
-            {label && hasRoom(atMs) && <small>{label}</small>}
-          </span>
-        ))}
-        {moments.map(({ atMs, text, go }, i) => {
-          const [left, before, after] = [part(atMs), middle(i), middle(i + 1)];
-          return (
-            <button
-              key={i}
-              type="button"
-              aria-label={`Go to ${text}`}
-              title={text}
-              style={{
-                left: edge(left, before, after),
-                right: edge(100 - left, 100 - after, 100 - before),
-              }}
-              onClick={go}
-            />
-          );
-        })}
-      </div>
-    </div>
-  );
-}
-
-/**
- * Returns one edge of a mark's button, which is 26 px wide if its neighbours leave room.
- * All places are in % from that side.
- */
-function edge(mark: number, near: number, far: number): string {
-  return `max(min(${mark}% - 13px, ${far}% - 26px), ${near}%)`;
-}
-
 /** The simulated time. It changes slowly enough to be readable. */
 function Clock() {
   const at = words.value;
@@ -229,7 +113,10 @@ function Clock() {
   return (
     <div class="clock">
       <strong>{ms(at?.nowMs ?? 0)}</strong>{" "}
-      <span class="soft">
+      <span
+        class="soft"
+        title="One step skips those in which nothing can be seen"
+      >
         step {(at?.step ?? 0).toLocaleString("en")}
         {isBusy ? " …" : ""}
       </span>

@@ -1,6 +1,7 @@
 /** The logs of Raft replicas: one row per node, and a list of the entries. */
 import { MAX_SNAPSHOT_ENTRIES } from "../../lib/sim/scenarios/replica_snapshot.ts";
 import type { LogEntry, NodeLog } from "../panels.ts";
+import { recipe } from "../page/model.ts";
 import { theme } from "../page/theme.ts";
 import { termColours } from "./colours.ts";
 
@@ -12,11 +13,11 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
   return (
     <div class="stack">
       <p class="soft">
-        Each node keeps a log of all changes to the data. The leader commits an
-        entry once most nodes have it.
+        Each box is a change to the data, with its term. The leader commits it
+        once most nodes have it.
       </p>
       <div class="table logs" tabIndex={0}>
-        <table>
+        <table style={{ "--entries": indexes.length }}>
           <caption class="hidden">
             The end of each node's log: the terms of its entries
           </caption>
@@ -64,9 +65,13 @@ function Row(
         <strong>{node}</strong> {role}
         {lastIndex > 0 && (
           <>
-            <small>term {term}</small>
+            {" "}
+            <small class="term">term {term}</small>
             <small>{commitIndex} of {lastIndex} committed</small>
           </>
+        )}
+        {role === "down" && recipe.value.hasDisks && (
+          <small>its log is on its disk</small>
         )}
       </th>
       {indexes.map((index) => {

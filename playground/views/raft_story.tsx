@@ -104,7 +104,7 @@ export function RaftStory({ at }: { at: Opening }) {
           {at.old !== undefined
             ? `${at.old} still believes that it leads, until it hears from ${at.leader}, the leader of term ${at.term}.`
             : at.isNew
-            ? `${at.leader} leads now, and the others take over its log. Entries that differ are replaced. Nodes send their unanswered requests to it again.`
+            ? `${at.leader} leads now, and the others take over its log. Entries that differ are replaced. But a write without an answer may still happen, as its node passes it on to ${at.leader}.`
             : `${at.leader} still leads, and sends the others what they have missed.`}
           {" "}
           <Next />
@@ -151,6 +151,16 @@ function OldLeader({ node }: { node: string }) {
     await changeInterventions([...list, { ...ask, atMs: last.atMs! + 1 }]);
   };
   const canWrite = recipe.value.workload === "lin-kv" && last.kind !== "ask";
+  if (
+    last.kind === "ask" && last.node === node && last.operation.f === "write"
+  ) {
+    return (
+      <>
+        {node} can’t commit the write of {last.client}{" "}
+        without most nodes, so it doesn’t confirm it. <Connect />
+      </>
+    );
+  }
   return (
     <>
       {role === "leader"
@@ -158,7 +168,7 @@ function OldLeader({ node }: { node: string }) {
         : `${node} has stopped leading, as most nodes didn’t answer. `}
       {canWrite && (
         <>
-          <Do act={write}>What if it had got a write?</Do>
+          <Do act={write}>What if {node} had got a write?</Do>
           {" "}
         </>
       )}

@@ -40,10 +40,10 @@ export function Result({ at }: { at: Frame }) {
   }
   const warning = warned.join("; ");
   const later = violations.value.find(({ atMs }) => atMs >= nowMs);
-  const [kind, sign, sentence] = broken
-    ? ["broken", "✗", broken.said]
-    : codeError.value
+  const [kind, sign, sentence] = codeError.value
     ? ["broken", "✗", codeError.value.message]
+    : broken
+    ? ["broken", "✗", broken.said]
     : later
     ? ["warning", "!", `At ${ms(later.atMs)}: ${later.said}`]
     : ended
@@ -51,7 +51,13 @@ export function Result({ at }: { at: Frame }) {
     : warning
     ? ["warning", "!", warning]
     : ["holds", "✓", "No check has failed so far."];
-  const own = verdicts.filter(({ isOwn }) => isOwn);
+  // Some checks have a result for each key.
+  const own = verdicts.filter(({ isOwn, name, outcome }, i) =>
+    isOwn && (outcome === "broken" || !(name in DEMANDS) ||
+      verdicts.findIndex((one) =>
+          one.name === name && one.outcome === outcome
+        ) === i)
+  );
   const others = verdicts.filter(({ isOwn }) => !isOwn);
   return (
     <section
@@ -64,7 +70,7 @@ export function Result({ at }: { at: Frame }) {
       {kind === "holds" && hasRequests && reaped > 0 && (
         <div class="soft">
           {plural(reaped, "request")}{" "}
-          between nodes timed out. The checks only judge the answers to clients.
+          of nodes timed out. The checks only judge the answers to clients.
         </div>
       )}
       <details>

@@ -113,7 +113,7 @@ export function SetupDrawer() {
           run();
         }}
       >
-        <label class="stacked">
+        <label class="stacked double">
           Workload
           <select
             value={workload}
@@ -132,14 +132,14 @@ export function SetupDrawer() {
             ))}
           </select>
         </label>
-        <label class="stacked">
+        <label class="stacked double">
           Node
           <select
             value={node?.id ?? ""}
             onChange={(event) =>
               chosen.value = event.currentTarget.value || undefined}
           >
-            <option value="">Gyre’s own node</option>
+            <option value="">Gyre’s own code</option>
             {mine.map(({ id, name }) => (
               <option key={id} value={id}>{name}</option>
             ))}

@@ -1,6 +1,8 @@
 /** The sentence above the network: what has happened, and what to do next. */
 import { plural } from "../../lib/util/plural.ts";
-import { ownLesson } from "../page/links.ts";
+import { LESSONS } from "../lessons/mod.ts";
+import { beginLesson } from "../page/lesson.ts";
+import { addEntry, ownLesson } from "../page/links.ts";
 import {
   busy,
   changesUntil,
@@ -10,13 +12,14 @@ import {
   notice,
   panels,
   recipe,
+  settings,
   soughtMs,
   speed,
   words,
 } from "../page/model.ts";
 import { isStuck, opening } from "../page/opening.ts";
 import { hasFinger } from "../page/pointer.ts";
-import { runToEnd, showCause, togglePlay } from "../page/run.ts";
+import { begin, runToEnd, seek, showCause, togglePlay } from "../page/run.ts";
 import { Do, NextLesson, nextLesson } from "./do.tsx";
 import { kindsOf } from "./faults.ts";
 import { groups } from "./groups.ts";
@@ -51,9 +54,17 @@ function Said() {
             <strong>{text}</strong>
           </button>
         )}
-        {details && details !== text && <small title={details}>{details}
-        </small>}
+        {details && details !== text && (
+          <small title={details}>
+            <Linked text={details} />
+          </small>
+        )}
       </p>
+      {ended && tone === "good" && isUntested() && (
+        <button type="button" class="button small" onClick={tryPartitions}>
+          Try it with partitions
+        </button>
+      )}
       {ended && (
         <button type="button" class="button small" onClick={togglePlay}>
           Continue the run
@@ -69,6 +80,46 @@ function Said() {
       </button>
     </>
   );
+}
+
+/** A time or a lesson in a text. */
+const REFERENCE = /((?<=\b[Aa]t )\d+ ms|lesson \d+)/;
+
+/** A text whose times and lessons are links. */
+function Linked({ text }: { text: string }) {
+  const follow = async (part: string) => {
+    const number = Number(/\d+/.exec(part));
+    if (part.startsWith("lesson")) return beginLesson(LESSONS[number - 1]!);
+    const said = notice.value;
+    await seek({ atMs: number + 0.499 }); // the time is rounded
+    notice.value = said;
+  };
+  return (
+    <>
+      {text.split(REFERENCE).map((part, i) =>
+        i % 2 === 0 ||
+          /^lesson/.test(part) && !LESSONS[Number(part.slice(7)) - 1]
+          ? part
+          : <Do key={i} act={() => follow(part)}>{part}</Do>
+      )}
+    </>
+  );
+}
+
+/** Whether the user's own nodes have had an easy run. */
+function isUntested(): boolean {
+  const { source, options } = settings.value;
+  return source !== undefined && ownLesson.value === undefined &&
+    options.nodes !== 1 && kindsOf(options).length === 0 &&
+    interventions.value.length === 0;
+}
+
+/** Runs the same nodes with random partitions. */
+async function tryPartitions(): Promise<void> {
+  const { options, ...run } = settings.value;
+  addEntry();
+  await begin({ ...run, options: { ...options, faults: ["partition"] } });
+  runToEnd();
 }
 
 /** The workloads whose nodes exchange their data through one of them. */
@@ -92,7 +143,7 @@ function Prompt() {
   const nowMs = words.value?.nowMs ?? 0;
   const coming = interventions.value.length - changesUntil(nowMs).length;
   const joining = words.value?.nodes.find(({ state }) => state === "joining");
-  if (busy.value && at === undefined) {
+  if (busy.value && (at === undefined || soughtMs.value !== undefined)) {
     const { value: to } = soughtMs;
     return (
       <p class="soft">

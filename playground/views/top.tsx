@@ -88,7 +88,7 @@ function Running() {
     : faults.map((name) => `, ${name}`).join("");
   const name = source === undefined ? workload : baseOf(workload);
   const requests = name.replace(/^lin-kv(?:-proxy)?$/, "key-value");
-  const whose = source === undefined ? "Gyre’s own node" : nameOf(source);
+  const whose = source === undefined ? "Gyre’s own code" : nameOf(source);
   return (
     <p class="running" title="The node that is running">
       <span class="soft">

@@ -22,10 +22,10 @@ export function counterHint(trace: readonly string[]): string | undefined {
     const at = `At ${Math.round(lost.atMs)} ms`;
     return writer === other
       ? `${at}, ${writer} overwrote its own sum ${sum}: another of its requests had read ${read} before`
-      : `${at}, ${writer} overwrote the sum ${sum} of ${other}, as it had read ${read} before: see lesson 7`;
+      : `${writer} read ${read}, then ${other} stored ${sum}. ${at}, ${writer} overwrote that with its own sum: see lesson 7`;
   }
   if (readsOldIn(events)) {
-    return "A read from seq-kv may return an old value, as in lesson 9";
+    return "A read from seq-kv may return an old value, as in lesson 9. It is fresh if the node first writes a new value to another key";
   }
   const arrived = events.flatMap(({ e, m }) => e === "recv" ? [m] : []);
   return new Set(arrived).size < arrived.length

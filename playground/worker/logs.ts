@@ -35,7 +35,7 @@ export function logsOf({ nodes }: Snapshot): NodeLog[] {
         entries: entries.map(({ index, entry }, i) => ({
           index,
           term: entry.term,
-          text: textOf(entry),
+          text: entryText(entry),
           isAgain: entries.slice(0, i).some((one) => isSame(one.entry, entry)),
         })),
       };
@@ -50,7 +50,8 @@ function isSame({ command: a }: Entry, { command: b }: Entry): boolean {
   return one!.session === other!.session && one!.number === other!.number;
 }
 
-function textOf({ members, command }: Entry): string {
+/** Describes an entry. */
+export function entryText({ members, command }: Entry): string {
   if (members) return `the members are ${members.map(serverOf).join(", ")}`;
   if (command === undefined) return "a new leader begins";
   const { command: asked } = command as SessionCommand;
@@ -61,7 +62,7 @@ function textOf({ members, command }: Entry): string {
   const text = type === "write"
     ? `write ${written} to key ${name}`
     : type === "cas"
-    ? `set key ${name} to ${next} if it is ${old}`
+    ? `compare and set key ${name}: ${old} → ${next}`
     : JSON.stringify(asked);
   return beginningOf(text, MOST_SHOWN);
 }

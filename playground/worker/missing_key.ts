@@ -2,7 +2,7 @@
 import { STORED } from "../../lib/maelstrom/services.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
-import { updateLine } from "./own_handlers.ts";
+import { readLine, updateLine } from "./own_handlers.ts";
 import { STORE, type TraceEvent } from "./trace_event.ts";
 
 /** The number of the latest trace lines to look at. */
@@ -54,6 +54,7 @@ export function missingKeyIn(
     }
     : {
       message:
-        `${said} kv.readOr(key, 0) reads 0 then, and kv.update creates it`,
+        `${said} Use kv.readOr(key, 0), which returns 0 for a missing key`,
+      line: readLine(script),
     };
 }

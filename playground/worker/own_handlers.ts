@@ -10,6 +10,8 @@ import type { Failure } from "../failure.ts";
 const NOTHING = /^the handler of "([^"]+)" returned nothing/;
 /** The library's error about a handler, or about its reply. */
 const FAILED = /^the (?:handler of|reply to) "([^"]+)" failed/;
+/** The library's error about a field that isn't awaited. */
+const PROMISE = /'body\.(\w+)' is a promise/;
 /** The error of a request between nodes that has timed out. */
 const TIMEOUT = /no reply from (\S+) within ([\d.]+) ms/;
 /** The number of timeouts from which they are hardly the network's fault. */
@@ -32,9 +34,20 @@ interface Silence extends LogEntry {
 /** Adds the handler's line to its error, if the stack doesn't contain the code. */
 export function placeHandler(error: Failure, script: string): Failure {
   const type = FAILED.exec(error.message)?.[1];
-  return type === undefined || error.line !== undefined
-    ? error
-    : { ...error, line: lineOf(type, script) };
+  if (type === undefined || error.line !== undefined) return error;
+  const line = lineOf(type, script);
+  const field = PROMISE.exec(error.message)?.[1];
+  if (field === undefined) return { ...error, line };
+  const { code = "" } = handlersIn(script).find((one) => one.line === line) ??
+    {};
+  const at = code.split("\n").findIndex((text) =>
+    new RegExp(`\\b${field}\\s*[:=]`).test(text)
+  );
+  return {
+    ...error,
+    message: `'${field}' in the reply to "${type}" is a promise: add await`,
+    line: line && line + Math.max(0, at),
+  };
 }
 
 /**
@@ -189,6 +202,11 @@ function silencesIn(
 /** Returns the line that sends requests to other nodes; `undefined` unless there is exactly one. */
 export function requestLine(script: string): number | undefined {
   return onlyLine([...script.matchAll(REQUEST)], script);
+}
+
+/** Returns the first line that reads a key which must exist. */
+export function readLine(script: string): number | undefined {
+  return onlyLine([...script.matchAll(/\.read\(/g)].slice(0, 1), script);
 }
 
 /** Returns the line that updates a key; `undefined` unless there is exactly one. */

@@ -6,7 +6,7 @@ import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.t
 type SetUp = SimulationOptions["setUp"];
 
 /**
- * Removes the entries of Raft's log from snapshots while nobody sees them. They
+ * Removes all but the last entry of Raft's log from snapshots while nobody sees them. They
  * would take most of the time of a snapshot.
  *
  * @param setUp Sets a replica up.
@@ -18,7 +18,9 @@ export function withoutEntries(setUp: SetUp, isWanted: () => boolean): SetUp {
     const show = (fn: () => unknown) =>
       process.show(() => {
         const shown = fn() as ReplicaSnapshot | undefined;
-        return shown && !isWanted() ? { ...shown, entries: [] } : shown;
+        return shown && !isWanted()
+          ? { ...shown, entries: shown.entries.slice(-1) }
+          : shown;
       });
     setUp(node, new SetUpProcess({ random, wallNow, journal, show }));
   };

@@ -1,8 +1,10 @@
 /** Says what a Raft node has decided in a single step. */
+import type { Entry } from "../../lib/raft/messages.ts";
 import type { Snapshot } from "../../lib/sim/mod.ts";
 import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { MessageRow } from "../panels.ts";
+import { entryText } from "./logs.ts";
 import type { TraceEvent } from "./trace_event.ts";
 
 /** The fields of Raft's messages that the sentences use. */
@@ -11,7 +13,8 @@ interface Fields {
   term: number;
   preVote?: boolean;
   voteGranted?: boolean;
-  entries?: readonly unknown[];
+  prevLogIndex?: number;
+  entries?: readonly Entry[];
 }
 
 /** A step, seen from the node that has acted in it. */
@@ -55,7 +58,8 @@ export function raftStepText(
       sent,
       got: message?.dest === node ? got : undefined,
     };
-    return voteIn(step) ?? roleIn(step) ?? progressIn(step) ?? [];
+    return [voteIn(step) ?? roleIn(step) ?? progressIn(step), logIn(step)]
+      .filter((text) => text !== undefined);
   });
   return texts.join(" ");
 }
@@ -72,12 +76,19 @@ function voteIn({ node, before, after, got, sent }: Step): string | undefined {
   }
   const isNewTerm = after.term > before.term;
   if (reply.voteGranted) {
-    if (preVote) return `${node} would vote for ${src}.`;
+    if (preVote) {
+      const givesWay = after.role !== before.role;
+      return `${node} would vote for ${src}${
+        givesWay ? ", and gives up its own attempt" : ""
+      }.`;
+    }
     return isNewTerm
       ? `${node} moves to term ${term}, and votes for ${src}.`
       : `Its one vote in term ${term} goes to ${src}, however often it is asked.`;
   }
-  const why = after.term > term
+  const why = after.role === "leader"
+    ? `it leads in term ${after.term}`
+    : after.term > term
     ? "its own term is later"
     : isNewTerm || after.term < term
     ? "its own log is newer"
@@ -112,11 +123,11 @@ function roleIn({ node, before, after, sent }: Step): string | undefined {
     : `${node} stops leading, as most nodes haven’t answered for too long.`;
 }
 
-/** Describes votes that are counted, and entries that are stored or committed. */
+/** Describes votes that are counted, requests that are passed on, and entries that are committed. */
 function progressIn(
   { node, before, after, got, sent }: Step,
 ): string | undefined {
-  const { votes, commitIndex, lastIndex, term } = after;
+  const { votes, commitIndex, term } = after;
   if (got?.type === "requestVoteReply") {
     if (votes === undefined || votes === before.votes) {
       return got.voteGranted
@@ -130,6 +141,11 @@ function progressIn(
   if (sent.some(({ type }) => type === "requestVote")) {
     return "They haven’t answered yet, so it asks again.";
   }
+  if (sent.some(({ type }) => type === "raft_request")) {
+    return got === undefined || got.type.startsWith("append")
+      ? "It passes a client’s unanswered request on to the leader."
+      : "It passes the request on to the leader.";
+  }
   if (commitIndex > before.commitIndex && after.role === "leader") {
     return `Most nodes have entry ${commitIndex}, so it is committed.`;
   }
@@ -137,10 +153,48 @@ function progressIn(
   if (got.term < term) {
     return `${node} refuses it, as term ${got.term} is over.`;
   }
-  if (got.entries!.length === 0) {
-    return "It is a heartbeat, which refills the ring.";
+  return got.entries!.length === 0
+    ? "It is a heartbeat, which refills the ring."
+    : undefined;
+}
+
+/** Describes entries that are added or replaced. */
+function logIn({ node, before, after, got }: Step): string | undefined {
+  const last = before.entries.at(-1);
+  if (
+    last !== undefined && got?.type === "appendEntries" &&
+    lastTermOf(after) !== last.entry.term
+  ) {
+    const { index, entry: { term } } = last;
+    const other = got.entries![index - got.prevLogIndex! - 1];
+    if (after.lastIndex < index || other !== undefined && other.term !== term) {
+      return `${node} drops entry ${index} of term ${term}, and takes the leader’s log.`;
+    }
   }
-  return lastIndex === before.lastIndex
-    ? undefined
-    : `${node}’s log ends with entry ${lastIndex} now.`;
+  if (after.lastIndex <= before.lastIndex) return undefined;
+  const { index, entry } = after.entries.at(-1) ?? {};
+  return entry && `${node} stores entry ${index} (${entryText(entry)}).`;
+}
+
+function lastTermOf({ entries }: ReplicaSnapshot): number | undefined {
+  return entries.at(-1)?.entry.term;
+}
+
+/** Returns a text that changes with each decision of a node. */
+export function decisionsIn({ nodes }: Snapshot): string {
+  return nodes.map(({ state, shown }) => {
+    if (shown === undefined) return state;
+    const replica = shown as ReplicaSnapshot;
+    const { role, term, votes, lastIndex, commitIndex } = replica;
+    const committed = role === "leader" ? commitIndex : 0;
+    return [
+      state,
+      role,
+      term,
+      votes,
+      lastIndex,
+      lastTermOf(replica),
+      committed,
+    ];
+  }).join(" ");
 }

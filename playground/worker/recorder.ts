@@ -64,6 +64,9 @@ export class Recorder {
   #told: Map<string, number> = new Map();
   /** The names of the fields that were sent to nodes, by the type of the message. */
   #fields: Map<string, Set<string>> = new Map();
+  /** The first line of each type of request that a node has sent. */
+  #nodeTypes: Map<string, number> = new Map();
+  #hasPeers = false;
   #stored = new StoredNumber();
   #sent: Sent[] = [];
   /** The leaders of Raft, with the lines of their first messages. */
@@ -94,6 +97,8 @@ export class Recorder {
     this.#pending = new Map();
     this.#faults = new Map();
     this.#fields = new Map();
+    this.#nodeTypes = new Map();
+    this.#hasPeers = false;
     this.#stored = new StoredNumber();
     this.#sent = [];
     this.#elected = [];
@@ -108,6 +113,18 @@ export class Recorder {
   types(lines: number): string[] {
     this.#readOn();
     return known(this.#types, lines);
+  }
+
+  /** Returns those of them that nodes have sent, other than as replies. */
+  nodeTypes(lines: number): string[] {
+    this.#readOn();
+    return known(this.#nodeTypes, lines);
+  }
+
+  /** Whether a node has ever sent another one a message. */
+  hasPeers(): boolean {
+    this.#readOn();
+    return this.#hasPeers;
   }
 
   /** Returns the types of messages that nodes have sent each other without expecting a reply. */
@@ -357,7 +374,11 @@ export class Recorder {
       case "fault":
         this.#faults.set(fault!, {
           line,
-          text: node === undefined ? event.kind! : `${event.kind} of ${node}`,
+          text: node === undefined
+            ? event.kind!
+            : event.kind === "busy"
+            ? `${node} is slow`
+            : `${event.kind} of ${node}`,
           fromMs: t,
           untilMs: Infinity,
         });
@@ -386,6 +407,10 @@ export class Recorder {
       this.#fields.set(body!.type, names);
     }
     const type = baseType(body!.type);
+    this.#hasPeers ||= NODE.test(src!) && NODE.test(dest!) && src !== dest;
+    if (NODE.test(src!) && !isReply(body!) && !this.#nodeTypes.has(type)) {
+      this.#nodeTypes.set(type, line);
+    }
     const isSetUp = isSetUpClient(src!) || isSetUpClient(dest!);
     if (!isSetUp && type !== "error" && !this.#types.has(type)) {
       this.#types.set(type, line);

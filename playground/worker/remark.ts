@@ -1,5 +1,7 @@
 /** What a user should know about a run whose checks have all passed. */
 import type { HistoryEntry, SimulationCounts } from "../../lib/sim/mod.ts";
+import { listed } from "../../lib/util/listed.ts";
+import type { PastFault } from "../panels.ts";
 
 /** The number of messages per request from which nodes probably repeat them without need. */
 const MANY = 100;
@@ -22,6 +24,26 @@ export function remarkOn(
   return each < MANY
     ? undefined
     : `The nodes sent ${each} messages per request. Do they pass on messages that they have seen before?`;
+}
+
+/**
+ * Returns a sentence if partitions couldn't affect the nodes.
+ *
+ * @param faults The faults of the run.
+ * @param hasPeers Whether nodes have sent each other messages.
+ * @param services The services that they have used.
+ */
+export function partitionRemark(
+  faults: readonly Pick<PastFault, "text">[],
+  hasPeers: boolean,
+  services: readonly string[],
+): string | undefined {
+  if (hasPeers || faults.every(({ text }) => text !== "partition")) {
+    return undefined;
+  }
+  return `Partitions changed nothing: they only separate nodes, and these never talk to each other. As in Maelstrom, all reach ${
+    listed(["the clients", ...services])
+  }.`;
 }
 
 /** Describes what clients had added and got confirmed, but can't read at the end. */

@@ -218,7 +218,10 @@ function plain(text: string, history: readonly HistoryEntry[] = []): string {
         ? whole
         : `the request${other ? "s" : ""} at ${times.join(" and ")}`;
     })
-    .replace(/key does not exist$/, "$&. kv.readOr(key, 0) reads 0 then")
+    .replace(
+      /key does not exist$/,
+      "$&. kv.readOr(key, 0) returns 0 for a missing key",
+    )
     .replace(/missing field ('[^']+')/, "$1 is missing or undefined");
 }
 

@@ -34,18 +34,21 @@ import { OwnConsole } from "./own_console.ts";
 import { explainTimeout, requestLine } from "./own_handlers.ts";
 import { CodeFailure, errorText, loadCode, placeIn } from "./own_node.ts";
 import { withoutEntries } from "./processes.ts";
-import { raftStepText } from "./raft_step.ts";
+import { decisionsIn, raftStepText } from "./raft_step.ts";
 import { Recorder, ROWS } from "./recorder.ts";
-import { remarkOn } from "./remark.ts";
+import { partitionRemark, remarkOn } from "./remark.ts";
 import { ShownRun } from "./shown_run.ts";
 import { stepText } from "./step_text.ts";
 import { verdictsOf } from "./verdicts.ts";
 
 /** The maximum number of steps without an event that a single step passes over. */
 const MOST_SILENT = 100;
+/** The same for steps without a decision. */
+const MOST_UNDECIDED = 500;
 /** The types of Raft's messages. They have the same colours in all runs. */
 const RAFT = [
   "requestVote",
+  "preVote",
   "appendEntries",
   "installSnapshot",
   "raft_request",
@@ -170,37 +173,43 @@ export class SimulatedSession implements Session {
 
   seek(to: Point): Promise<Frame> {
     return this.#inTurn(async () => {
-      const there = this.#there;
-      await there.run.goTo(to);
-      const { nowMs, events } = there.run.state;
-      there.sinceMs = nowMs;
-      there.sinceEvents = events;
+      const { run } = this.#there;
+      await run.goTo(to);
+      this.#skipTo(run.state);
       return "atMs" in to ? this.#frame() : this.#stepFrame();
     });
   }
 
-  step(): Promise<Frame> {
+  step(isDecision = false): Promise<Frame> {
     return this.#inTurn(async () => {
       const { run } = this.#there;
-      const { events } = run.state;
-      let { steps } = run.state;
-      const last = steps + MOST_SILENT;
-      do await run.goTo({ step: ++steps }); while (
-        run.state.events === events && !run.state.over && steps < last
-      );
+      const progress = (state: Snapshot) =>
+        isDecision ? decisionsIn(state) : state.events;
+      let { state } = run;
+      const before = progress(state);
+      const last = state.steps + (isDecision ? MOST_UNDECIDED : MOST_SILENT);
+      do {
+        if (isDecision) this.#skipTo(state);
+        await run.goTo({ step: state.steps + 1 });
+        state = run.state;
+      } while (progress(state) === before && !state.over && state.steps < last);
       return this.#stepFrame();
     });
   }
 
+  /** Keeps what happened up to a state out of the next frame. */
+  #skipTo({ nowMs, events }: Snapshot): void {
+    this.#there.sinceMs = nowMs;
+    this.#there.sinceEvents = events;
+  }
+
   back(): Promise<Frame> {
     return this.#inTurn(async () => {
-      const there = this.#there;
-      const { run } = there;
+      const { run } = this.#there;
       let to = Math.max(0, run.state.steps - 1);
       while (to > 0 && run.isSilent(to)) to--;
       await run.goTo({ step: to });
-      there.sinceMs = run.state.nowMs;
-      there.sinceEvents = run.state.events;
+      this.#skipTo(run.state);
       return this.#stepFrame();
     });
   }
@@ -251,12 +260,18 @@ export class SimulatedSession implements Session {
         faults: recorder.faults(),
         verdicts,
         remark: snapshot.over
-          ? remarkOn(simulation.history, snapshot.counts)
+          ? remarkOn(simulation.history, snapshot.counts) ??
+            partitionRemark(
+              recorder.faults(),
+              recorder.hasPeers(),
+              snapshot.services.filter((id) => recorder.ends(events).has(id)),
+            )
           : undefined,
         isCheckDue: there.isCheckDue,
         breaks: isWrong && !there.hasLookedBack,
         diagram: drawing && this.#diagram(events, drawing),
         types: recorder.types(events),
+        nodeTypes: recorder.nodeTypes(events),
         interventions,
         changed: interventions.map(({ intervention }) => {
           if (!("message" in intervention)) return undefined;
@@ -509,7 +524,12 @@ export class SimulatedSession implements Session {
     const lanes = [...clients ? askers : [], ...there, ...others];
     const types = recorder.types(events);
     if (isReplicated) types.unshift(...RAFT);
-    return draw({ lines, fromMs }, [...new Set(types)], lanes, width);
+    return draw(
+      { lines: lines.map(withPreVote), fromMs },
+      [...new Set(types)],
+      lanes,
+      width,
+    );
   }
 
   /** Called when the run has changed from now on. */
@@ -567,4 +587,12 @@ function othersOf({ nodes }: Snapshot, ends: ReadonlySet<string>): string[] {
   return [...ends].filter((id) =>
     !/^c\d+$/.test(id) && !nodes.some((node) => node.id === id)
   ).sort();
+}
+
+/** Gives Raft's trial votes a type of their own in a trace line. */
+function withPreVote(line: string): string {
+  return line.replace(
+    /"requestVote(Reply)?"(?=,"preVote":true)/,
+    '"preVote$1"',
+  );
 }

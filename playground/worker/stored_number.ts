@@ -7,13 +7,11 @@ export class StoredNumber {
   /** The requests to write that have no reply yet, by sender and id. */
   readonly #asked = new Map<string, TraceEvent>();
   readonly #values: { line: number; stored: Frame["stored"] }[] = [];
-  /** The store and the key of the first write. */
-  #only: string | undefined;
-  #hasOthers = false;
+  /** The store and the key that were written first with compare-and-set, or else at all. */
+  #first: { name: string; isCas: boolean } | undefined;
 
   /** Reads a message that was sent. */
   take(event: TraceEvent, line: number): void {
-    if (this.#hasOthers) return;
     const { src, dest, body } = event;
     const { type, msg_id, in_reply_to } = body!;
     if (STORE.test(dest!) && (type === "write" || type === "cas")) {
@@ -25,12 +23,13 @@ export class StoredNumber {
     if (request === undefined || type === "error") return;
     const { key, to, value = to } = request.body!;
     const name = `${src} ${JSON.stringify(key)}`;
-    this.#hasOthers = (this.#only ??= name) !== name;
-    const isShown = !this.#hasOthers && typeof value === "number";
-    this.#values.push({
-      line,
-      stored: isShown ? { store: src!, value } : undefined,
-    });
+    const isCas = type === "cas_ok";
+    if (typeof value !== "number" || typeof key !== "string") return;
+    if (this.#first === undefined || isCas && !this.#first.isCas) {
+      this.#first = { name, isCas };
+    }
+    if (this.#first.name !== name) return;
+    this.#values.push({ line, stored: { store: src!, key, value } });
   }
 
   /** Returns the number after the first lines of the trace. */

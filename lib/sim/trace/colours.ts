@@ -16,6 +16,7 @@ export const COLOURS: readonly string[] = [
   "#2f5d1e",
   "#5b6ee1",
   "#8a5a2b",
+  "#3d3d99",
 ];
 
 /**

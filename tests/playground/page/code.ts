@@ -17,7 +17,7 @@ inPage(
     const { page } = playground;
     const mine = page.locator(".cm-content").getByText("// mine");
     const running = page.getByTitle("The node that is running");
-    await running.getByText("Gyre’s own node").waitFor();
+    await running.getByText("Gyre’s own code").waitFor();
     await playground.openEditor();
     await playground.write(MINE);
     await running.getByText("My echo node").waitFor();
@@ -1078,7 +1078,7 @@ inPage(
     await page.getByLabel("Workload").selectOption("broadcast");
     const nodes = page.locator(".setup select").nth(1).locator("option");
     assertEquals(await nodes.allInnerTexts(), [
-      "Gyre’s own node",
+      "Gyre’s own code",
       "My broadcast node",
       "My echo node",
     ]);
@@ -1120,3 +1120,39 @@ for (
     await playground.page.locator(".code .error").getByText(said).waitFor();
   });
 }
+
+inPage(
+  "a node that passes is offered partitions, and is told if they can't affect it",
+  async (playground) => {
+    await playground.openEditor();
+    await playground.button("Run").click();
+    await playground.button("Try it with partitions").click();
+    await playground.page.getByText("Partitions changed nothing").waitFor();
+    assertEquals((await playground.run()).options.faults, ["partition"]);
+  },
+);
+
+inPage(
+  "the time in the cause of a wrong sum is a link, and a reload keeps the tab",
+  async (playground) => {
+    const { page } = playground;
+    await playground.openEditor("g-counter");
+    await playground.button("Run").click();
+    const time = page.locator(".story").getByRole("button", {
+      name: /^\d+ ms$/,
+    });
+    const name = await time.innerText();
+    await playground.tab("Diagram").click();
+    await playground.button("Share").click();
+    await page.waitForURL(/\.\.2\.\.6/); // this tab, at the violation
+    await playground.tab("Overview").click();
+    await page.reload();
+    await time.click();
+    await page.locator(".clock strong").getByText(name).waitFor();
+    await time.waitFor();
+    assertEquals(
+      await playground.tab("Overview").getAttribute("aria-selected"),
+      "true",
+    );
+  },
+);

@@ -214,7 +214,7 @@ inPage(
     await playground.openLesson("Requests that wait");
     await playground.goTo(3000);
     await page.locator(".result").getByText(
-      /^\d+ requests between nodes timed out/,
+      /^\d+ requests of nodes timed out/,
     )
       .waitFor();
     await playground.openLesson("The time of day");
@@ -450,6 +450,27 @@ inPage(
     await playground.button("Play").first().click();
     await page.locator(".result").getByText("should be 6 + 1 + 1 = 8")
       .waitFor();
-    assertEquals(await page.locator(".service").innerText(), "lin-kv: 7");
+    assertEquals(
+      await page.locator(".service").innerText(),
+      "lin-kv\ncounter = 7",
+    );
+  },
+);
+
+inPage(
+  "a lesson can be watched again, up to its answer",
+  async (playground) => {
+    const { page } = playground;
+    await playground.openLesson("The time of day");
+    await page.locator(".guess button").first().click();
+    const act = playground.button("Set n0’s wall clock ahead");
+    await act.click();
+    await playground.button("Watch again").click();
+    const mistake = playground.button(/^n0, .*gave up too early/);
+    await mistake.waitFor({ state: "detached" });
+    await mistake.waitFor();
+    await playground.button("Play").waitFor();
+    assert(await act.isDisabled());
+    assertEquals(await playground.changes().count(), 1);
   },
 );

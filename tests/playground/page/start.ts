@@ -321,7 +321,7 @@ inPage(
     const { page } = playground;
     await playground.goTo(1600);
     const check = async (shown: ReturnType<Playground["tab"]>) => {
-      await playground.button(/^Details( and requests)?$/).click();
+      await playground.button(/^(Details|Requests and clocks…)$/).click();
       await shown.waitFor();
       const network = (await page.locator(".middle").boundingBox())!;
       const player = (await page.locator(".player").boundingBox())!;
@@ -554,7 +554,7 @@ inPage(
     await playground.change("n0", "Cut off");
     await playground.goTo(2500);
     await page.getByText("n0 has stopped leading, as most nodes").waitFor();
-    await playground.button("What if it had got a write?").click();
+    await playground.button("What if n0 had got a write?").click();
     const write = page.locator(".entries tr").filter({ hasText: "write 1001" });
     await write.getByText("not known to be committed").waitFor({
       state: "attached",

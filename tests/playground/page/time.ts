@@ -271,7 +271,7 @@ inPage(
     await page.getByLabel("Workload").selectOption("g-counter");
     await page.getByLabel("duplication").check();
     await playground.button("Start").click();
-    await page.locator(".marks").getByText("36 s").waitFor();
+    await page.locator(".scale").getByText("36 s").waitFor();
     const timeLine = page.getByLabel("Time in the run");
     const max = await timeLine.getAttribute("max");
     await page.getByLabel("Speed").selectOption("Infinity");
@@ -318,5 +318,24 @@ inPage(
     await playground.afterwards(() => page.keyboard.press("ArrowRight"));
     await playground.tab("Raft logs").and(page.locator("[aria-selected=true]"))
       .waitFor();
+  },
+);
+
+inPage(
+  "the simulation doesn't wait for timers, each of which would take 4 ms",
+  async (playground) => {
+    const workers = playground.page.workers();
+    for (const worker of workers) {
+      await worker.evaluate(`{
+        const set = setTimeout;
+        self.timers = 0;
+        self.setTimeout = (...args) => (self.timers++, set(...args));
+      }`);
+    }
+    await playground.goTo(3000);
+    const counts = await Promise.all(
+      workers.map((one) => one.evaluate("timers")),
+    );
+    assertEquals(counts, [0, 0]);
   },
 );
