@@ -59,7 +59,7 @@ export const wallClock: Lesson = {
     "These nodes wait 3 s for each reply, by the wall clock: the time of day, as in Date.now(). Such a timer is an orange ring here. Every reply comes within 1.5 s.",
   question: {
     text:
-      "Suddenly, the wall clock of n0 jumps a minute ahead. What happens to the requests that wait?",
+      "The clock of n0 jumps a minute ahead. What happens to its waiting requests?",
     answers: [
       "Nothing",
       "They wait a minute longer",
