@@ -25,6 +25,8 @@ export interface Lost extends Pick<Flying, "m" | "src" | "dest"> {
   atMs: number;
   /** The part of its way, from 0 to 1. Earlier frames may show a more exact position. */
   part: number;
+  /** Whether the user has dropped it. */
+  isDropped?: boolean;
 }
 
 /** A pending callback. */
@@ -195,4 +197,6 @@ export interface Frame {
   hasError: boolean;
   /** What happened in the last step, if the user went a single step. */
   stepText?: string | undefined;
+  /** What a node of Gyre's Raft has decided in that step. */
+  decision?: string | undefined;
 }

@@ -100,7 +100,7 @@ Deno.test("a lost value has a hint: its message was lost, or the handler that go
     assertEquals(explain(text, early, starts(0, 20)), forgot);
     assertEquals(explain(text, early, starts(0, 5)), undefined);
     assertEquals(explain(text, early, starts(20)), undefined);
-    const lost = "n1 sent 7 to n0 at 9 ms, but the message was lost";
+    const lost = "n1 sent the value 7 to n0, but that message was lost";
     assertEquals(explain(text, add, gossip("n0", { news: 7 })), lost);
     assertEquals(explain(text, add, gossip("n0", { all: [6, 7] })), lost);
     for (

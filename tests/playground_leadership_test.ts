@@ -2,6 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Intervention, InterventionAction } from "../lib/sim/mod.ts";
 import { leadershipIn } from "../playground/page/leadership.ts";
+import type { NodeLog } from "../playground/panels.ts";
 import { OPENING } from "../playground/runs.ts";
 import { SimulatedSession } from "../playground/worker/session.ts";
 
@@ -120,40 +121,56 @@ Deno.test("leadership: with disks, a majority that has crashed comes back", asyn
 Deno.test("single steps name the decisions of an election, and of a leader that is cut off", async () => {
   const { session } = await changed(0, [cutOff("n0")]);
   const expected = [
-    "Its ring has run out.",
+    "n4’s ring has run out",
     "n1 would vote for n4.",
     "n4 would get 2 votes now.",
-    "They haven’t answered yet, so it asks again.",
+    "n4 asks again those that haven’t answered.",
     "n4 begins term 2, and votes for itself.",
     "n1 moves to term 2, and votes for n4.",
     "n4 has 2 votes now.",
     "n4 has a majority, and leads in term 2.",
     "so it is committed.",
     "n0 stops leading, as most nodes haven’t answered for too long.",
-    "It is a heartbeat, which refills the ring.",
+    "A heartbeat refills the ring of n1.",
   ];
   const said: string[] = [];
-  while (said.length < 250) said.push((await session.step()).stepText!);
+  while (said.length < 250) said.push((await session.step()).decision!);
   assertEquals(
     expected.filter((text) => !said.some((one) => one.includes(text))),
     [],
   );
-  assertEquals(said.filter((one) => /^n4 .*run out/.test(one)).length, 1);
+  assertEquals(said.filter((one) => one.includes(expected[0]!)).length, 1);
 });
 
 Deno.test("going from decision to decision passes an election in ten steps, and stops where a log is repaired", async () => {
   const until = async (session: SimulatedSession, text: string) => {
     for (let count = 1; count < 50; count++) {
-      if ((await session.step(true)).stepText!.includes(text)) return count;
+      if ((await session.step(true)).decision!.includes(text)) return count;
     }
     throw new Error(`Nothing says: ${text}`);
   };
   const { session } = await changed(100, [cutOff("n0")]);
   const operation = { f: "write", key: 0, value: 77 };
   await session.intervene({ kind: "ask", client: "c2", node: "n0", operation });
-  await until(session, "Its ring has run out");
+  await session.intervene({ kind: "ask", client: "c3", node: "n0", operation });
+  await until(session, "ring has run out");
   assert(await until(session, "has a majority") <= 10);
   await session.seek({ atMs: 2500 });
   await session.intervene(CONNECT);
-  await until(session, "n0 drops entry 5 of term 1");
+  await until(session, "n0 drops entries 5 to 6");
+});
+
+Deno.test("a node that is down shows the log on its disk, as it was at the crash", async () => {
+  const { session } = await changed(-1, [CRASH]);
+  await session.panels({ logs: true });
+  const logAt = async (atMs: number) => {
+    await session.seek({ atMs });
+    const [{ role, entries }] = (await session.panels({ logs: true })).logs as [
+      NodeLog,
+    ];
+    return { role, entries };
+  };
+  const { entries } = await logAt(799.9);
+  assert(entries.length > 2);
+  assertEquals(await logAt(3000), { role: "down", entries });
 });

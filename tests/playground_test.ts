@@ -667,7 +667,7 @@ Deno.test("logs: show the latest entries and the commit index, also of an isolat
   });
   await session.seek({ atMs: 6000 });
   const [deposedLog, crashed, ...others] = await logs();
-  assertEquals([crashed!.role, crashed!.lastIndex], ["down", 0]);
+  assertEquals([crashed!.role, crashed!.term], ["down", 1]);
   assertEquals(others.map(({ node }) => node), ["n2", "n3", "n4"]);
   const lost = deposedLog!.entries.find(({ text }) => text.includes("77"))!;
   assertEquals(lost.text, "write 77 to key 7");
@@ -1133,10 +1133,10 @@ Deno.test("each single step says what happened, in both directions", async () =>
       /^n\d starts\.$/,
       /^n\d gets init, and sends init_ok\.$/,
       /^init_ok of n\d arrives\.$/,
-      /^n\d sends requestVote( \(only a trial\))? to n\d, n\d, n\d, n\d\. n0 begins term 1, and votes for itself\.$/,
+      /^n\d sends requestVote( \(only a trial\))? to n\d, n\d, n\d, n\d\.$/,
       /^init_ok of n\d arrives, and c1 sends write to n\d\.$/,
       /^c1 sends cas to n\d\.$/,
-      /^n\d gets requestVote from n\d, and sends requestVoteReply to n\d\. n\d moves to term 1, and votes for n0\.$/,
+      /^n\d gets requestVote from n\d, and sends requestVoteReply \(yes\) to n\d\.$/,
     ]
   ) assert(said.some((one) => text.test(one!)), `${text} ${said}`);
   // Some steps have no event. Both directions pass over them.
@@ -1162,7 +1162,7 @@ Deno.test("a step names the sender of each message, and a request that times out
   );
   assertEquals(
     text({ e: "recv", m: 2 }),
-    "n0 gets requestVote (only a trial) from n2.",
+    "n0 gets preVote from n2.",
   );
   assertEquals(
     text({ e: "end", node: "n1", how: "reaped" }),
@@ -1437,12 +1437,13 @@ Deno.test("the console says when it leaves out lines", () => {
   );
 });
 
-Deno.test("lesson 8: a node lacks news if another one knows it", () => {
+Deno.test("lesson 8: a node lacks news if all others know it", () => {
   const lacks = (...shown: string[]) =>
     lacksNews({ nodes: shown.map((shown) => ({ shown })) } as unknown as Frame);
   assert(lacks("no news yet", "knows 0"));
   assert(lacks("knows 0–3, 5", "knows 0–4"));
   assert(!lacks("knows 0–2", "knows 1"));
+  assert(!lacks("knows #0", "knows #0–1", "knows #0"));
   assert(!lacks("knows 0–12", "knows 0, 2–9"));
 });
 

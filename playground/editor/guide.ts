@@ -49,7 +49,7 @@ export function guideFor(workload: string): string {
       }><summary>${name}</summary><dl>${items.join("")}</dl></details>`;
     });
   const [own, ...others] = requests;
-  return `<h1>Requests to answer</h1>${own}${NODE}${OTHERS}<h2>Other workloads</h2>${
+  return `<h1>Requests to answer</h1>${own}<p>Values have gaps. At the end, a few more requests test each node, with values above 1,000,000.</p>${NODE}${OTHERS}<h2>Other workloads</h2>${
     others.join("")
   }<p>The rest is the whole API. Its parts on processes and tests are for projects outside this page.</p>`;
 }

@@ -27,12 +27,12 @@ export function setUp(node: Node, { show }) {
   });
 }
 
-// Only for the label: "0–2, 5" for 0, 1, 2 and 5.
+// Only for the label: "#0–2, #5" for 0, 1, 2 and 5.
 function ranges(known: Set<number>) {
   const sorted = [...known].sort((a, b) => a - b);
   return sorted.filter((first) => !known.has(first - 1)).map((first) => {
     const last = sorted.find((one) => one >= first && !known.has(one + 1));
-    return last === first ? first : first + "–" + last;
+    return "#" + first + (last === first ? "" : "–" + last);
   }).join(", ");
 }
 `;
@@ -54,10 +54,12 @@ function newsIn({ nodes }: Frame): number[][] {
   );
 }
 
-/** Whether n0 lacks something that another node knows. */
+/** Whether n0 lacks something that all other nodes know. */
 export function lacksNews(frame: Frame): boolean {
   const [own = [], ...others] = newsIn(frame);
-  return others.flat().some((one) => !own.includes(one));
+  return others.flat().some((one) =>
+    !own.includes(one) && others.every((news) => news.includes(one))
+  );
 }
 
 export const gossip: Lesson = {
@@ -67,6 +69,7 @@ export const gossip: Lesson = {
     ...runOf("broadcast", {
       seed: 57,
       nodes: 5,
+      clients: 1,
       operations: 120,
       durationMs: 120_000, // enough to talk about it while n0 is cut off
       source: GOSSIP,
@@ -76,7 +79,7 @@ export const gossip: Lesson = {
   fromMs: 200,
   speed: 0.5,
   idea:
-    "A client tells one node some news, and all nodes should know it. So each node regularly tells the others all that it knows. The news are numbered, and each node shows those that it knows.",
+    "A client tells any node some news, and all should know it. So each node regularly tells the others all that it knows. The news are numbered.",
   question: {
     text:
       "n0 is cut off for a while, and misses some news. When does n0 learn it?",
@@ -92,9 +95,10 @@ export const gossip: Lesson = {
       text: "Cut n0 off",
       act: (frame) => ({ kind: "partition", groups: without("n0", frame) }),
     },
-    " and play until it lacks some news. Then ",
+    ". The run stops when it lacks some news. Then ",
     {
       text: "connect it again",
+      isAwaited: true,
       act: (frame) => {
         return frame.cuts.length > 0 && lacksNews(frame)
           ? { kind: "partition", groups: [frame.nodes.map(({ id }) => id)] }

@@ -1,5 +1,8 @@
-import { runOf } from "../runs.ts";
+import { HANDLERS, helloRun, inTurns } from "./hello.ts";
 import { did, type Lesson, onNext, sum } from "./lesson.ts";
+
+const ASK =
+  `    node.rpc(next, { type: "hello" }, () => {}, { timeoutMs: 1500 });`;
 
 const COUNTING = `import type { Node } from "@gyre/node";
 
@@ -11,28 +14,13 @@ export function setUp(node: Node, { show }) {
     return { text: late > 0 ? replies + " too late" : "", alert: late > 0 };
   });
 
-  let next = 0;
-  node.on("echo", ({ body }) => {
-    const others = node.nodeIds.filter((id) => id !== node.nodeId);
-    const other = others[next++ % others.length];
-    node.rpc(other, { type: "hello" }, () => {}, { timeoutMs: 1500 });
-    return { echo: body.echo };
-  });
-  node.on("hello", () => ({}));
-}
-`;
+${inTurns(1000, ASK)}${HANDLERS}`;
 
 export const lateDuplicate: Lesson = {
   id: "late-duplicate",
   title: "A late reply",
-  run: runOf("echo", {
-    nodes: 3,
-    operations: 60,
-    durationMs: 30_000,
-    meanMs: 250,
-    source: COUNTING,
-  }),
-  fromMs: 1700,
+  run: helloRun(COUNTING, 400),
+  fromMs: 1600,
   speed: 0.25,
   idea:
     "A node waits 1.5 s for a reply. Then the request times out, and the node goes on without the reply. But the reply may just be slow.",
@@ -45,11 +33,11 @@ export const lateDuplicate: Lesson = {
     onNext("Delay the next reply", "hello_ok", ({ m }) => ({
       kind: "delay",
       message: m,
-      ms: 2000,
+      ms: 1200,
     })),
-    " by 2 s, and follow the dot with the orange circle.",
+    ", and follow the dot with the orange circle.",
   ],
   isDone: (seen) => did(seen, "delay") && sum(seen, "late") > 0,
   answer:
-    "The ring ran out first, and the node has acted on that: it may have reported a failure, or asked again. If it also used the late reply, it would act twice on one request. So it ignores the reply.",
+    "The ring ran out first, and the node has acted on that: it may have reported the other node as down, or asked again. If it also used the late reply, it would act twice on one request. So it ignores the reply.",
 };

@@ -1,4 +1,4 @@
-import { runOf } from "../runs.ts";
+import { HANDLERS, helloRun } from "./hello.ts";
 import type { Lesson } from "./lesson.ts";
 
 const LEAKY = `import type { Node } from "@gyre/node";
@@ -8,27 +8,21 @@ const LEAKY = `import type { Node } from "@gyre/node";
 export function setUp(node: Node, { show }) {
   show(() => node.pendingCount + " waiting");
 
-  node.on("echo", ({ body }) => {
+  const stop = node.every(150, () => {
     const timeoutMs = node.nodeId === "n0" ? 3_600_000 : 1500;
     node.rpc("nobody", { type: "hello" }, () => {}, { timeoutMs });
-    return { echo: body.echo };
   });
-}
-`;
+  node.after(30_000, stop);
+${HANDLERS}`;
 
 export const leak: Lesson = {
   id: "leak",
   title: "Requests that wait",
-  run: runOf("echo", {
-    nodes: 3,
-    operations: 300,
-    clients: 6,
-    source: LEAKY,
-  }),
+  run: helloRun(LEAKY, 120),
   fromMs: 1500,
   speed: 1,
   idea:
-    "Each ring is a request that waits for a reply, and needs memory. Again and again, all three nodes ask a node that no longer exists. n1 and n2 wait for 1.5 s. n0 waits for an hour.",
+    "Each ring is a request that waits for a reply, and needs memory. Again and again, all three nodes ask “nobody”, which never replies. n1 and n2 wait for 1.5 s. n0 waits for an hour.",
   question: {
     text: "What happens to the memory of n0 in the next minutes?",
     answers: [

@@ -26,6 +26,8 @@ export interface Control {
   act(frame: Frame): InterventionAction | undefined;
   /** Whether the run pauses then, so that the next control can be used in time. */
   pauses?: boolean;
+  /** Whether the run pauses when it first becomes possible. */
+  isAwaited?: boolean;
   /** Whether it has happened, also if the user did it elsewhere. */
   isOver?(frame: Frame): boolean;
 }

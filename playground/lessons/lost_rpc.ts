@@ -1,10 +1,14 @@
-import { runOf } from "../runs.ts";
+import { HANDLERS, helloRun, inTurns } from "./hello.ts";
 import { did, type Lesson, onNext, sum } from "./lesson.ts";
+
+const ASK = `    node.rpc(next, { type: "hello" }, (error) => {
+      if (error) timedOut++;
+    }, { timeoutMs: 1500 });`;
 
 const GREETING = `import type { Node } from "@gyre/node";
 
-// With each echo, a node also says hello to another node.
-// It waits 1.5 s for the reply.
+// The nodes take turns to ask the next one whether it is there.
+// They wait 1.5 s for the reply.
 export function setUp(node: Node, { show }) {
   let timedOut = 0;
   show(() => ({
@@ -12,33 +16,16 @@ export function setUp(node: Node, { show }) {
     alert: timedOut > 0,
   }));
 
-  let next = 0;
-  node.on("echo", ({ body }) => {
-    const others = node.nodeIds.filter((id) => id !== node.nodeId);
-    const other = others[next++ % others.length];
-    node.rpc(other, { type: "hello" }, (error) => {
-      if (error) timedOut++;
-    }, { timeoutMs: 1500 });
-    return { echo: body.echo };
-  });
-  node.on("hello", () => ({}));
-}
-`;
+${inTurns(900, ASK)}${HANDLERS}`;
 
 export const lostRpc: Lesson = {
   id: "lost-rpc",
   title: "A lost message",
-  run: runOf("echo", {
-    nodes: 3,
-    operations: 60,
-    durationMs: 30_000,
-    meanMs: 250,
-    source: GREETING,
-  }),
-  fromMs: 1100,
+  run: helloRun(GREETING, 400),
+  fromMs: 1150,
   speed: 0.25,
   idea:
-    "For each client’s question, a node sends a request to another node: the gold dot. It waits for the reply while a blue ring shrinks, one per request.",
+    "Three nodes check that the others are there. Each sends a request, “hello”: the filled dot. It waits for the reply until its blue ring has run out.",
   question: {
     text: "The network loses a request. What does its sender notice?",
     answers: [
@@ -57,5 +44,5 @@ export const lostRpc: Lesson = {
   ],
   isDone: (seen) => did(seen, "drop") && sum(seen, "reaped") > 0,
   answer:
-    "The ring of that request ran out, and turned red: it has timed out. Nothing else told the sender. That is why every request needs a time limit.",
+    "The ring ran out, and turned red: the request has timed out. Nothing else told the sender. That is why every request needs a time limit.",
 };

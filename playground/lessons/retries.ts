@@ -7,16 +7,18 @@ const RETRYING = `import type { Node } from "@gyre/node";
 // and try again if no reply comes within a second.
 export function setUp(node: Node, { show }) {
   let counter = 0;
-  node.on("apply", ({ body }) => {
-    counter += body.delta;
-    asked.set(body.id, body.delta); // only for the label
+  function apply({ id, delta }) {
+    counter += delta;
+    asked.set(id, delta); // only for the label
     return {};
-  });
-  node.on("current", () => ({ value: counter }));
+  }
+  node.on("apply", ({ body }) => apply(body));
+  node.on("get_counter", () => ({ value: counter }));
 
   let next = 0;
   node.on("add", async ({ body }) => {
     const request = { type: "apply", id: node.nodeId + " " + next++, delta: body.delta };
+    if (node.nodeId === "n0") return apply(request);
     for (;;) {
       try {
         await node.rpc("n0", request, { timeoutMs: 1000 });
@@ -27,7 +29,8 @@ export function setUp(node: Node, { show }) {
     }
   });
   node.on("read", async () => {
-    const { value } = await node.rpc("n0", { type: "current" }, { timeoutMs: 1000 });
+    if (node.nodeId === "n0") return { value: counter };
+    const { value } = await node.rpc("n0", { type: "get_counter" }, { timeoutMs: 1000 });
     return { value };
   });
 
@@ -42,12 +45,12 @@ export function setUp(node: Node, { show }) {
 `;
 
 const ONCE = RETRYING.replace(
-  `  node.on("apply", ({ body }) => {
+  `  function apply({ id, delta }) {
 `,
   `  const done = new Set<string>();
-  node.on("apply", ({ body }) => {
-    if (done.has(body.id)) return {}; // only reply again
-    done.add(body.id);
+  function apply({ id, delta }) {
+    if (done.has(id)) return {}; // only reply again
+    done.add(id);
 `,
 );
 
@@ -55,15 +58,16 @@ export const retries: Lesson = {
   id: "retries",
   title: "Trying again",
   run: runOf("g-counter", {
-    seed: 212, // no addition of 0, which would show nothing
+    seed: 1540, // no addition of 0 in the first 10 s, which would show nothing
     nodes: 3,
+    clients: 1,
     operations: 60,
     durationMs: 30_000,
     meanMs: 200,
     clientTimeoutMs: 4000,
     source: RETRYING,
   }),
-  fromMs: 500,
+  fromMs: 620,
   speed: 0.25,
   idea:
     "n0 keeps a counter. The other nodes ask it to add numbers, with requests called “apply”. If no reply comes, they try again.",

@@ -9,6 +9,7 @@ const WAIT = 1000; // ms
 // don't hear it for a second, the next node takes over.
 export function setUp(node: Node, { show }) {
   let next = 1;
+  const given: number[] = []; // only for the label
   const heardAt = new Map<string, number>();
 
   function leader() {
@@ -18,7 +19,7 @@ export function setUp(node: Node, { show }) {
   }
   show(() => ({
     role: leader() === node.nodeId ? "leader" : "follower",
-    text: "next: " + next,
+    text: given.length > 0 ? "gave out " + given.slice(-3).join(", ") : "",
   }));
 
   node.every(200, () => {
@@ -32,10 +33,14 @@ export function setUp(node: Node, { show }) {
     next = Math.max(next, body.next);
   });
 
-  node.on("number", () => ({ id: next++ }));
+  function handOut() {
+    given.push(next);
+    return { id: next++ };
+  }
+  node.on("number", handOut);
   node.on("generate", async () => {
-    if (leader() === node.nodeId) return { id: next++ };
-    const { id } = await node.rpc(leader(), { type: "number" });
+    if (leader() === node.nodeId) return handOut();
+    const { id } = await node.rpc(leader(), { type: "number" }, { timeoutMs: 400 });
     return { id };
   });
 }
@@ -46,6 +51,7 @@ export const splitBrain: Lesson = {
   title: "A leader is cut off",
   run: runOf("unique-ids", {
     nodes: 3,
+    clients: 1,
     operations: 150,
     meanMs: 40,
     durationMs: 30_000,
@@ -54,7 +60,7 @@ export const splitBrain: Lesson = {
   fromMs: 320,
   speed: 0.25,
   idea:
-    "Clients can always reach all nodes, and ask any of them for a new number. No number may be handed out twice. So only the leader, n0, hands them out. If the others don’t hear n0 for a second, n1 takes over.",
+    "A client asks any node for a new number. None may be given out twice, so only the leader, n0, gives them out. If the others don’t hear n0 for a second, n1 takes over.",
   question: {
     text: "n0 is not down, but cut off from the others. How many nodes lead?",
     answers: ["None", "One", "Two"],
@@ -64,7 +70,8 @@ export const splitBrain: Lesson = {
     {
       text: "Cut n0 off",
       act: (frame) =>
-        frame.nodes.some(({ shown }) => Number(/\d+/.exec(shown ?? "")) > 2)
+        frame.nodes.some(({ shown }) => Number(/\d+$/.exec(shown ?? "")) > 1) &&
+          frame.waitingClients.length === 0 // each number so far has arrived
           ? { kind: "partition", groups: without("n0", frame) }
           : undefined,
     },
@@ -74,6 +81,11 @@ export const splitBrain: Lesson = {
   isDone: (seen) =>
     (did(seen, "partition") || did(seen, "cut")) && !did(seen, "crash") &&
     broke(seen),
+  mistake: ({ broken: [first], nodes }) =>
+    first && {
+      nodes: nodes.filter(({ role }) => role === "leader").map(({ id }) => id),
+      text: first.said,
+    },
   answer:
-    "Both leaders have handed out the same number. Followers pass on the numbers of their leader, and clients reach both sides. The next two lessons show a way out: a leader needs a majority, both to be elected and to answer.",
+    "Both leaders have handed out the same number. Followers pass on the numbers of their leader, and the client reaches both sides. The next two lessons show a way out: a leader needs a majority, both to be elected and to answer.",
 };

@@ -1,62 +1,53 @@
-import { runOf } from "../runs.ts";
+import { HANDLERS, helloRun, inTurns } from "./hello.ts";
 import { alerts, did, type Lesson } from "./lesson.ts";
+
+const ASK =
+  `    const request = { deadline: now() + WAIT, stop: new AbortController() };
+    waiting.add(request);
+    node.rpc(next, { type: "hello" }, () => waiting.delete(request), {
+      signal: request.stop.signal,
+    });`;
 
 const BY_WALL_CLOCK = `import type { Node } from "@gyre/node";
 
-const WAIT = 3000; // ms
+const WAIT = 2000; // ms
 
-// Measures the time for a reply by the wall clock: a mistake.
-export function setUp(node: Node, { wallNow, show }) {
+export function setUp(node: Node, { show }) {
+  const now = () => Date.now(); // the wall clock: a mistake
   const waiting = new Set<{ deadline: number; stop: AbortController }>();
   let tooEarly = false;
   show(() => ({
     timers: [...waiting].map(({ deadline }) => ({
-      leftMs: deadline - wallNow(),
+      leftMs: deadline - now(),
       ofMs: WAIT,
     })),
     text: tooEarly ? "gave up too early" : "",
     alert: tooEarly,
   }));
 
-  let next = 0;
-  node.on("echo", ({ body }) => {
-    const others = node.nodeIds.filter((id) => id !== node.nodeId);
-    const other = others[next++ % others.length];
-    const request = { deadline: wallNow() + WAIT, stop: new AbortController() };
-    waiting.add(request);
-    node.rpc(other, { type: "hello" }, () => waiting.delete(request), {
-      signal: request.stop.signal,
-    });
-    return { echo: body.echo };
-  });
-  node.on("hello", () => ({}));
-
-  node.every(50, () => {
+  node.every(200, () => {
     for (const { deadline, stop } of waiting) {
-      if (wallNow() < deadline) continue;
+      if (now() < deadline) continue;
       stop.abort(); // gives up
-      tooEarly = true; // each reply comes within 1.5 s
+      tooEarly = true; // each reply comes after 1.4 s
     }
   });
-}
-`;
+
+${inTurns(500, ASK)}${HANDLERS}`;
+
+const BY_STOPWATCH = BY_WALL_CLOCK.replace(
+  "Date.now(); // the wall clock: a mistake",
+  "node.now(); // never jumps",
+);
 
 export const wallClock: Lesson = {
   id: "wall-clock",
   title: "The time of day",
-  run: runOf("echo", {
-    nodes: 3,
-    operations: 160,
-    seed: 36, // n0 has a request to wait for almost all the time
-    durationMs: 30_000,
-    meanMs: 300,
-    rpcTimeoutMs: 3000, // the details of a node show it, too
-    source: BY_WALL_CLOCK,
-  }),
-  fromMs: 600,
+  run: helloRun(BY_WALL_CLOCK, 700),
+  fromMs: 880,
   speed: 0.1,
   idea:
-    "These nodes wait 3 s for each reply, by the wall clock: the time of day, as in Date.now(). Such a timer is an orange ring here. Every reply comes within 1.5 s.",
+    "These nodes wait 2 s for each reply, which comes after 1.4 s. Their timers, the orange rings, use the time of day: the wall clock.",
   question: {
     text:
       "The clock of n0 jumps a minute ahead. What happens to its waiting requests?",
@@ -70,13 +61,9 @@ export const wallClock: Lesson = {
   task: [
     {
       text: "Set n0’s wall clock ahead",
-      // The ring has been visible for a while, and n0 looks at its clock before the reply arrives.
-      act: ({ flying, nowMs }) =>
-        flying.some(({ type, src, dest, sentMs, arrivesMs }) =>
-            (type === "hello_ok" && dest === "n0" ||
-              type === "hello" && src === "n0" && sentMs < nowMs - 100) &&
-            arrivesMs > nowMs + 60
-          )
+      // n0 looks at its clock before the reply arrives.
+      act: ({ flying }) =>
+        flying.some(({ type, src }) => type === "hello" && src === "n0")
           ? { kind: "clock", node: "n0", wallOffsetMs: 60_000 }
           : undefined,
     },
@@ -84,5 +71,10 @@ export const wallClock: Lesson = {
   ],
   isDone: (seen) => did(seen, "clock") && alerts(seen),
   answer:
-    "The ring was empty at once, although the reply would have come in time. Measure waiting time with a clock that never jumps, like performance.now(). The blue rings of the other lessons do that.",
+    "The ring was empty at once, although the reply would have come in time. So don’t measure time with Date.now(). Use a clock that never jumps, like performance.now().",
+  better: BY_STOPWATCH,
+  fixed: {
+    afterMs: 300,
+    text: "The wall clock has jumped again, but n0 still waits.",
+  },
 };

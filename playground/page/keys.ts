@@ -1,5 +1,5 @@
 /** Keyboard shortcuts of the page. */
-import { drawer, menuOpen } from "./model.ts";
+import { drawer, menuOpen, select, selected } from "./model.ts";
 import { back, step, stepToDecision, togglePlay } from "./run.ts";
 
 /** Elements that take text. */
@@ -22,6 +22,9 @@ const KEYS: Readonly<Record<string, { does: () => void; except: string }>> = {
 export function listenToKeys(): void {
   document.addEventListener("keydown", (event) => {
     if (event.key === "Escape") {
+      if (menuOpen.value && selected.value?.kind === "message") {
+        select(undefined);
+      }
       menuOpen.value = false;
       drawer.value = undefined;
     }

@@ -1,7 +1,7 @@
 /** The current lesson, and the progress of the user. */
 import { computed, effect, signal } from "@preact/signals";
 import type { NodeView } from "../frame.ts";
-import type { Lesson } from "../lessons/lesson.ts";
+import type { Lesson, Mistake } from "../lessons/lesson.ts";
 import {
   drawer,
   frame,
@@ -16,7 +16,7 @@ import {
   words,
 } from "./model.ts";
 import { fileFor, openFile, openSource } from "./files.ts";
-import { addEntry } from "./links.ts";
+import { addEntry, ownLesson } from "./links.ts";
 import { begin, pause, seek, togglePlay } from "./run.ts";
 import { store, stored } from "./storage.ts";
 
@@ -37,13 +37,23 @@ export const lessonsDone = signal<ReadonlySet<string>>(
   new Set(stored<string[]>("lessons") ?? []),
 );
 
-/** The nodes whose text shows a mistake. */
-export const warnings = computed((): readonly NodeView[] => {
-  const { value: at } = words;
-  if (at === undefined) return [];
-  const wrong = isDone.value ? lesson.value?.mistake?.(at)?.nodes : undefined;
-  return at.nodes.filter(({ id, alert }) => alert || wrong?.includes(id));
+/** The mistake that the run of a lesson shows, once the lesson is done or closed. */
+export const mistake = computed((): Mistake | undefined => {
+  const { value: own } = ownLesson;
+  const isShown = lesson.value === undefined
+    ? own?.run.source === recipe.value.source
+    : isDone.value;
+  return isShown && words.value
+    ? (lesson.value ?? own)?.mistake?.(words.value)
+    : undefined;
 });
+
+/** The nodes whose text shows a mistake. */
+export const warnings = computed((): readonly NodeView[] =>
+  words.value?.nodes.filter(({ id, alert }) =>
+    alert || mistake.value?.nodes.includes(id)
+  ) ?? []
+);
 
 /** Starts a lesson. */
 export async function beginLesson(next: Lesson): Promise<void> {

@@ -62,6 +62,8 @@ export const reachedMs = signal(0);
 export const panels = signal<Panels | undefined>(undefined);
 export const playing = signal(false);
 export const speed = signal(0.1);
+/** Whether the user has asked for the end of a run, and not chosen a speed since. Changed code then runs to its end, too. */
+export const isHurried = signal(false);
 export const busy = signal(false);
 export const selected = signal<Selected | undefined>(undefined);
 /** Whether the menu of the selected object is open. */

@@ -7,13 +7,14 @@ import { type Linked, readAddress } from "./links.ts";
 import {
   diagramClients,
   notice,
+  noticeOf,
   playing,
   speed,
   tab,
   violations,
 } from "./model.ts";
 import { isStored, openSource, ranId } from "./files.ts";
-import { begin, goToFirstViolation, showCause } from "./run.ts";
+import { begin, goToFirstViolation, seek, showCause } from "./run.ts";
 import { reducesMotion } from "./theme.ts";
 import { keepView, viewBefore } from "./view.ts";
 
@@ -80,7 +81,7 @@ async function openLinked(linked: Linked): Promise<void> {
 
 /** Opens a link to a violation, or to its cause. Returns whether the violation was found. */
 async function openViolation(
-  { run, atMs = 0 }: Linked,
+  { run, atMs = 0, step }: Linked,
 ): Promise<boolean> {
   const { value: shown } = tab;
   if (await begin(run) === undefined) return false;
@@ -88,7 +89,11 @@ async function openViolation(
   if (!await goToFirstViolation(KNOWN_MS)) return false;
   const broken = violations.value.find((one) => one.atMs >= atMs - 1);
   if (broken === undefined) return false;
-  if (atMs < broken.atMs - 1) await showCause(broken.event);
+  if (atMs < broken.atMs - 1) {
+    await showCause(broken.event);
+    await seek({ atMs, step });
+    notice.value = noticeOf(broken);
+  }
   tab.value = shown;
   return true;
 }

@@ -23,6 +23,7 @@ import {
   filter,
   frame,
   interventions,
+  isHurried,
   ms,
   type Notice,
   notice,
@@ -292,6 +293,7 @@ export async function togglePlay(): Promise<void> {
 
 /** Plays at full speed until the run stops. */
 export function runToEnd(): void {
+  isHurried.value = true;
   const before = speed.value;
   speed.value = Infinity;
   if (!playing.value) togglePlay();

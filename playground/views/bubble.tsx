@@ -1,6 +1,7 @@
 /** The body of the message under the pointer. */
 import { layout } from "./stage.ts";
 import { pointed, pointedAt } from "./pointed.ts";
+import { spaced } from "./unbroken.ts";
 
 export function Bubble() {
   const at = pointedAt.value;
@@ -19,7 +20,7 @@ export function Bubble() {
       }}
     >
       <strong>{message.type}</strong> {message.src} → {message.dest}
-      <code>{message.body}</code>
+      <code>{spaced(message.body)}</code>
     </div>
   );
 }

@@ -15,12 +15,16 @@ import { theme } from "../page/theme.ts";
 import { DARK, LIGHT } from "./colours.ts";
 import { onTheWay, type Point } from "./geometry.ts";
 import { groupOf } from "./groups.ts";
-import { GAP, type Layout } from "./layout.ts";
+import type { Layout } from "./layout.ts";
+import { borderOn } from "./message_place.ts";
 import { pointedAt } from "./pointed.ts";
 import { layout, pictureMs } from "./stage.ts";
 
 /** The time for which the end of a callback or message is shown, in ms. */
 const FLASH_MS = 900;
+
+/** The additional time for a message that the user has dropped, in ms. */
+const DROPPED_MS = 2500;
 
 /** The time after which the same picture is painted again, in ms. Chromium can fail to show the first one. */
 const REPAINT_MS = 2000;
@@ -38,7 +42,7 @@ const FARTHEST = 0.8;
 class Flashes {
   /** The last callback that ended on each node. */
   readonly ended: Map<string, { ended: Ended; since: number }> = new Map();
-  #lost: (Omit<Lost, "m"> & { since: number })[] = [];
+  #lost: (Omit<Lost, "m" | "isDropped"> & { since: number })[] = [];
   #beforeMs = 0;
 
   /** Reads the latest frame. */
@@ -53,14 +57,14 @@ class Flashes {
     for (const ended of isJump ? [] : at?.callbacksEnded ?? []) {
       this.ended.set(ended.node, { ended, since });
     }
-    for (const { src, dest, atMs, part } of at?.lost ?? []) {
+    for (const { src, dest, atMs, part, isDropped } of at?.lost ?? []) {
       if (isJump && atMs < nowMs) continue;
       this.#lost.push({
         src,
         dest,
         atMs,
         part: Math.min(FARTHEST, part),
-        since,
+        since: isDropped ? since + DROPPED_MS : since,
       });
     }
   }
@@ -74,7 +78,7 @@ class Flashes {
     return [...this.ended.values()].some((one) =>
       this.leftOfEnded(one, now) < 1
     ) ||
-      this.#lost.some((one) => this.#leftOf(one, now) < 1);
+      this.#lost.some((one) => this.#leftOf(one, now) !== 1);
   }
 
   /** Returns the remaining part of a flash. That of a timeout stays while the run is paused just after it. */
@@ -94,11 +98,9 @@ class Flashes {
       const { src, dest, part } = one;
       const [from, to] = [places.get(src), places.get(dest)];
       if (from === undefined || to === undefined) return [];
-      // Between groups, it ends at the first border.
-      const [border = part] = areas.slice(1)
-        .map(({ x }) => (x - GAP / 2 - from.x) / (to.x - from.x))
-        .filter((one) => 0 < one && one < 1 && [src, dest].every(groupOf))
-        .sort((a, b) => a - b);
+      const isBetweenNodes = [src, dest].every(groupOf);
+      const border = (isBetweenNodes ? borderOn(from, to, areas) : undefined) ??
+        part;
       return [{ at: onTheWay(from, to, border), left: this.#leftOf(one, now) }];
     });
   }

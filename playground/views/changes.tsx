@@ -149,6 +149,15 @@ function clocksText(
   return said.join(", ") || `clocks of ${node}: right`;
 }
 
+/** Whether a partition is only on the way to the next one: the user moves nodes one at a time. */
+function isReplaced(
+  one: Intervention,
+  next: Intervention | undefined,
+): boolean {
+  return one.kind === "partition" && next?.kind === "partition" &&
+    one.atMs === next.atMs;
+}
+
 function Line(
   { one, number, outcome, message, answer }: {
     one: Intervention;
@@ -164,6 +173,7 @@ function Line(
   const text = textOf(one, message);
   return (
     <li
+      hidden={isReplaced(one, interventions.value[number + 1])}
       class={outcome?.outcome === "without effect"
         ? "none"
         : outcome?.outcome === "done"

@@ -15,6 +15,7 @@ import { isDone, isRepeating, repeated, showLesson } from "../page/lesson.ts";
 import {
   codeError,
   interventions,
+  isHurried,
   isOff,
   lesson,
   notice,
@@ -25,7 +26,7 @@ import {
 } from "../page/model.ts";
 import { explained } from "../page/documentation.ts";
 import { settingsFor } from "../page/own_settings.ts";
-import { begin, togglePlay } from "../page/run.ts";
+import { begin, runToEnd, togglePlay } from "../page/run.ts";
 import { baseOf, runOf, titleOf, WORKLOADS } from "../runs.ts";
 import { FileName } from "./file_name.tsx";
 import { Log } from "./log.tsx";
@@ -52,6 +53,7 @@ async function run(): Promise<void> {
   const fromMs = from === lesson.value?.id ? lesson.value?.fromMs : undefined;
   await begin(next, fromMs === undefined ? { step: 0 } : { atMs: fromMs });
   if (codeError.value !== undefined) return;
+  if (isHurried.value && lesson.value === undefined) return runToEnd();
   await togglePlay();
   // The lesson's own code repeats nothing: the user can do that.
   const { id, run } = lesson.value ?? {};

@@ -68,17 +68,17 @@ const TERMS: Readonly<
     { strong: "#2f55d4", pale: "#dbe4ff" },
     { strong: "#0b7a5e", pale: "#cdf0e4" },
     { strong: "#8a3ab9", pale: "#f0dcfb" },
-    { strong: "#0f7490", pale: "#cfeef7" },
     { strong: "#a8326e", pale: "#fadbe9" },
     { strong: "#5c6b00", pale: "#e9efbf" },
+    { strong: "#0f7490", pale: "#cfeef7" },
   ],
   dark: [
     { strong: "#8fa8ff", pale: "#26345f" },
     { strong: "#55d0a8", pale: "#17453a" },
     { strong: "#d09bf2", pale: "#44275a" },
-    { strong: "#6cc7e2", pale: "#17414f" },
     { strong: "#f08fbb", pale: "#55243c" },
     { strong: "#c3d36a", pale: "#3d4416" },
+    { strong: "#6cc7e2", pale: "#17414f" },
   ],
 };
 

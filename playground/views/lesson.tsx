@@ -87,7 +87,7 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
       <Guess question={lesson.question} />
       {hasGuessed && (
         <p class="task">
-          <b>{isDone.value ? "✓" : "Try it:"}</b>{" "}
+          <b>{isDone.value ? "✓" : "Find out:"}</b>{" "}
           {lesson.task.map((part, i) => {
             if (typeof part === "string") {
               return unbroken(part.replace(MARK, ""));
@@ -140,7 +140,7 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
                   notice.value = {
                     tone: "plain",
                     text:
-                      "Green lines are new. Press “Run” to see what they change.",
+                      "The green code is new. Press “Run” to see what it changes.",
                   };
                 }}
               >
@@ -229,6 +229,11 @@ function Act({ control, isFirst }: { control: Control; isFirst: boolean }) {
   const isPossible = possible !== undefined;
   wasPossible.current ||= isPossible;
   useEffect(() => {
+    if (control.isAwaited && wasPossible.current && state.value === "ready") {
+      pause();
+    }
+  }, [wasPossible.current]);
+  useEffect(() => {
     if (repeated.value > 0) state.value = "waits";
   }, [repeated.value]);
   useEffect(() => {
@@ -267,6 +272,7 @@ function Act({ control, isFirst }: { control: Control; isFirst: boolean }) {
         // After going back, it would otherwise happen twice.
         const past = changesUntil(at?.nowMs ?? 0);
         if (past.length < interventions.value.length) {
+          state.value = "acts";
           await changeInterventions(past);
         }
         state.value = "waits";

@@ -32,10 +32,18 @@ export function Log({ all, isOwn: isOwnOnly = false }: {
           <li key={i} class={`${level}${isOwn ? " own" : ""}`}>
             <span class="soft">{ms(atMs)}</span> <b>{node}</b>{" "}
             {line !== undefined && `line ${line}: `}
-            {text}
+            {isOwn ? text : <span class="library">Gyre: {plain(text)}</span>}
           </li>
         ))}
       </ol>
     </div>
+  );
+}
+
+/** Says "timed out" where the library says "reaped". */
+function plain(text: string): string {
+  return text.replace(
+    /^reaped (\d+) expired callback(s?).*/,
+    "$1 request$2 timed out",
   );
 }

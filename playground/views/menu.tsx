@@ -19,6 +19,7 @@ import { GROUP_NAMES, groups, MOST_GROUPS } from "./groups.ts";
 import type { Point } from "./geometry.ts";
 import type { Layout } from "./layout.ts";
 import { placeOf } from "./message_place.ts";
+import { spaced } from "./unbroken.ts";
 import { layout, pictureMs } from "./stage.ts";
 
 /** The delay of a delayed or duplicated message, in ms. */
@@ -54,7 +55,7 @@ export function Menu({ what }: { what: Selected }) {
       const entries = hasLines.value
         ? linesOf(node.id, at)
         : [...forNode(node, at), {
-          name: "Cut one line…",
+          name: "Cut the line to…",
           action: () => {
             hasLines.value = true;
             menuOpen.value = true;
@@ -110,7 +111,7 @@ function MessageMenu(
       entries={isFlying ? entries : []}
       what={what}
     >
-      <code>{message.body}</code>
+      <code>{spaced(message.body)}</code>
       {!isFlying && <p>It is not on its way any more.</p>}
     </Box>
   );
@@ -250,11 +251,12 @@ function Box({ name, said, entries, what, children }: {
           type="button"
           onClick={() => {
             menuOpen.value = false;
-            tab.value = what.kind === "node" ? "nodes" : "messages";
+            if (what.kind === "message") tab.value = "messages";
+            else if (tab.value !== "logs") tab.value = "nodes"; // the logs have the form, too
             refreshPanels();
             // On a phone, they are below the network.
             requestAnimationFrame(() =>
-              (document.querySelector("#node-title") ??
+              (document.querySelector("#node-title, .panel form") ??
                 document.querySelector(".panel"))?.scrollIntoView()
             );
           }}

@@ -1,7 +1,7 @@
 /** The positions of messages in the picture. */
 import type { Flying, Frame } from "../frame.ts";
 import { onTheWay, type Point, towards } from "./geometry.ts";
-import type { Layout } from "./layout.ts";
+import { GAP, type Layout } from "./layout.ts";
 
 /** The radius of a message's dot, in px. */
 export const DOT = 5.5;
@@ -10,9 +10,9 @@ const BOX = 11;
 
 /** Returns the position of a message. */
 export function placeOf(
-  { src, dest, sentMs, arrivesMs, delayed }: Flying,
+  { src, dest, sentMs, arrivesMs, delayed, isCut }: Flying,
   shownMs: number,
-  { places, nodeRadius }: Layout,
+  { places, nodeRadius, areas }: Layout,
 ): Point | undefined {
   const centre = places.get(src);
   const end = places.get(dest);
@@ -25,11 +25,22 @@ export function placeOf(
   const { atMs, part: start } = delayed ?? { atMs: sentMs, part: 0 };
   const length = arrivesMs - atMs;
   const part = length <= 0 ? 1 : (shownMs - atMs) / length;
-  return onTheWay(
-    from,
-    to,
-    start + (1 - start) * Math.max(0, Math.min(1, part)),
-  );
+  const covered = start + (1 - start) * Math.max(0, Math.min(1, part));
+  // One that will be lost gets no farther than the border of its group.
+  const last = isCut ? borderOn(from, to, areas) ?? 1 : 1;
+  return onTheWay(from, to, covered * last);
+}
+
+/** Returns the part of a way at which it first leaves a group; `undefined` if it doesn't. */
+export function borderOn(
+  from: Point,
+  to: Point,
+  areas: Layout["areas"],
+): number | undefined {
+  return areas.slice(1)
+    .map(({ x }) => (x - GAP / 2 - from.x) / (to.x - from.x))
+    .filter((part) => 0 < part && part < 1)
+    .sort((a, b) => a - b)[0];
 }
 
 /**

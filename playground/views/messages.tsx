@@ -22,7 +22,7 @@ export function Messages() {
         Filter
         <input
           type="search"
-          placeholder="n1 echo lost"
+          placeholder="Words to find, such as: n1 lost"
           value={filter}
           onInput={(event) => {
             filter.value = event.currentTarget.value;
@@ -60,8 +60,8 @@ export function Messages() {
               {found.found === found.all
                 ? `${found.all} messages`
                 : `${found.found} of ${found.all} messages`}
-              {found.rows.some(isHidden) &&
-                ". The picture leaves out the extra clients of the checks."}
+              {found.rows.slice(0, 12).some(isHidden) &&
+                ". Clients that aren’t in the picture only start the nodes and test them at the end."}
             </p>
           </>
         ))}

@@ -43,13 +43,17 @@ export function Network() {
 
 /** Says what happened in a single step, and what the user changed after it. */
 function StepText() {
-  const { stepText, step } = words.value ?? {};
+  const { stepText, decision, step } = words.value ?? {};
   if (stepText === undefined) return null;
   const changes = interventions.value.flatMap((one, i) =>
     one.step === step ? textOf(one, panels.value?.changed[i]) : []
   );
-  return <>{[stepText, ...changes.map((text) => `Then: ${text}.`)].join(" ")}
-  </>;
+  return (
+    <>
+      <b>{decision}</b>{" "}
+      {[stepText, ...changes.map((text) => `Then: ${text}.`)].join(" ")}
+    </>
+  );
 }
 
 function Stage() {

@@ -3,6 +3,7 @@ import {
   busy,
   frame,
   interventions,
+  isHurried,
   isOff,
   ms,
   playing,
@@ -90,6 +91,7 @@ export function Player() {
         value={String(speed.value)}
         onChange={(event) => {
           speed.value = Number(event.currentTarget.value);
+          isHurried.value = false;
           writeAddressSoon(interventions.value);
         }}
       >

@@ -1,9 +1,13 @@
 /** The logs of Raft replicas: one row per node, and a list of the entries. */
 import { MAX_SNAPSHOT_ENTRIES } from "../../lib/sim/scenarios/replica_snapshot.ts";
 import type { LogEntry, NodeLog } from "../panels.ts";
-import { recipe } from "../page/model.ts";
+import { selected } from "../page/model.ts";
 import { theme } from "../page/theme.ts";
 import { termColours } from "./colours.ts";
+import { SendForm } from "./send_form.tsx";
+
+/** The number of entries that fit into a narrow panel. */
+const IN_VIEW = 9;
 
 export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
   const last = Math.max(0, ...logs.map(({ lastIndex }) => lastIndex));
@@ -13,8 +17,8 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
   return (
     <div class="stack">
       <p class="soft">
-        Each box is a change to the data, with its term. The leader commits it
-        once most nodes have it.
+        Each box is a change to the data, with its term. Once most nodes have
+        one of the leader’s own term, it is committed, with all before it.
       </p>
       <div class="table logs" tabIndex={0}>
         <table style={{ "--entries": indexes.length }}>
@@ -23,7 +27,9 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
           </caption>
           <thead>
             <tr>
-              <th scope="col">node</th>
+              <th scope="col">
+                {indexes.length > IN_VIEW ? "← scroll for more" : "node"}
+              </th>
               {indexes.map((index) => <th key={index} scope="col">{index}</th>)}
             </tr>
           </thead>
@@ -49,6 +55,9 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
           </li>
         )}
       </ul>
+      {selected.value?.kind === "node" && (
+        <SendForm node={selected.value.id} key={selected.value.id} />
+      )}
       <Entries logs={logs} first={first} />
     </div>
   );
@@ -60,7 +69,7 @@ function Row(
   const { node, role, term, commitIndex, lastIndex, snapshotIndex } = log;
   const entries = new Map(log.entries.map((entry) => [entry.index, entry]));
   return (
-    <tr>
+    <tr class={role === "down" ? "down" : ""}>
       <th scope="row">
         <strong>{node}</strong> {role}
         {lastIndex > 0 && (
@@ -69,9 +78,6 @@ function Row(
             <small class="term">term {term}</small>
             <small>{commitIndex} of {lastIndex} committed</small>
           </>
-        )}
-        {role === "down" && recipe.value.hasDisks && (
-          <small>its log is on its disk</small>
         )}
       </th>
       {indexes.map((index) => {

@@ -104,7 +104,7 @@ export function RaftStory({ at }: { at: Opening }) {
           {at.old !== undefined
             ? `${at.old} still believes that it leads, until it hears from ${at.leader}, the leader of term ${at.term}.`
             : at.isNew
-            ? `${at.leader} leads now, and the others take over its log. Entries that differ are replaced. But a write without an answer may still happen, as its node passes it on to ${at.leader}.`
+            ? `${at.leader} leads now, and the others copy its log. Entries that differ are dropped. A node that still waits for such a write sends it to ${at.leader} again.`
             : `${at.leader} still leads, and sends the others what they have missed.`}
           {" "}
           <Next />
@@ -114,7 +114,7 @@ export function RaftStory({ at }: { at: Opening }) {
       return (
         <p>
           {recipe.value.hasDisks
-            ? `${at.node} has read its log from its disk, and follows ${at.leader}, which sends it what it has missed.`
+            ? `${at.node} has read its data from its disk, and follows ${at.leader}, which sends it what it has missed.`
             : `${at.node} keeps nothing on disk, so it has lost its memory. It joins as a follower, and gets the data from ${at.leader}.`}
           {" "}
           <Next />
@@ -169,7 +169,7 @@ function OldLeader({ node }: { node: string }) {
       {canWrite && (
         <>
           <Do act={write}>What if {node} had got a write?</Do>
-          {" "}
+          {" Or: "}
         </>
       )}
       <Connect />

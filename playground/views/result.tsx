@@ -2,15 +2,8 @@
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame, Verdict } from "../frame.ts";
 import { votersIn } from "../page/leadership.ts";
-import { isDone } from "../page/lesson.ts";
-import {
-  codeError,
-  lesson,
-  ms,
-  panels,
-  recipe,
-  violations,
-} from "../page/model.ts";
+import { mistake } from "../page/lesson.ts";
+import { codeError, ms, panels, recipe, violations } from "../page/model.ts";
 import { isReplicated } from "../runs.ts";
 import { Hash } from "./changes.tsx";
 
@@ -23,9 +16,8 @@ export function Result({ at }: { at: Frame }) {
   const verdicts = panels.value?.verdicts ?? [];
   const broken = verdicts.find(({ outcome }) => outcome === "broken");
   const hasRequests = !isReplicated(recipe.value);
-  const mistake = isDone.value ? lesson.value?.mistake?.(at) : undefined;
-  const warned = mistake
-    ? [mistake.text]
+  const warned = mistake.value
+    ? [mistake.value.text]
     : nodes.filter(({ alert }) => alert).map(({ id, shown }) =>
       `${id}: ${shown}`
     );

@@ -15,7 +15,8 @@ export function SendForm({ node }: { node: string }) {
   const at = words.value!;
   const forms = requestsOf(recipe.value.workload);
   const names = [...forms.map(({ f }) => f), "JSON"];
-  const chosen = names.find((name) => name === latest.value) ?? names[0];
+  const chosen = names.find((name) => name === latest.value) ??
+    names.find((name) => name === "write") ?? names[0]; // a read would find nothing yet
   const asked = panels.value?.asked.findLast((one) => one.node === node);
   const client = useSignal("");
   const values = useSignal<Readonly<Record<string, string>>>({});

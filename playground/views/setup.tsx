@@ -172,7 +172,7 @@ export function SetupDrawer() {
           change={(operations) => set({ operations })}
         />
         <NumberField
-          label="Duration, s"
+          label="Seconds of requests"
           value={(options.durationMs ?? 10_000) / 1000}
           max={600}
           change={(s) => set({ durationMs: s * 1000 })}

@@ -1,6 +1,7 @@
 /** The sentence above the network: what has happened, and what to do next. */
 import { plural } from "../../lib/util/plural.ts";
 import { LESSONS } from "../lessons/mod.ts";
+import { file, runState } from "../page/files.ts";
 import { beginLesson } from "../page/lesson.ts";
 import { addEntry, ownLesson } from "../page/links.ts";
 import {
@@ -15,6 +16,7 @@ import {
   settings,
   soughtMs,
   speed,
+  tab,
   words,
 } from "../page/model.ts";
 import { isStuck, opening } from "../page/opening.ts";
@@ -82,12 +84,13 @@ function Said() {
   );
 }
 
-/** A time or a lesson in a text. */
-const REFERENCE = /((?<=\b[Aa]t )\d+ ms|lesson \d+)/;
+/** A time, a lesson or a lost message in a text. */
+const REFERENCE = /((?<=\b[Aa]t )\d+ ms|lesson \d+|that message was lost)/;
 
 /** A text whose times and lessons are links. */
 function Linked({ text }: { text: string }) {
   const follow = async (part: string) => {
+    if (part.endsWith("lost")) return showCause(notice.value!.violation!);
     const number = Number(/\d+/.exec(part));
     if (part.startsWith("lesson")) return beginLesson(LESSONS[number - 1]!);
     const said = notice.value;
@@ -151,6 +154,17 @@ function Prompt() {
       </p>
     );
   }
+  if (
+    tab.value === "code" && runState.value === "not running" &&
+    file.value.lesson === undefined
+  ) {
+    return (
+      <p>
+        Press “Run” to start “{file.value.name}”. Until then, the picture shows
+        other code.
+      </p>
+    );
+  }
   if (lacksHub()) {
     return (
       <p class="soft">
@@ -176,7 +190,16 @@ function Prompt() {
           hasFinger() ? "Tap" : "Click"
         } a node, a line or a message to change something.`}{" "}
       {recipe.value.source === undefined || ownLesson.value
-        ? <NextLesson />
+        ? (
+          <>
+            <NextLesson />
+            {ownLesson.value && (
+              <>
+                <a class="do" href="#">To the first page</a>
+              </>
+            )}
+          </>
+        )
         : speed.value !== Infinity && !words.value?.ended && (
           <Do act={runToEnd}>
             Run to the end

@@ -71,16 +71,15 @@ export function TimeLine() {
   const endMs = Math.max(at?.endMs ?? 1, reachedMs.value);
   // Places grow with the root of the time: the first seconds, which people watch, get more room.
   const part = (atMs: number) => Math.min(100, 100 * Math.sqrt(atMs / endMs));
-  /** The faults with a label. Labels that would overlap are left out. */
-  const labelled: Mark[] = [];
-  for (const mark of marked) {
-    const from = labelled.length === 0
-      ? 0
-      : part(labelled.at(-1)!.atMs) + LABEL_ROOM;
-    const place = part(mark.atMs);
-    if (mark.label && from <= place && place < 100 - LABEL_ROOM) {
-      labelled.push(mark);
-    }
+  /** The labels of the faults. Those that would overlap are joined. */
+  const labels: { left: number; texts: Set<string> }[] = [];
+  for (const { label, atMs } of marked) {
+    if (label === undefined) continue;
+    const left = Math.min(part(atMs), 100 - LABEL_ROOM);
+    const last = labels.at(-1);
+    if (last !== undefined && left < last.left + LABEL_ROOM * last.texts.size) {
+      last.texts.add(label);
+    } else labels.push({ left, texts: new Set([label]) });
   }
   /** The border between two moments. A click goes to the nearer one. */
   const middle = (i: number) => {
@@ -113,16 +112,19 @@ export function TimeLine() {
         ))}
       </div>
       <div class="marks">
-        {marked.map(({ kind, atMs, untilMs, text, label, go }, i) => (
+        {marked.map(({ kind, atMs, untilMs, text, go }, i) => (
           <span
             key={i}
             class={kind}
             title={text}
             style={{ left: `${part(atMs)}%`, right: `${100 - part(untilMs)}%` }}
             onClick={go}
-          >
-            {labelled.includes(marked[i]!) && <small>{label}</small>}
-          </span>
+          />
+        ))}
+        {labels.map(({ left, texts }) => (
+          <small key={left} style={{ left: `${left}%` }}>
+            {[...texts].join(", ")}
+          </small>
         ))}
         {moments.map(({ atMs, text, go }, i) => {
           const [left, before, after] = [part(atMs), middle(i), middle(i + 1)];

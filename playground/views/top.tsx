@@ -1,7 +1,7 @@
 /** The header of the page. */
 import { useSignal } from "@preact/signals";
 import { file, isOwn, nameOf, runState } from "../page/files.ts";
-import { writeAddress } from "../page/links.ts";
+import { ownLesson, writeAddress } from "../page/links.ts";
 import {
   address,
   drawer,
@@ -92,7 +92,8 @@ function Running() {
   return (
     <p class="running" title="The node that is running">
       <span class="soft">
-        {requests} requests, {count}
+        {ownLesson.value === undefined && `${requests} requests, `}
+        {count}
         {wrong}:
       </span>{" "}
       <strong class={source === undefined ? "" : "own"}>{whose}</strong>
@@ -145,7 +146,7 @@ function Share() {
       await writeAddress(interventions.value);
       await navigator.clipboard.writeText(address.value);
       said.value = "Link copied";
-      setTimeout(() => said.value = "", 2000);
+      setTimeout(() => said.value = "", 5000);
       const missing = missingInLink();
       if (missing !== undefined) {
         notice.value = {

@@ -12,6 +12,7 @@ import { LINES, missingKeyIn } from "./missing_key.ts";
 import {
   explainErrors,
   explainReaped,
+  malformedIn,
   placeHandler,
   silentIn,
   unheardIn,
@@ -75,6 +76,7 @@ export function codeErrorIn(
     explainReaped(reapedIn(snapshot), log, nowMs, script) ??
     unheardIn(known.told, script) ??
     wrongFieldIn(problems, fields, script) ??
+    malformedIn(problems, script) ??
     known.circle ??
     (known.isFlood ? floodOf(snapshot) : undefined) ??
     missingKeyIn(

@@ -19,10 +19,17 @@ const UNKNOWN = {
   entries: [],
 };
 
-/** Returns the logs of all nodes. */
-export function logsOf({ nodes }: Snapshot): NodeLog[] {
+/**
+ * Returns the logs of all nodes.
+ *
+ * @param disks The states of nodes that are down, by id.
+ */
+export function logsOf(
+  { nodes }: Snapshot,
+  disks: ReadonlyMap<string, ReplicaSnapshot | undefined>,
+): NodeLog[] {
   return nodes.map(
-    ({ id: node, shown, incarnation, state }) => {
+    ({ id: node, shown = disks.get(node), incarnation, state }) => {
       if (shown === undefined) {
         const role = state === "down" ? state : stateBefore(incarnation);
         return { node, role, ...UNKNOWN };
@@ -30,7 +37,11 @@ export function logsOf({ nodes }: Snapshot): NodeLog[] {
       const { entries, role, ...replica } = shown as ReplicaSnapshot;
       return {
         node,
-        role: replica.term === 0 ? stateBefore(incarnation) : ROLES[role],
+        role: state === "down"
+          ? state
+          : replica.term === 0
+          ? stateBefore(incarnation)
+          : ROLES[role],
         ...replica,
         entries: entries.map(({ index, entry }, i) => ({
           index,

@@ -43,12 +43,11 @@ export function lostValueIn(
   }
   const message = lostWith(element, node!, trace);
   if (message !== undefined) {
-    const { src, m: lost, t, why } = message;
+    const { src, m: lost, why } = message;
     const where = why === "partition" ? " in a partition" : "";
     return {
-      text: `${src} sent ${element} to ${node} at ${
-        Math.round(t)
-      } ms, but the message was lost${where}. Send it again until ${node} answers`,
+      text:
+        `${src} sent the value ${element} to ${node}, but that message was lost${where}. Send it again until ${node} answers`,
       lost: lost!,
     };
   }

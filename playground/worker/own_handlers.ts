@@ -5,6 +5,7 @@ import type {
   SimulationOptions,
 } from "../../lib/sim/mod.ts";
 import type { Failure } from "../failure.ts";
+import { plain } from "./result.ts";
 
 /** The library's log line about a handler that may lack a `return`. */
 const NOTHING = /^the handler of "([^"]+)" returned nothing/;
@@ -48,6 +49,19 @@ export function placeHandler(error: Failure, script: string): Failure {
     message: `'${field}' in the reply to "${type}" is a promise: add await`,
     line: line && line + Math.max(0, at),
   };
+}
+
+/** Returns the first of some failed checks that is about the form of a reply, at its handler's line. */
+export function malformedIn(
+  problems: readonly string[],
+  script: string,
+): Failure | undefined {
+  for (const message of problems) {
+    const type = /reply to "([^"]+)" is malformed/.exec(message)?.[1];
+    const line = type === undefined ? undefined : lineOf(type, script);
+    if (line !== undefined) return { message: plain(message), line };
+  }
+  return undefined;
 }
 
 /**

@@ -6,22 +6,37 @@ import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.t
 type SetUp = SimulationOptions["setUp"];
 
 /**
- * Removes all but the last entry of Raft's log from snapshots while nobody sees them. They
- * would take most of the time of a snapshot.
+ * Replaces the function that a node passes to `show`.
+ *
+ * @param setUp Sets a node up.
+ * @param replace Returns the other function.
+ */
+export function withShow(
+  setUp: SetUp,
+  replace: (fn: () => unknown, node: Parameters<SetUp>[0]) => () => unknown,
+): SetUp {
+  return (node, process) => {
+    const { random, wallNow, journal } = process;
+    const show = (fn: () => unknown) => process.show(replace(fn, node));
+    setUp(node, new SetUpProcess({ random, wallNow, journal, show }));
+  };
+}
+
+/**
+ * Removes committed entries of Raft's log from snapshots while nobody sees them,
+ * except the last one. They would take most of the time of a snapshot.
  *
  * @param setUp Sets a replica up.
  * @param isWanted Whether the entries are visible.
  */
 export function withoutEntries(setUp: SetUp, isWanted: () => boolean): SetUp {
-  return (node, process) => {
-    const { random, wallNow, journal } = process;
-    const show = (fn: () => unknown) =>
-      process.show(() => {
-        const shown = fn() as ReplicaSnapshot | undefined;
-        return shown && !isWanted()
-          ? { ...shown, entries: shown.entries.slice(-1) }
-          : shown;
-      });
-    setUp(node, new SetUpProcess({ random, wallNow, journal, show }));
-  };
+  return withShow(setUp, (fn) => () => {
+    const shown = fn() as ReplicaSnapshot | undefined;
+    if (shown === undefined || isWanted()) return shown;
+    const first = Math.min(shown.commitIndex + 1, shown.lastIndex);
+    return {
+      ...shown,
+      entries: shown.entries.filter(({ index }) => index >= first),
+    };
+  });
 }

@@ -71,8 +71,8 @@ function voteIn({ node, before, after, got, sent }: Step): string | undefined {
   const reply = sent.find(({ type }) => type === "requestVoteReply");
   if (reply === undefined) {
     return after.role === "leader"
-      ? `${node} ignores it, as it leads.`
-      : `${node} ignores it, as it has just heard from a leader.`;
+      ? `${node} ignores ${src}, as it leads.`
+      : `${node} ignores ${src}, as it has just heard from a leader.`;
   }
   const isNewTerm = after.term > before.term;
   if (reply.voteGranted) {
@@ -84,7 +84,7 @@ function voteIn({ node, before, after, got, sent }: Step): string | undefined {
     }
     return isNewTerm
       ? `${node} moves to term ${term}, and votes for ${src}.`
-      : `Its one vote in term ${term} goes to ${src}, however often it is asked.`;
+      : `${node} has one vote in term ${term}, and it goes to ${src}.`;
   }
   const why = after.role === "leader"
     ? `it leads in term ${after.term}`
@@ -93,7 +93,7 @@ function voteIn({ node, before, after, got, sent }: Step): string | undefined {
     : isNewTerm || after.term < term
     ? "its own log is newer"
     : `term ${term} has begun with another candidate`;
-  return `${node} says no: ${why}.`;
+  return `${node} says no to ${src}: ${why}.`;
 }
 
 /** Describes a change of the role or the term. */
@@ -104,7 +104,9 @@ function roleIn({ node, before, after, sent }: Step): string | undefined {
     // Its timer starts again with each attempt.
     const isNew = role !== before.role ||
       sent.length > 0 && after.election!.leftMs > before.election!.leftMs;
-    return isNew ? "Its ring has run out." : undefined;
+    return isNew
+      ? `${node}’s ring has run out: it asks who would vote for it.`
+      : undefined;
   }
   if (role === before.role && !isNewTerm) return undefined;
   if (role === "leader") {
@@ -116,7 +118,7 @@ function roleIn({ node, before, after, sent }: Step): string | undefined {
   if (before.role !== "leader") {
     return isNewTerm
       ? `${node} moves to term ${term}.`
-      : `${node} is a follower again.`;
+      : `${node} gives up its attempt.`;
   }
   return isNewTerm
     ? `${node} learns of term ${term}, and stops leading.`
@@ -131,57 +133,76 @@ function progressIn(
   if (got?.type === "requestVoteReply") {
     if (votes === undefined || votes === before.votes) {
       return got.voteGranted
-        ? "This yes changes nothing any more."
-        : "It is a no.";
+        ? `${node} has no use for this yes any more.`
+        : undefined;
     }
     return `${node} ${got.preVote ? "would get" : "has"} ${
       plural(votes, "vote")
     } now.`;
   }
   if (sent.some(({ type }) => type === "requestVote")) {
-    return "They haven’t answered yet, so it asks again.";
+    return `${node} asks again those that haven’t answered.`;
   }
   if (sent.some(({ type }) => type === "raft_request")) {
-    return got === undefined || got.type.startsWith("append")
-      ? "It passes a client’s unanswered request on to the leader."
-      : "It passes the request on to the leader.";
+    return `${node} passes a client’s request on to the leader.`;
   }
   if (commitIndex > before.commitIndex && after.role === "leader") {
     return `Most nodes have entry ${commitIndex}, so it is committed.`;
   }
   if (got?.type !== "appendEntries") return undefined;
   if (got.term < term) {
-    return `${node} refuses it, as term ${got.term} is over.`;
+    return `${node} refuses ${got.src}, as term ${got.term} is over.`;
   }
   return got.entries!.length === 0
-    ? "It is a heartbeat, which refills the ring."
+    ? `A heartbeat refills the ring of ${node}.`
     : undefined;
 }
 
 /** Describes entries that are added or replaced. */
 function logIn({ node, before, after, got }: Step): string | undefined {
-  const last = before.entries.at(-1);
-  if (
-    last !== undefined && got?.type === "appendEntries" &&
-    lastTermOf(after) !== last.entry.term
-  ) {
-    const { index, entry: { term } } = last;
-    const other = got.entries![index - got.prevLogIndex! - 1];
-    if (after.lastIndex < index || other !== undefined && other.term !== term) {
-      return `${node} drops entry ${index} of term ${term}, and takes the leader’s log.`;
-    }
+  const termAt = (index: number) =>
+    got?.entries?.[index - got.prevLogIndex! - 1]?.term;
+  const hasChanged = after.lastIndex !== before.lastIndex ||
+    lastTermOf(after) !== lastTermOf(before);
+  if (!hasChanged) return undefined;
+  const conflict = before.entries.find(({ index, entry: { term } }) =>
+    (termAt(index) ?? term) !== term
+  );
+  if (conflict !== undefined) {
+    return `${node} drops ${
+      entries(conflict.index, before.lastIndex)
+    }, and copies the leader’s log.`;
   }
-  if (after.lastIndex <= before.lastIndex) return undefined;
-  const { index, entry } = after.entries.at(-1) ?? {};
-  return entry && `${node} stores entry ${index} (${entryText(entry)}).`;
+  const last = after.entries.at(-1);
+  if (last === undefined || last.index <= before.lastIndex) return undefined;
+  const what = last.index === before.lastIndex + 1
+    ? ` (${entryText(last.entry)})`
+    : "";
+  return `${node} stores ${entries(before.lastIndex + 1, last.index)}${what}.`;
+}
+
+function entries(first: number, last: number): string {
+  return first === last ? `entry ${first}` : `entries ${first} to ${last}`;
 }
 
 function lastTermOf({ entries }: ReplicaSnapshot): number | undefined {
   return entries.at(-1)?.entry.term;
 }
 
+/** Whether a node has decided something between two states, or has refused a vote. */
+export function hasDecided(
+  from: Snapshot,
+  to: Snapshot,
+  trace: readonly string[],
+): boolean {
+  return decisionsIn(from) !== decisionsIn(to) ||
+    trace.slice(from.events, to.events).some((line) =>
+      line.includes('"voteGranted":false')
+    );
+}
+
 /** Returns a text that changes with each decision of a node. */
-export function decisionsIn({ nodes }: Snapshot): string {
+function decisionsIn({ nodes }: Snapshot): string {
   return nodes.map(({ state, shown }) => {
     if (shown === undefined) return state;
     const replica = shown as ReplicaSnapshot;

@@ -256,7 +256,8 @@ export class Recorder {
       );
       // It was taken away, or cut off, or else its receiver didn't take it.
       const isOnTheWay = sentMs === atMs || /dropped|partition/.test(why);
-      lost.push({ m, src, dest, atMs, part: isOnTheWay ? 0.5 : 1 });
+      const isDropped = /dropped/.test(why);
+      lost.push({ m, src, dest, atMs, part: isOnTheWay ? 0.5 : 1, isDropped });
     }
     return lost;
   }

@@ -205,7 +205,10 @@ function sourceOf(
 }
 
 /** Returns a check's text with the times of requests instead of their numbers, and with a hint. */
-function plain(text: string, history: readonly HistoryEntry[] = []): string {
+export function plain(
+  text: string,
+  history: readonly HistoryEntry[] = [],
+): string {
   const timeOf = (index: string) => {
     const found = history.find((entry) => entry.index === Number(index));
     return found && `${Math.round(found.invokedAt)} ms`;

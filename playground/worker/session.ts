@@ -13,6 +13,7 @@ import type { Failure } from "../failure.ts";
 import type { Frame } from "../frame.ts";
 import type { Intervened, Point, Session } from "../protocol.ts";
 import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
+import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
 import { workloadOf } from "../../lib/sim/workloads/workload.ts";
 import { endOf, isReplicated } from "../runs.ts";
 import { askedByHand } from "./asked.ts";
@@ -20,6 +21,7 @@ import { operationIn } from "./cause.ts";
 import { Circles } from "./circles.ts";
 import { codeErrorIn, FLOOD } from "./code_error.ts";
 import { draw } from "./diagram.ts";
+import { stateAtCrash } from "./disk.ts";
 import { extended } from "./extended.ts";
 import {
   type FirstBreak,
@@ -34,7 +36,7 @@ import { OwnConsole } from "./own_console.ts";
 import { explainTimeout, requestLine } from "./own_handlers.ts";
 import { CodeFailure, errorText, loadCode, placeIn } from "./own_node.ts";
 import { withoutEntries } from "./processes.ts";
-import { decisionsIn, raftStepText } from "./raft_step.ts";
+import { hasDecided, raftStepText } from "./raft_step.ts";
 import { Recorder, ROWS } from "./recorder.ts";
 import { partitionRemark, remarkOn } from "./remark.ts";
 import { ShownRun } from "./shown_run.ts";
@@ -68,6 +70,8 @@ interface Run {
   run: ShownRun;
   recorder: Recorder;
   circles: Circles;
+  /** If nodes have disks: their states at crashes, by the trace line of the crash. */
+  disks: Map<number, ReplicaSnapshot | undefined> | undefined;
   /** The user's code and its output. Undefined for the library's nodes. */
   own: {
     output: OwnConsole;
@@ -138,6 +142,7 @@ export class SimulatedSession implements Session {
         run: shown,
         recorder: new Recorder(shown.playback.trace),
         circles: new Circles(shown.playback.trace),
+        disks: replicated && run.hasDisks ? new Map() : undefined,
         own: script === undefined ? undefined : { script, output },
         rejection: undefined,
         floodMs: Infinity,
@@ -183,16 +188,18 @@ export class SimulatedSession implements Session {
   step(isDecision = false): Promise<Frame> {
     return this.#inTurn(async () => {
       const { run } = this.#there;
-      const progress = (state: Snapshot) =>
-        isDecision ? decisionsIn(state) : state.events;
       let { state } = run;
-      const before = progress(state);
+      const from = state;
+      const hasHappened = (to: Snapshot) =>
+        isDecision
+          ? hasDecided(from, to, run.playback.trace)
+          : to.events !== from.events;
       const last = state.steps + (isDecision ? MOST_UNDECIDED : MOST_SILENT);
       do {
         if (isDecision) this.#skipTo(state);
         await run.goTo({ step: state.steps + 1 });
         state = run.state;
-      } while (progress(state) === before && !state.over && state.steps < last);
+      } while (!hasHappened(state) && !state.over && state.steps < last);
       return this.#stepFrame();
     });
   }
@@ -221,6 +228,7 @@ export class SimulatedSession implements Session {
       await run.playback.intervene(action);
       run.forgetLater();
       recorder.forget();
+      this.#there.disks?.clear();
       this.#there.circles = new Circles(run.playback.trace);
       this.#forgetBreak();
       const { interventions } = run.playback;
@@ -229,7 +237,7 @@ export class SimulatedSession implements Session {
   }
 
   panels(wanted: PanelQuery): Promise<Panels> {
-    return this.#inTurn(() => {
+    return this.#inTurn(async () => {
       const there = this.#there;
       const { run, recorder, own, options } = there;
       this.#showsEntries = wanted.logs === true;
@@ -255,7 +263,9 @@ export class SimulatedSession implements Session {
           ? undefined
           : recorder.messages(events, messages, ROWS),
         log: wanted.log ? lines.shown : undefined,
-        logs: wanted.logs ? logsOf(snapshot) : undefined,
+        logs: wanted.logs
+          ? logsOf(snapshot, await this.#disks(snapshot))
+          : undefined,
         chart: chart ? recorder.chart(events, nowMs) : undefined,
         faults: recorder.faults(),
         verdicts,
@@ -275,7 +285,7 @@ export class SimulatedSession implements Session {
         interventions,
         changed: interventions.map(({ intervention }) => {
           if (!("message" in intervention)) return undefined;
-          const message = recorder.message(events, intervention.message);
+          const message = recorder.message(Infinity, intervention.message);
           return message && `${message.type} ${message.src} → ${message.dest}`;
         }),
         asked: askedByHand(snapshot, simulation.history),
@@ -419,11 +429,40 @@ export class SimulatedSession implements Session {
       {
         message: message.includes("the node is not connected")
           ? "In setUp, the node can't send yet. A handler can, such as that of init"
-          : `${message} (no code catches this error). A try only catches it with await before the call`,
+          : `${message} (no code catches this error). Is “await” missing before the call? Without it, try/catch has no effect`,
         line: requestLine(there.own.script),
         ...place,
       };
     there.rejection = { failure, atMs };
+  }
+
+  /** Returns the states that nodes which are down have on their disks. */
+  async #disks(
+    { nodes, nowMs }: Snapshot,
+  ): Promise<Map<string, ReplicaSnapshot | undefined>> {
+    const { disks, options, recorder, run } = this.#there;
+    const found = new Map<string, ReplicaSnapshot | undefined>();
+    if (disks === undefined) return found;
+    for (const { id } of nodes.filter(({ state }) => state === "down")) {
+      const crash = recorder.faults().findLast(({ text, fromMs }) =>
+        text === `crash of ${id}` && fromMs <= nowMs
+      );
+      if (crash === undefined) continue;
+      if (!disks.has(crash.line)) {
+        const { interventions } = run.playback;
+        disks.set(
+          crash.line,
+          await stateAtCrash(
+            { ...options, interventions },
+            id,
+            crash.fromMs,
+            this.#alive,
+          ),
+        );
+      }
+      found.set(id, disks.get(crash.line));
+    }
+    return found;
   }
 
   #rejectionAt(nowMs: number): Failure | undefined {
@@ -465,11 +504,13 @@ export class SimulatedSession implements Session {
     if (before === undefined) return this.#frame();
     const lines = run.playback.trace.slice(before.events, state.events);
     const messageOf = (m: number) => recorder.message(state.events, m);
-    const texts = [
-      stepText(lines, messageOf),
-      isReplicated && raftStepText(lines, messageOf, [before, state]),
-    ];
-    return { ...this.#frame(), stepText: texts.filter(Boolean).join(" ") };
+    return {
+      ...this.#frame(),
+      stepText: stepText(lines, messageOf),
+      decision: isReplicated
+        ? raftStepText(lines, messageOf, [before, state])
+        : undefined,
+    };
   }
 
   #frame(): Frame {
@@ -491,7 +532,8 @@ export class SimulatedSession implements Session {
       stored: recorder.stored(snapshot.events),
       // The others are those that the simulator adds for its own requests.
       clients: snapshot.clients.map(({ id }) => id).filter((id, i) =>
-        i < (options.clients ?? snapshot.nodes.length) ||
+        options.operations !== 0 &&
+          i < (options.clients ?? snapshot.nodes.length) ||
         snapshot.interventions.some(({ intervention }) =>
           "client" in intervention && intervention.client === id ||
           "src" in intervention && intervention.src === id

@@ -45,7 +45,7 @@ export function stepText(
   if (timedOut) return `A request of ${timedOut.node} times out.`;
   const [first] = sent;
   return first === undefined
-    ? "No message is sent in this step."
+    ? "No message is sent."
     : `${first.src} sends ${listText(sent)}.`;
 }
 
@@ -59,7 +59,11 @@ function ofText(node: string | undefined): string {
 
 /** Returns the type. Raft's nodes ask for votes twice, first only to see whether they would get them. */
 function typeText({ type, body }: Named): string {
-  return body.includes('"preVote":true') ? `${type} (only a trial)` : type;
+  const name = body.includes('"preVote":true')
+    ? type.replace("request", "pre")
+    : type;
+  const isGranted = /"voteGranted":(true|false)/.exec(body)?.[1];
+  return isGranted ? `${name} (${isGranted === "true" ? "yes" : "no"})` : name;
 }
 
 function gotText({ src, dest, ...message }: Named): string {

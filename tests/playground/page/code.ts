@@ -1017,7 +1017,7 @@ inPage(
     await playground.button("Run").click();
     await running.getByText("broadcast requests, 3 nodes").waitFor();
     await playground.openLesson("Missed news");
-    await running.getByText("broadcast requests, 5 nodes").waitFor();
+    await running.getByText("Lesson 8").waitFor();
     await page.locator(".lesson").getByRole("button", { name: "Close" })
       .click();
     await playground.openEditor("broadcast");

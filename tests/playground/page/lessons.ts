@@ -246,7 +246,7 @@ inPage(
     await playground.change("n0", "Cut off");
     await playground.playUntil(
       page.getByText(
-        /^c1 got 2 from n0 through n1 at \d+ ms. c3 got 2 from n1 through n2 at \d+ ms.$/,
+        /^c1 got 2 from n0 at \d+ ms. c1 got 2 from n1 through n2 at \d+ ms.$/,
       ),
     );
   },
@@ -258,13 +258,13 @@ inPage(
     const { page } = playground;
     await playground.openLesson("The time of day");
     await page.locator(".guess button").first().click();
-    await playground.goTo(2560); // the next reply to n0 takes only some ms
+    await playground.goTo(1900); // the reply to n0 is about to arrive
     await page.getByLabel("Speed").selectOption("2");
     await playground.button("Set n0’s wall clock ahead").click();
     await page.locator(".answer").waitFor();
     const [change] = (await playground.done(1)).options.interventions!;
     const atMs = change!.atMs!;
-    assert(atMs > 2600 && atMs < 3500, `${atMs}`);
+    assert(atMs > 2000 && atMs < 2800, `${atMs}`);
   },
 );
 

@@ -7,6 +7,7 @@ import {
 } from "../../../lib/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { runOf, WORKLOADS } from "../../../playground/runs.ts";
+import { SimulatedSession } from "../../../playground/worker/session.ts";
 import { outcome } from "../../command.ts";
 import { root } from "../../process.ts";
 import { browser, file, inPage } from "../in_page.ts";
@@ -95,22 +96,30 @@ inPage(
 inPage(
   "a link shows the exact step among several at the same time",
   async () => {
-    // At this time, three clients send a request, in the steps 350 to 352.
-    const { run } = LESSONS.find(({ id }) => id === "lost-rpc")!;
-    const view = "@30125.001..0.25..0..0..350";
+    // At this time, three nodes get a request, each in a step of its own.
+    const run = runOf("echo", {
+      nodes: 3,
+      operations: 0,
+      durationMs: 30_000,
+      meanMs: 250,
+    });
+    const { step } = await new SimulatedSession(() => {}).load(run, {
+      atMs: 30_125,
+    }, undefined);
+    const view = `@30125.001..0.25..0..0..${step + 1}`;
     const open = async (hash: string, step: number) => {
       const other = await openPlayground(browser!, file, { hash });
       await other.page.locator(".clock").getByText(`step ${step}`).waitFor();
       return other;
     };
-    const first = await open(`#${await encodeLink(run)}${view}`, 350);
+    const first = await open(`#${await encodeLink(run)}${view}`, step + 1);
     await first.button("One step").click();
-    await first.page.locator(".clock").getByText("step 351").waitFor();
+    await first.page.locator(".clock").getByText(`step ${step + 2}`).waitFor();
     await first.button("Share").click();
-    await first.page.waitForURL(/\.\.351$/);
-    const second = await open(new URL(first.page.url()).hash, 351);
+    await first.page.waitForURL((url) => url.hash.endsWith(`..${step + 2}`));
+    const second = await open(new URL(first.page.url()).hash, step + 2);
     const said = await first.page.locator(".step").innerText();
-    assert(said.startsWith("n1 gets echo"), said);
+    assert(said.includes("n1 gets echo"), said);
     await second.page.locator(".step").getByText(said).waitFor();
     await first.close();
     await second.close();
@@ -232,7 +241,7 @@ inPage(
         Seed: "7",
         Clients: "2",
         "Number of requests": "20",
-        "Duration, s": "3",
+        "Seconds of requests": "3",
         "Mean latency, ms": "20",
       };
       for (const [label, value] of Object.entries(fields)) {

@@ -298,10 +298,17 @@ inPage(
   "a leader has a ring for each request that waits",
   async (playground) => {
     const { page } = playground;
-    await playground.openLesson("A leader is cut off");
-    await playground.goTo(500);
-    await playground.change("n0", "Cut off");
-    await playground.goTo(1800);
+    await playground.openEditor();
+    await page.getByLabel("Speed").selectOption("1");
+    await playground.write(`export function setUp(node, { show }) {
+  show(() => ({ role: node.nodeId === "n1" ? "leader" : "follower" }));
+  node.on("echo", ({ body }) => ({ echo: body.echo }));
+  for (const ms of [500, 600]) node.after(ms, () => node.rpc("nobody", { type: "hi" }, () => {}));
+}`);
+    await page.locator(".code .state").getByText("running", { exact: true })
+      .waitFor();
+    await playground.tab("Overview").click();
+    await playground.goTo(900);
     await playground.button(/^n1, up, leader/).waitFor();
     const waits = page.getByRole("row", { name: /n1 leader 2 0/ });
     await waits.waitFor();
@@ -482,7 +489,7 @@ inPage("a line can be cut with the keyboard", async (playground) => {
   const { page } = playground;
   const menu = page.getByRole("dialog", { name: "Change n0" });
   await playground.node("n0").press("Enter");
-  await menu.getByRole("button", { name: "Cut one line…" }).press("Enter");
+  await menu.getByRole("button", { name: "Cut the line to…" }).press("Enter");
   await menu.getByRole("button", { name: "n0 – n1" }).and(
     page.locator(":focus"),
   ).press("ArrowDown");

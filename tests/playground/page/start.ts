@@ -86,7 +86,7 @@ inPage(
     await said.getByText(/^n0 still believes that it leads|^n\d leads now/)
       .waitFor();
     await playground.goTo(3500); // n0 has heard of the new leader
-    await said.getByText(/^n\d leads now, and the others take over its log/)
+    await said.getByText(/^n\d leads now, and the others copy its log/)
       .waitFor();
     await playground.change("n1", "Cut off");
     await said.getByText(
@@ -541,7 +541,7 @@ inPage(
     await playground.change("n2", "Crash");
     await said.getByText("n2 is down. n4 still reaches most nodes").waitFor();
     await said.getByRole("button", { name: "Restart n2" }).click();
-    await said.getByText("n2 has read its log from its disk, and follows n4")
+    await said.getByText("n2 has read its data from its disk, and follows n4")
       .waitFor();
   },
 );

@@ -1,0 +1,43 @@
+/** The runs of the first lessons, in which nodes say hello to each other. They have no clients, which would distract. */
+import type { LinkedRun } from "../../lib/sim/mod.ts";
+import { runOf } from "../runs.ts";
+
+/** The end of each node's code. */
+export const HANDLERS = `  node.on("hello", () => ({}));
+  node.on("echo", ({ body }) => ({ echo: body.echo })); // for the final checks
+}
+`;
+
+/**
+ * Creates a run of three nodes.
+ *
+ * @param source Their code.
+ * @param meanMs The time that each message takes, in ms.
+ */
+export function helloRun(source: string, meanMs: number): LinkedRun {
+  const run = runOf("echo", {
+    nodes: 3,
+    operations: 0,
+    durationMs: 30_000,
+    source,
+  });
+  const network = { latency: { distribution: "constant", meanMs } } as const;
+  return { ...run, options: { ...run.options, network } };
+}
+
+/**
+ * Returns code with which the nodes take turns to ask the next one.
+ *
+ * @param everyMs The time between two turns.
+ * @param call The code that asks `next`.
+ */
+export function inTurns(everyMs: number, call: string): string {
+  return `  let turn = 0;
+  node.every(${everyMs}, () => {
+    const me = node.nodeIds.indexOf(node.nodeId);
+    if (turn++ % node.nodeIds.length !== me) return;
+    const next = node.nodeIds[(me + 1) % node.nodeIds.length];
+${call}
+  });
+`;
+}
