@@ -127,6 +127,8 @@ export interface Panels {
   types: readonly string[];
   /** Those of them that nodes have sent, other than as replies. */
   nodeTypes: readonly string[];
+  /** Whether a message has been lost. */
+  hasLosses: boolean;
   interventions: readonly InterventionOutcome[];
   /** The message that each intervention changed, such as "read n0 → n1". */
   changed: readonly (string | undefined)[];

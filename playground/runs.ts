@@ -92,6 +92,12 @@ export function runOf(workload: string, choices: Choices = {}): LinkedRun {
   };
 }
 
+/** Creates the first run of a user's node. With slower messages, nodes that share a key would often time out. */
+export function ownRun(workload: string): LinkedRun {
+  const usesStore = /counter$/.test(workload);
+  return runOf(workload, { nodes: 3, ...usesStore && { meanMs: 40 } });
+}
+
 /** The library's nodes as the page runs them: without disturbances, and Raft with disks, as in its paper. */
 export const TEXTBOOK = { isCalm: true, hasDisks: true } as const;
 

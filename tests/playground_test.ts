@@ -1320,6 +1320,17 @@ Deno.test("a wrong sum has a hint: an overwritten number, an old one, or a repea
   const arrives = (m: number) => [`{"t":1,"e":"recv","m":${m}}`];
   assertEquals(hint(arrives(1), arrives(2)), "");
   assert(hint(arrives(1), arrives(2), arrives(1)).includes("lesson 6"));
+  const told = {
+    e: "send",
+    m: 9,
+    src: "n0",
+    dest: "n1",
+    body: { type: "tell" },
+  };
+  assert(
+    hint([told, { e: "lost", m: 9 }].map((one) => JSON.stringify(one)))
+      .includes("lost 1 message to each other"),
+  );
 });
 
 Deno.test("a client that gives up is marked until its next request, and the step says so", async () => {
@@ -1526,6 +1537,17 @@ Deno.test("a node that asks for a missing key again and again is reported", () =
   const { message, line } = missingKeyIn(all, false, script)!;
   assert(message.endsWith("The function of update must return the new value"));
   assertEquals(line, 2);
+
+  const cas = reply({ type: "cas" }, "n0", "seq-kv");
+  const found = missingKeyIn(
+    [cas, ...all],
+    false,
+    "kv.readOr(k, 0);\nkv.cas(k, 0, 1);",
+  );
+  assert(
+    found!.message.includes("kv.cas never does: call kv.createIfNotExists"),
+  );
+  assertEquals(found!.line, 2);
 });
 
 Deno.test("a wrong sum has a hint: nothing or NaN was stored, or a read didn't wait", () => {

@@ -18,6 +18,11 @@ const NODE = `<h1>Your node</h1>
 <li><code>throw new RpcError(20, "no such key")</code> replies with an error. Import <code>RpcError</code> from <code>@gyre/node</code>.</li>
 </ul>`;
 
+/** The workloads whose clients add numbers to a set. */
+const HAS_ELEMENTS = ["broadcast", "g-set"];
+const ELEMENTS =
+  "<p>Clients skip some numbers. At the end, they test each node with numbers from 1,000,000.</p>";
+
 const OTHERS = `<h2>Other nodes, and a store that all share</h2>
 <pre>node.send("n1", { type: "news", value: 7 });
 const reply = await node.rpc("n1", { type: "ask" });
@@ -25,6 +30,9 @@ const reply = await node.rpc("n1", { type: "ask" });
 const kv = node.kv("seq-kv"); // or "lin-kv"
 await kv.write("key", 1);
 await kv.readOr("key", 0); // 0 if it doesn't exist
+await kv.readOr("key", 0, { sync: true }); // not an old value
+await kv.createIfNotExists("key", 0);
+await kv.cas("key", 0, 1); // throws unless it is 0
 await kv.update("key", (now = 0) => now + 1);</pre>`;
 
 /**
@@ -49,7 +57,9 @@ export function guideFor(workload: string): string {
       }><summary>${name}</summary><dl>${items.join("")}</dl></details>`;
     });
   const [own, ...others] = requests;
-  return `<h1>Requests to answer</h1>${own}<p>Values have gaps. At the end, a few more requests test each node, with values above 1,000,000.</p>${NODE}${OTHERS}<h2>Other workloads</h2>${
+  return `<h1>Requests to answer</h1>${own}${
+    HAS_ELEMENTS.includes(workload) ? ELEMENTS : ""
+  }${NODE}${OTHERS}<h2>Other workloads</h2>${
     others.join("")
-  }<p>The rest is the whole API. Its parts on processes and tests are for projects outside this page.</p>`;
+  }<p>The rest is the documentation of nodes and stores. Its parts on processes and tests are for projects outside this page.</p>`;
 }

@@ -27,7 +27,7 @@ export const falseTimeouts: Lesson = {
     "n0 and n2 ask n1, and wait 400 ms for each reply. It comes after 260 ms, and no message is lost. So no request times out.",
   question: {
     text:
-      "n1 gets busy, and needs half a second for each message. What do the other nodes get?",
+      "n1 gets busy: after each reply, it needs half a second. What do the other nodes get?",
     answers: [
       "Timeouts, as if n1 were down",
       "A warning that n1 is busy",
@@ -49,5 +49,5 @@ export const falseTimeouts: Lesson = {
   ],
   isDone: (seen) => did(seen, "slow") && sum(seen, "late") > 2,
   answer:
-    "Requests time out, although n1 answers each of them, only too late. So after a timeout, the work may have been done. If the limit is too short, a busy node looks like a broken one.",
+    "Requests wait in line at n1, and time out, although it answers each of them. So after a timeout, the work may have been done. If the limit is too short, a busy node looks like a broken one.",
 };

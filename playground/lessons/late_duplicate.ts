@@ -6,12 +6,12 @@ const ASK =
 
 const COUNTING = `import type { Node } from "@gyre/node";
 
-// Waits 1.5 s for each reply, and shows how many came too late.
+// Waits 1.5 s for each reply, and shows if one came too late.
 export function setUp(node: Node, { show }) {
   show(() => {
-    const { late } = node.stats();
-    const replies = late === 1 ? "1 reply" : late + " replies";
-    return { text: late > 0 ? replies + " too late" : "", alert: late > 0 };
+    const { reaped, late } = node.stats();
+    const text = late > 0 ? "no reply in time, late one ignored" : "no reply in time";
+    return reaped > 0 ? { text, alert: true } : {};
   });
 
 ${inTurns(1000, ASK)}${HANDLERS}`;
@@ -23,10 +23,14 @@ export const lateDuplicate: Lesson = {
   fromMs: 1600,
   speed: 0.25,
   idea:
-    "A node waits 1.5 s for a reply. Then the request times out, and the node goes on without the reply. But the reply may just be slow.",
+    "A node waits 1.5 s for a reply. Then it tells its program: no reply in time. But the reply may just be slow.",
   question: {
-    text: "What should a node do with a reply that comes after the timeout?",
-    answers: ["Use it", "Ignore it", "Ask again"],
+    text: "The reply comes after the timeout. What does the node do?",
+    answers: [
+      "It tells its program: a reply after all",
+      "It ignores the reply",
+      "It asks again",
+    ],
     right: 1,
   },
   task: [
@@ -39,5 +43,5 @@ export const lateDuplicate: Lesson = {
   ],
   isDone: (seen) => did(seen, "delay") && sum(seen, "late") > 0,
   answer:
-    "The ring ran out first, and the node has acted on that: it may have reported the other node as down, or asked again. If it also used the late reply, it would act twice on one request. So it ignores the reply.",
+    "The ring ran out first, so the program has dealt with a failure. A second result for the same request would surprise it. So each request has exactly one: a reply or a timeout.",
 };

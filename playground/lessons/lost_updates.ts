@@ -67,7 +67,7 @@ export const lostUpdates: Lesson = {
   fromMs: 2150, // no two nodes show the same number
   speed: 0.1,
   idea:
-    "The nodes share a counter. It is in a small database, the box called lin-kv. To add, a node reads the counter, and writes the sum. Below each node, you see its last addition.",
+    "The nodes share a counter in a database, the box lin-kv. To add the number of a client (c1 to c3), a node reads the counter, and writes the sum. Each shows its last addition.",
   question: {
     text: "Two nodes read the same number, and both add to it. What is lost?",
     answers: ["Nothing", "One of the additions", "Both additions"],

@@ -70,7 +70,7 @@ export const retries: Lesson = {
   fromMs: 620,
   speed: 0.25,
   idea:
-    "n0 keeps a counter. The other nodes ask it to add numbers, with requests called “apply”. If no reply comes, they try again.",
+    "n0 keeps a counter. A client gives any node a number to add, and that node passes it on to n0: “apply”. If no reply comes, it tries again.",
   question: {
     text:
       "n0 has made an addition, but its reply is lost. What does the counter show in the end?",

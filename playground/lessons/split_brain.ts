@@ -22,20 +22,23 @@ export function setUp(node: Node, { show }) {
     text: given.length > 0 ? "gave out " + given.slice(-3).join(", ") : "",
   }));
 
-  node.every(200, () => {
+  function tellOthers() {
     for (const other of node.nodeIds) {
       if (other === node.nodeId) continue;
       node.send(other, { type: "alive", next });
     }
-  });
+  }
+  node.every(200, tellOthers);
   node.on("alive", ({ src, body }) => {
     heardAt.set(src, node.now());
     next = Math.max(next, body.next);
   });
 
   function handOut() {
-    given.push(next);
-    return { id: next++ };
+    const id = next++;
+    given.push(id);
+    tellOthers();
+    return { id };
   }
   node.on("number", handOut);
   node.on("generate", async () => {
@@ -71,7 +74,10 @@ export const splitBrain: Lesson = {
       text: "Cut n0 off",
       act: (frame) =>
         frame.nodes.some(({ shown }) => Number(/\d+$/.exec(shown ?? "")) > 1) &&
-          frame.waitingClients.length === 0 // each number so far has arrived
+          // All nodes know of each number so far.
+          frame.waitingClients.length === 0 && frame.flying.every(({ src }) =>
+            src !== "n0"
+          )
           ? { kind: "partition", groups: without("n0", frame) }
           : undefined,
     },

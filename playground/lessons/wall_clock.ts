@@ -25,7 +25,7 @@ export function setUp(node: Node, { show }) {
     alert: tooEarly,
   }));
 
-  node.every(200, () => {
+  node.every(500, () => {
     for (const { deadline, stop } of waiting) {
       if (now() < deadline) continue;
       stop.abort(); // gives up
@@ -44,8 +44,8 @@ export const wallClock: Lesson = {
   id: "wall-clock",
   title: "The time of day",
   run: helloRun(BY_WALL_CLOCK, 700),
-  fromMs: 880,
-  speed: 0.1,
+  fromMs: 680,
+  speed: 0.25,
   idea:
     "These nodes wait 2 s for each reply, which comes after 1.4 s. Their timers, the orange rings, use the time of day: the wall clock.",
   question: {
@@ -71,10 +71,11 @@ export const wallClock: Lesson = {
   ],
   isDone: (seen) => did(seen, "clock") && alerts(seen),
   answer:
-    "The ring was empty at once, although the reply would have come in time. So don’t measure time with Date.now(). Use a clock that never jumps, like performance.now().",
+    "The ring was empty at once, although the reply would have come in time. So don’t measure time with Date.now(). Use a clock that never jumps, like performance.now(), or node.now() here.",
   better: BY_STOPWATCH,
   fixed: {
-    afterMs: 300,
-    text: "The wall clock has jumped again, but n0 still waits.",
+    afterMs: 1400,
+    text:
+      "The wall clock has jumped again, but n0 has waited, and got its reply.",
   },
 };

@@ -166,6 +166,7 @@ export class RecordedSession implements Session {
       diagram: drawing && this.#diagram(drawing),
       types: this.#recorder.types(this.#times.length),
       nodeTypes: this.#recorder.nodeTypes(this.#times.length),
+      hasLosses: this.#recorder.hasLosses(this.#times.length),
       interventions: [],
       changed: [],
       asked: [],

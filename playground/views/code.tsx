@@ -27,7 +27,7 @@ import {
 import { explained } from "../page/documentation.ts";
 import { settingsFor } from "../page/own_settings.ts";
 import { begin, runToEnd, togglePlay } from "../page/run.ts";
-import { baseOf, runOf, titleOf, WORKLOADS } from "../runs.ts";
+import { baseOf, ownRun, titleOf, WORKLOADS } from "../runs.ts";
 import { FileName } from "./file_name.tsx";
 import { Log } from "./log.tsx";
 
@@ -38,7 +38,7 @@ async function run(): Promise<void> {
   const current = lesson.value?.run.workload;
   if (current && baseOf(current) !== baseOf(workload)) showLesson(undefined);
   const again = settingsFor(workload, from);
-  const { options, leavesOut } = again ?? runOf(workload, { nodes: 3 });
+  const { options, leavesOut } = again ?? ownRun(workload);
   // Changed code is tried with the same changes to the run. Its messages have other numbers.
   const kept = again === settings.value && lesson.value === undefined
     ? interventions.value.filter((one) => !("message" in one))
@@ -162,7 +162,11 @@ export function Code() {
       {!wrong && broken?.violation !== undefined && (
         <p class="error">
           {before}
-          {[...new Set([broken.text, broken.details])].join(". ")}
+          {broken.details === broken.text
+            ? broken.text
+            : `${
+              broken.text.replace(/: n\d+ returned \S+$/, "")
+            }. ${broken.details}`}
         </p>
       )}
       <section class="console" aria-label="Output">

@@ -1,14 +1,7 @@
 /** The legend below the network. It explains only what the picture has contained. */
 import { useRef } from "preact/hooks";
 import { listed } from "../../lib/util/listed.ts";
-import {
-  busy,
-  interventions,
-  panels,
-  recipe,
-  types,
-  words,
-} from "../page/model.ts";
+import { busy, panels, recipe, types, words } from "../page/model.ts";
 import { theme } from "../page/theme.ts";
 import { colourOf, DARK, LIGHT, termColours } from "./colours.ts";
 import { groups } from "./groups.ts";
@@ -33,7 +26,7 @@ export function Legend() {
   const at = words.value;
   const { nodes = [], cuts = [], clients = [], services = [], flying = [] } =
     at ?? {};
-  const { nodeTypes = [], faults = [] } = panels.value ?? {};
+  const { nodeTypes = [], hasLosses = false } = panels.value ?? {};
   const hasTerms = nodes.some(({ term }) => term !== undefined);
   const hasTimers = nodes.some(({ timers }) => timers !== undefined);
   const hasCallbacks = !hasTimers &&
@@ -43,7 +36,7 @@ export function Legend() {
     clients.length > 1 && clients.some((id) => waitsLong(id, at!)),
   );
   const hasGivenUp = useSeen((at?.unanswered.length ?? 0) > 0);
-  const hasLosses = interventions.value.length + faults.length > 0;
+  const hasTrial = useSeen(nodes.some(({ role }) => role === "pre-candidate"));
   const isOneWay = cuts.some(({ src, dest }) =>
     !cuts.some((other) => other.src === dest && other.dest === src)
   );
@@ -67,7 +60,7 @@ export function Legend() {
         <li>{dot(palette.soft, "square")} to or from a client</li>
       )}
       {hasErrors && <li>{dot(palette.cut, "reply")} error</li>}
-      {hasLosses && (
+      {(hasLosses || cuts.length > 0) && (
         <li>
           <b class="error">✕</b> lost{cuts.length > 0 && " (pale: soon lost)"}
         </li>
@@ -109,6 +102,7 @@ export function Legend() {
           {hasTerms ? "time until an election" : "timer"}
         </li>
       )}
+      {hasTrial && <li>pre-candidate: tests whether it could win</li>}
       {hasCallbacks && (
         <>
           <li>{ring(palette.waiting)} request waiting</li>

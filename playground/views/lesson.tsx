@@ -24,6 +24,7 @@ import {
   recipe,
   select,
   tab,
+  words,
 } from "../page/model.ts";
 import {
   begin,
@@ -33,7 +34,7 @@ import {
   seek,
   togglePlay,
 } from "../page/run.ts";
-import { activeUntil, runOf } from "../runs.ts";
+import { activeUntil, ownRun } from "../runs.ts";
 import { unbroken } from "./unbroken.ts";
 import { Legend } from "./legend.tsx";
 
@@ -47,7 +48,10 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
   // "Play" would compete with the first action, and with one that must follow at once.
   const actions = lesson.task.filter((part) => typeof part !== "string");
   const canPlay = interventions.value.length >
-    actions.findIndex(({ pauses }) => !pauses);
+      actions.findIndex(({ pauses }) => !pauses) &&
+    !actions.some(({ isAwaited, act }) =>
+      isAwaited && words.value && act(words.value)
+    );
   const section = useRef<HTMLElement>(null);
   useEffect(() => {
     // On a phone, the whole page may have been scrolled.
@@ -291,7 +295,7 @@ function Project() {
     const mine = fileFor("echo");
     openFile(mine);
     tab.value = "code";
-    begin({ ...runOf(mine.workload, { nodes: 3 }), source: mine.code })
+    begin({ ...ownRun(mine.workload), source: mine.code })
       .then(togglePlay);
     // On a phone, it is below the network.
     requestAnimationFrame(() =>

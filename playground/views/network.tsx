@@ -184,7 +184,7 @@ function Things() {
             )}
             {waits && clients.length === 1 &&
               (waits.isLost
-                ? `: ${waits.node} has lost its request`
+                ? ` waits for ${waits.node}, which has restarted`
                 : ` waits for ${waits.node}`)}
             {gaveUp && <sup>✗</sup>}
           </span>

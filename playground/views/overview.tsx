@@ -34,13 +34,15 @@ function About() {
     <section class="about" aria-label="About">
       <p>
         This page simulates servers that work together while things fail. These
-        five use Raft, a way to agree on data by electing a leader. Each
-        election begins a new term. Nodes in different groups can’t reach each
-        other.
+        five use Raft, a way to agree on data by electing a leader. The client
+        asks any node, which asks the leader. The leader keeps sending messages,
+        which refill the orange rings. If one runs out, an election begins a new
+        term.
       </p>
+      <p>Put a node into another group to cut it off.</p>
       <p>
-        They are written with Gyre, a TypeScript library for such nodes. Under
-        “Code”, you can write your own, also for Fly.io’s “Gossip Glomers”
+        The nodes are written with Gyre, a TypeScript library for such nodes.
+        Under “Code”, you can write your own, also for Fly.io’s “Gossip Glomers”
         exercises.
       </p>
       <details>

@@ -90,11 +90,15 @@ function paintLinks(
     ctx.lineTo(x - GAP / 2, layout.height - 8);
     ctx.stroke();
   }
-  // Between a client and a node, only while a message is on its way.
+  // To a client or a service, only while a message is on its way.
   ctx.setLineDash([2, 5]);
   ctx.beginPath();
   for (const { src, dest } of frame.flying) {
-    if (frame.clients.includes(src) || frame.clients.includes(dest)) {
+    if (
+      [...frame.clients, ...frame.services].some((id) =>
+        id === src || id === dest
+      )
+    ) {
       line(src, dest);
     }
   }

@@ -17,8 +17,9 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
   return (
     <div class="stack">
       <p class="soft">
-        Each box is a change to the data, with its term. Once most nodes have
-        one of the leader’s own term, it is committed, with all before it.
+        Each box is a change to the data, with its term. The leader commits an
+        entry of its own term, and all before it, once most nodes have confirmed
+        it.
       </p>
       <div class="table logs" tabIndex={0}>
         <table style={{ "--entries": indexes.length }}>
@@ -55,10 +56,10 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
           </li>
         )}
       </ul>
+      <Entries logs={logs} first={first} />
       {selected.value?.kind === "node" && (
         <SendForm node={selected.value.id} key={selected.value.id} />
       )}
-      <Entries logs={logs} first={first} />
     </div>
   );
 }

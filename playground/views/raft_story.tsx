@@ -59,13 +59,7 @@ export function RaftStory({ at }: { at: Opening }) {
     case "election":
       return (
         <p>
-          {electionText(at)}
-          {!playing.value && (
-            <>
-              {" "}
-              <Do act={togglePlay}>Play</Do>
-            </>
-          )}
+          {electionText(at)} <Play />
         </p>
       );
     case "too few":
@@ -111,6 +105,16 @@ export function RaftStory({ at }: { at: Opening }) {
         </p>
       );
     case "restarted":
+      if (
+        words.value!.nodes.some(({ state }) => state === "joining") &&
+        recipe.value.hasDisks
+      ) {
+        return (
+          <p>
+            {at.node} restarts, and reads its data from its disk. <Play />
+          </p>
+        );
+      }
       return (
         <p>
           {recipe.value.hasDisks
@@ -123,7 +127,9 @@ export function RaftStory({ at }: { at: Opening }) {
     case "elected":
       return (
         <p>
-          {at.leader} got {neededVotes()} votes, and leads now, in term{" "}
+          {at.leader} got {neededVotes()} of{" "}
+          {inWords(words.value!.nodes.length)} votes, and leads now, in term
+          {" "}
           {at.term}. {at.lost === undefined
             ? <Next />
             : at.lost.how === "cut off"
@@ -156,8 +162,10 @@ function OldLeader({ node }: { node: string }) {
   ) {
     return (
       <>
-        {node} can’t commit the write of {last.client}{" "}
-        without most nodes, so it doesn’t confirm it. <Connect />
+        {node} {role === "leader"
+          ? "still believes that it leads, but can’t"
+          : "has stopped leading, and couldn’t"} commit the write of{" "}
+        {last.client}. <Connect />
       </>
     );
   }
@@ -208,7 +216,10 @@ const NUMBERS = ["no", "one", "two", "three", "four", "five", "six", "seven"];
 
 /** Returns the number of votes that a leader needs, as a word. */
 function neededVotes(): string {
-  const count = votesNeeded(words.value!);
+  return inWords(votesNeeded(words.value!));
+}
+
+function inWords(count: number): string {
   return NUMBERS[count] ?? String(count);
 }
 
@@ -232,6 +243,11 @@ function undoLastCrash(): void {
       i !== last && !(i > last && one.kind === "restart" && one.node === node)
     ),
   );
+}
+
+/** Plays, if the run is paused. */
+function Play() {
+  return playing.value ? null : <Do act={togglePlay}>Play</Do>;
 }
 
 /** Crashes the first leader. */

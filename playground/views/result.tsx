@@ -43,9 +43,11 @@ export function Result({ at }: { at: Frame }) {
     : warning
     ? ["warning", "!", warning]
     : ["holds", "✓", "No check has failed so far."];
+  const hasClients = at.clients.length > 0;
   // Some checks have a result for each key.
   const own = verdicts.filter(({ isOwn, name, outcome }, i) =>
-    isOwn && (outcome === "broken" || !(name in DEMANDS) ||
+    isOwn && (outcome === "broken" || hasClients) &&
+    (outcome === "broken" || !(name in DEMANDS) ||
       verdicts.findIndex((one) =>
           one.name === name && one.outcome === outcome
         ) === i)
@@ -61,8 +63,9 @@ export function Result({ at }: { at: Frame }) {
       </p>
       {kind === "holds" && hasRequests && reaped > 0 && (
         <div class="soft">
-          {plural(reaped, "request")}{" "}
-          of nodes timed out. The checks only judge the answers to clients.
+          The nodes had{" "}
+          {plural(reaped, "timeout")}. The checks only judge the answers to
+          clients.
         </div>
       )}
       <details>
@@ -108,10 +111,10 @@ function Verdicts({ verdicts }: { verdicts: readonly Verdict[] }) {
             {SIGNS[outcome]}
           </span>
           <span>
-            <b>{name}</b>: {outcome === "broken" ? text : DEMANDS[name] ?? text}
-            {outcome === "unknown" && (
-              <span class="soft">(not decided yet)</span>
-            )}
+            <b>{name}</b>: {outcome === "broken"
+              ? text.replace(" after the faults", "")
+              : DEMANDS[name] ?? text}
+            {outcome === "unknown" && <span class="soft">: not decided</span>}
           </span>
         </li>
       ))}

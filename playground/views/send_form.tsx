@@ -2,8 +2,16 @@
 import { signal, useSignal } from "@preact/signals";
 import type { Frame } from "../frame.ts";
 import { newClient } from "../lessons/lesson.ts";
-import { frame, interventions, panels, recipe, words } from "../page/model.ts";
-import { intervene } from "../page/run.ts";
+import {
+  frame,
+  interventions,
+  panels,
+  playing,
+  recipe,
+  words,
+} from "../page/model.ts";
+import { intervene, togglePlay } from "../page/run.ts";
+import { Do } from "./do.tsx";
 import { homeOf } from "./layout.ts";
 import { type Field, newValue, requestsOf } from "./requests.ts";
 import { things } from "./stage.ts";
@@ -138,7 +146,10 @@ export function SendForm({ node }: { node: string }) {
         {wrong.value && <p class="error" role="alert">{wrong}</p>}
         {asked && (
           <p role="status">
-            {asked.client} asked {node}: {asked.f}, {asked.text}
+            {asked.client} asked {node}: {asked.f}, {asked.text}{" "}
+            {asked.outcome === "waits" && !playing.value && (
+              <Do act={togglePlay}>Play</Do>
+            )}
           </p>
         )}
       </fieldset>

@@ -1,4 +1,5 @@
 /** Explains a counter whose sum is wrong. */
+import { plural } from "../../lib/util/plural.ts";
 import { forgottenSumIn } from "./forgotten_sum.ts";
 import { hastyReadIn } from "./hasty_read.ts";
 import { lostAdditionIn } from "./lost_addition.ts";
@@ -25,10 +26,19 @@ export function counterHint(trace: readonly string[]): string | undefined {
       : `${writer} read ${read}, then ${other} stored ${sum}. ${at}, ${writer} overwrote that with its own sum: see lesson 7`;
   }
   if (readsOldIn(events)) {
-    return "A read from seq-kv may return an old value, as in lesson 9. It is fresh if the node first writes a new value to another key";
+    return "A read from seq-kv may return an old value, as in lesson 9. With the option { sync: true }, it is fresh";
   }
   const arrived = events.flatMap(({ e, m }) => e === "recv" ? [m] : []);
-  return new Set(arrived).size < arrived.length
-    ? "Some messages arrived twice. Each may count only once, as in lesson 6"
-    : undefined;
+  if (new Set(arrived).size < arrived.length) {
+    return "Some messages arrived twice. Each may count only once, as in lesson 6";
+  }
+  const gone = new Set(events.flatMap(({ e, m }) => e === "lost" ? [m] : []));
+  const { length } = events.filter(({ e, m, src, dest }) =>
+    e === "send" && gone.has(m) && /^n\d/.test(src!) && /^n\d/.test(dest!)
+  );
+  return length === 0
+    ? undefined
+    : `The nodes lost ${
+      plural(length, "message")
+    } to each other. Do they send the same again, as in lesson 8?`;
 }

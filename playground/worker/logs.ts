@@ -29,7 +29,8 @@ export function logsOf(
   disks: ReadonlyMap<string, ReplicaSnapshot | undefined>,
 ): NodeLog[] {
   return nodes.map(
-    ({ id: node, shown = disks.get(node), incarnation, state }) => {
+    ({ id: node, shown: live, incarnation, state }) => {
+      const shown = live ?? disks.get(node);
       if (shown === undefined) {
         const role = state === "down" ? state : stateBefore(incarnation);
         return { node, role, ...UNKNOWN };
@@ -39,7 +40,7 @@ export function logsOf(
         node,
         role: state === "down"
           ? state
-          : replica.term === 0
+          : live === undefined || replica.term === 0
           ? stateBefore(incarnation)
           : ROLES[role],
         ...replica,

@@ -2,7 +2,7 @@
 import { STORED } from "../../lib/maelstrom/services.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
-import { readLine, updateLine } from "./own_handlers.ts";
+import { callLine, updateLine } from "./own_handlers.ts";
 import { STORE, type TraceEvent } from "./trace_event.ts";
 
 /** The number of the latest trace lines to look at. */
@@ -47,6 +47,16 @@ export function missingKeyIn(
   if (!isStuck) return undefined;
   const said =
     `${store} says again and again that a key doesn't exist, and nobody creates it.`;
+  const asked = trace.findLast((line) =>
+    line.includes(`"dest":"${store}"`) && line.includes('"type":"cas"')
+  );
+  if (asked !== undefined && callLine("cas", script) !== undefined) {
+    return {
+      message:
+        `${said} kv.cas never does: call kv.createIfNotExists(key, 0) before it`,
+      line: callLine("cas", script),
+    };
+  }
   return script.includes(".update(")
     ? {
       message: `${said} The function of update must return the new value`,
@@ -55,6 +65,6 @@ export function missingKeyIn(
     : {
       message:
         `${said} Use kv.readOr(key, 0), which returns 0 for a missing key`,
-      line: readLine(script),
+      line: callLine("read", script),
     };
 }

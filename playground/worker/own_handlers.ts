@@ -218,9 +218,10 @@ export function requestLine(script: string): number | undefined {
   return onlyLine([...script.matchAll(REQUEST)], script);
 }
 
-/** Returns the first line that reads a key which must exist. */
-export function readLine(script: string): number | undefined {
-  return onlyLine([...script.matchAll(/\.read\(/g)].slice(0, 1), script);
+/** Returns the first line that calls a method, such as `cas` of a store. */
+export function callLine(method: string, script: string): number | undefined {
+  const calls = script.matchAll(new RegExp(`\\.${method}\\(`, "g"));
+  return onlyLine([...calls].slice(0, 1), script);
 }
 
 /** Returns the line that updates a key; `undefined` unless there is exactly one. */

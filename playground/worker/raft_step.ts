@@ -7,6 +7,12 @@ import type { MessageRow } from "../panels.ts";
 import { entryText } from "./logs.ts";
 import type { TraceEvent } from "./trace_event.ts";
 
+/** A message with a real vote, or with a no. */
+const VOTE =
+  /"src".*(?:"preVote":false,"voteGranted":true|"voteGranted":false).*/;
+/** The number of trace lines within which the same answer is a repetition. */
+const RECENT = 1000;
+
 /** The fields of Raft's messages that the sentences use. */
 interface Fields {
   type: string;
@@ -84,7 +90,7 @@ function voteIn({ node, before, after, got, sent }: Step): string | undefined {
     }
     return isNewTerm
       ? `${node} moves to term ${term}, and votes for ${src}.`
-      : `${node} has one vote in term ${term}, and it goes to ${src}.`;
+      : `${node} gives its one vote in term ${term} to ${src}.`;
   }
   const why = after.role === "leader"
     ? `it leads in term ${after.term}`
@@ -92,7 +98,9 @@ function voteIn({ node, before, after, got, sent }: Step): string | undefined {
     ? "its own term is later"
     : isNewTerm || after.term < term
     ? "its own log is newer"
-    : `term ${term} has begun with another candidate`;
+    : preVote
+    ? `it is in term ${term} already`
+    : `term ${term} has another candidate or leader`;
   return `${node} says no to ${src}: ${why}.`;
 }
 
@@ -189,16 +197,21 @@ function lastTermOf({ entries }: ReplicaSnapshot): number | undefined {
   return entries.at(-1)?.entry.term;
 }
 
-/** Whether a node has decided something between two states, or has refused a vote. */
+/** Whether a node has decided something between two states, or has answered a request for its vote for the first time. */
 export function hasDecided(
   from: Snapshot,
   to: Snapshot,
   trace: readonly string[],
 ): boolean {
   return decisionsIn(from) !== decisionsIn(to) ||
-    trace.slice(from.events, to.events).some((line) =>
-      line.includes('"voteGranted":false')
-    );
+    trace.slice(from.events, to.events).some((line) => {
+      const vote = VOTE.exec(line)?.[0];
+      const earlier = trace.slice(
+        Math.max(0, from.events - RECENT),
+        from.events,
+      );
+      return vote !== undefined && !earlier.some((one) => one.endsWith(vote));
+    });
 }
 
 /** Returns a text that changes with each decision of a node. */

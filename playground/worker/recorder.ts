@@ -109,16 +109,25 @@ export class Recorder {
     this.#curve = [];
   }
 
-  /** Returns the types of messages in the first lines, in order. */
+  /** Returns the types of messages in the first lines, in the order of their colours. */
   types(lines: number): string[] {
     this.#readOn();
-    return known(this.#types, lines);
+    const types = known(this.#types, lines);
+    // The requests to a store have the same colours in all runs.
+    const hasKeys = types.some((type) => type === "write" || type === "cas");
+    return [...new Set([...hasKeys ? ["read", "write", "cas"] : [], ...types])];
   }
 
   /** Returns those of them that nodes have sent, other than as replies. */
   nodeTypes(lines: number): string[] {
     this.#readOn();
     return known(this.#nodeTypes, lines);
+  }
+
+  /** Whether a message is lost in the first lines. */
+  hasLosses(lines: number): boolean {
+    this.#readOn();
+    return (this.#lost[0]?.line ?? Infinity) < lines;
   }
 
   /** Whether a node has ever sent another one a message. */

@@ -41,7 +41,7 @@ export function partitionRemark(
   if (hasPeers || faults.every(({ text }) => text !== "partition")) {
     return undefined;
   }
-  return `Partitions changed nothing: they only separate nodes, and these never talk to each other. As in Maelstrom, all reach ${
+  return `No message was lost: partitions only separate nodes, and these never talk to each other. As in Maelstrom, all reach ${
     listed(["the clients", ...services])
   }.`;
 }

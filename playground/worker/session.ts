@@ -40,7 +40,7 @@ import { hasDecided, raftStepText } from "./raft_step.ts";
 import { Recorder, ROWS } from "./recorder.ts";
 import { partitionRemark, remarkOn } from "./remark.ts";
 import { ShownRun } from "./shown_run.ts";
-import { stepText } from "./step_text.ts";
+import { NOTHING, stepText } from "./step_text.ts";
 import { verdictsOf } from "./verdicts.ts";
 
 /** The maximum number of steps without an event that a single step passes over. */
@@ -156,7 +156,11 @@ export class SimulatedSession implements Session {
         firstBreak: undefined,
       };
       await shown.goTo(to);
-      return this.#isAtEvent() ? this.#stepFrame() : this.#frame();
+      if (!this.#isAtEvent()) return this.#frame();
+      const { stepText, ...frame } = this.#stepFrame();
+      return stepText === NOTHING && !frame.decision
+        ? frame
+        : { ...frame, stepText };
     });
   }
 
@@ -281,6 +285,7 @@ export class SimulatedSession implements Session {
         breaks: isWrong && !there.hasLookedBack,
         diagram: drawing && this.#diagram(events, drawing),
         types: recorder.types(events),
+        hasLosses: recorder.hasLosses(events),
         nodeTypes: recorder.nodeTypes(events),
         interventions,
         changed: interventions.map(({ intervention }) => {
@@ -436,14 +441,14 @@ export class SimulatedSession implements Session {
     there.rejection = { failure, atMs };
   }
 
-  /** Returns the states that nodes which are down have on their disks. */
+  /** Returns the states that nodes which are down or restarting have on their disks. */
   async #disks(
     { nodes, nowMs }: Snapshot,
   ): Promise<Map<string, ReplicaSnapshot | undefined>> {
     const { disks, options, recorder, run } = this.#there;
     const found = new Map<string, ReplicaSnapshot | undefined>();
     if (disks === undefined) return found;
-    for (const { id } of nodes.filter(({ state }) => state === "down")) {
+    for (const { id } of nodes.filter(({ shown }) => shown === undefined)) {
       const crash = recorder.faults().findLast(({ text, fromMs }) =>
         text === `crash of ${id}` && fromMs <= nowMs
       );

@@ -3,6 +3,9 @@ import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
 import type { MessageRow } from "../panels.ts";
 import type { TraceEvent } from "./trace_event.ts";
 
+/** The text of a step without messages. */
+export const NOTHING = "No message is sent in this step.";
+
 /** A message's type, ends and body. */
 type Named = Pick<MessageRow, "type" | "src" | "dest" | "body">;
 
@@ -45,7 +48,7 @@ export function stepText(
   if (timedOut) return `A request of ${timedOut.node} times out.`;
   const [first] = sent;
   return first === undefined
-    ? "No message is sent."
+    ? NOTHING
     : `${first.src} sends ${listText(sent)}.`;
 }
 

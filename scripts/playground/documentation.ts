@@ -4,9 +4,12 @@ import { Marked } from "npm:marked@18.2.1";
 
 const root = new URL("../../", import.meta.url);
 
-/** Returns `docs/node-api.md` as HTML. Links to other documents become plain text. */
+/** Returns `docs/node-api.md` and the section on services as HTML. Links to other documents become plain text. */
 export function documentation(): string {
-  const markdown = Deno.readTextFileSync(new URL("docs/node-api.md", root));
+  const read = (name: string) =>
+    Deno.readTextFileSync(new URL(`docs/${name}`, root));
+  const [services] = /^## Services\n[^]*?(?=^#)/m.exec(read("other-nodes.md"))!;
+  const markdown = `${read("node-api.md")}\n${services}`;
   const marked = new Marked({
     renderer: {
       link({ tokens }) {

@@ -1127,7 +1127,7 @@ inPage(
     await playground.openEditor();
     await playground.button("Run").click();
     await playground.button("Try it with partitions").click();
-    await playground.page.getByText("Partitions changed nothing").waitFor();
+    await playground.page.getByText("No message was lost").waitFor();
     assertEquals((await playground.run()).options.faults, ["partition"]);
   },
 );

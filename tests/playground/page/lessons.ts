@@ -214,7 +214,7 @@ inPage(
     await playground.openLesson("Requests that wait");
     await playground.goTo(3000);
     await page.locator(".result").getByText(
-      /^\d+ requests of nodes timed out/,
+      /^The nodes had \d+ timeouts/,
     )
       .waitFor();
     await playground.openLesson("The time of day");
@@ -472,5 +472,21 @@ inPage(
     await playground.button("Play").waitFor();
     assert(await act.isDisabled());
     assertEquals(await playground.changes().count(), 1);
+  },
+);
+
+inPage(
+  "in lesson 10, both leaders give out the same number after the cut",
+  async (playground) => {
+    const { page } = playground;
+    await playground.openLesson("A leader is cut off");
+    await page.locator(".guess button").first().click();
+    await playground.button("Cut n0 off").click();
+    const times = page.locator(".story").getByRole("button", {
+      name: /^\d+ ms$/,
+    });
+    const firstMs = parseInt(await times.first().innerText());
+    const [cut] = (await playground.done(1)).options.interventions!;
+    assert(firstMs > cut!.atMs!, `${firstMs} ms, cut at ${cut!.atMs} ms`);
   },
 );

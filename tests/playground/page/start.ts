@@ -30,7 +30,7 @@ inPage(
     await page.locator(".client").getByText("client c1").waitFor();
     await playground.button("Crash the leader.").click();
     await playground.button(/^n0, down/).waitFor();
-    await page.getByText(/^n[1-4] got three votes/).waitFor();
+    await page.getByText(/^n[1-4] got three of five votes/).waitFor();
     await playground.button(/^n[1-4], up, leader · term 2/).waitFor();
     await playground.button("take the first lesson").click();
     await page.getByRole("heading", { name: LESSONS[0]!.title }).waitFor();
@@ -45,7 +45,9 @@ inPage(
     await playground.goTo(800);
     await playground.change("n0", "Crash");
     await playground.goTo(2000); // the client has asked n0
-    await said.getByText("n4 got three votes, and leads now, in term 2.")
+    await said.getByText(
+      "n4 got three of five votes, and leads now, in term 2.",
+    )
       .waitFor();
     await page.getByText("client c1 waits for n0").waitFor();
     await playground.goTo(2200);
@@ -65,7 +67,7 @@ inPage(
     await page.locator(".result").getByText("Only 2 of 5 nodes can vote")
       .waitFor();
     await playground.button("Undo the last crash").click();
-    await said.getByText(/^n\d got three votes/).waitFor();
+    await said.getByText(/^n\d got three of five votes/).waitFor();
   },
   { hash: `#${await encodeLink({ ...OPENING, hasDisks: false })}@0` },
 );
@@ -80,7 +82,8 @@ inPage(
     await playground.goTo(1000);
     await said.getByText("The leader is cut off. The orange rings").waitFor();
     await playground.goTo(2500);
-    await said.getByText(/^n[1-4] got three votes, and leads now/).waitFor();
+    await said.getByText(/^n[1-4] got three of five votes, and leads now/)
+      .waitFor();
     await said.getByRole("button", { name: "Connect all nodes" }).click();
     await playground.pause();
     await said.getByText(/^n0 still believes that it leads|^n\d leads now/)
@@ -251,7 +254,8 @@ inPage(
     await page.getByText("is down. The orange rings").waitFor();
     const before = await topOf();
     await playground.goTo(2500);
-    await page.getByText("got three votes, and leads now, in term 2").waitFor();
+    await page.getByText("got three of five votes, and leads now, in term 2")
+      .waitFor();
     assertEquals(await topOf(), before);
   },
   { width: 390, height: 844 },
@@ -427,7 +431,8 @@ inPage(
     await playground.goTo(2000);
     await page.getByText("client c1 waits for n0").waitFor();
     await playground.button("Restart n0").click();
-    await page.getByText("client c1: n0 has lost its request").waitFor();
+    await page.getByText("client c1 waits for n0, which has restarted")
+      .waitFor();
   },
 );
 
@@ -536,7 +541,7 @@ inPage(
     await playground.change("n0", "Slow down");
     await said.getByText("n0 is slow, so its messages come late.").waitFor();
     await playground.goTo(2500);
-    await said.getByText("n4 got three votes").waitFor();
+    await said.getByText("n4 got three of five votes").waitFor();
     await said.getByRole("button", { name: "Speed up n0" }).waitFor();
     await playground.change("n2", "Crash");
     await said.getByText("n2 is down. n4 still reaches most nodes").waitFor();
@@ -571,6 +576,7 @@ inPage(
     for (const id of ["n0", "n1", "n2"]) await playground.change(id, "Crash");
     await page.getByLabel("Speed").selectOption("1");
     await playground.button("Restart n0, n1 and n2").click();
-    await page.locator(".story").getByText(/^n\d got three votes/).waitFor();
+    await page.locator(".story").getByText(/^n\d got three of five votes/)
+      .waitFor();
   },
 );
