@@ -11,4 +11,6 @@ export interface Failure {
   atMs?: number;
   /** What the code had written to the console, if it could not be loaded. */
   printed?: readonly LogLine[] | undefined;
+  /** The time at which it first happened, in ms, if the run should not return there by itself. */
+  firstMs?: number;
 }

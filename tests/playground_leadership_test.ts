@@ -174,3 +174,20 @@ Deno.test("a node that is down shows the log on its disk, as it was at the crash
   assert(entries.length > 2);
   assertEquals(await logAt(3000), { role: "down", entries });
 });
+
+Deno.test("a node with a fast clock times out first, and is refused if its log is older", async () => {
+  const { session } = await changed(1500, [cutOff("n1")]);
+  await session.intervene({ kind: "clock", node: "n1", rate: 2 });
+  await session.intervene(CRASH);
+  await session.seek({ atMs: 2400 }); // the leader's last messages are gone
+  await session.intervene(CONNECT);
+  const said: string[] = [];
+  while (!said.at(-1)?.includes("has a majority")) {
+    said.push((await session.step(true)).decision!);
+  }
+  assert(
+    said.some((one) => one.endsWith("the log of n1 is older.")),
+    `${said}`,
+  );
+  assert(!said.at(-1)!.startsWith("n1"));
+});

@@ -895,7 +895,7 @@ Deno.test("saidOf describes failed checks in plain words", () => {
       [
         "set",
         "n0's final read is missing 99 of 127 elements: 0, 1, …",
-        "Lost values: n0 lacks 99 of 127",
+        "Lost values: n0, for example, lacks 99 of 127",
       ],
       [
         "unique-ids",

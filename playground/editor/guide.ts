@@ -21,7 +21,7 @@ const NODE = `<h1>Your node</h1>
 /** The workloads whose clients add numbers to a set. */
 const HAS_ELEMENTS = ["broadcast", "g-set"];
 const ELEMENTS =
-  "<p>Clients skip some numbers. At the end, they test each node with numbers from 1,000,000.</p>";
+  "<p>It is normal that the numbers have gaps, and that the last ones are above 1,000,000.</p>";
 
 const OTHERS = `<h2>Other nodes, and a store that all share</h2>
 <pre>node.send("n1", { type: "news", value: 7 });

@@ -7,7 +7,7 @@ const IMPATIENT = `import type { Node } from "@gyre/node";
 export function setUp(node: Node, { show }) {
   show(() => {
     const { reaped, late } = node.stats();
-    const text = reaped + " timed out" + (late > 0 ? ", but n1 did reply" : "");
+    const text = reaped + " timed out" + (late > 0 ? " (answered late)" : "");
     return reaped > 0 ? { text, alert: true } : {};
   });
 

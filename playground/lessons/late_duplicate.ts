@@ -23,18 +23,18 @@ export const lateDuplicate: Lesson = {
   fromMs: 1600,
   speed: 0.25,
   idea:
-    "A node waits 1.5 s for a reply. Then it tells its program: no reply in time. But the reply may just be slow.",
+    "A node waits 1.5 s for a reply. Then it treats the request as failed. But the reply may just be slow.",
   question: {
     text: "The reply comes after the timeout. What does the node do?",
     answers: [
-      "It tells its program: a reply after all",
+      "It uses the reply after all",
       "It ignores the reply",
       "It asks again",
     ],
     right: 1,
   },
   task: [
-    onNext("Delay the next reply", "hello_ok", ({ m }) => ({
+    onNext("Delay a reply", "hello_ok", ({ m }) => ({
       kind: "delay",
       message: m,
       ms: 1200,
@@ -43,5 +43,5 @@ export const lateDuplicate: Lesson = {
   ],
   isDone: (seen) => did(seen, "delay") && sum(seen, "late") > 0,
   answer:
-    "The ring ran out first, so the program has dealt with a failure. A second result for the same request would surprise it. So each request has exactly one: a reply or a timeout.",
+    "The ring ran out first, and the node has dealt with the failure. If it also used the reply, it would finish one request twice. So each request ends once: with a reply or a timeout.",
 };

@@ -36,7 +36,7 @@ export const lostRpc: Lesson = {
     right: 1,
   },
   task: [
-    onNext("Drop the next request", "hello", ({ m }) => ({
+    onNext("Drop a request", "hello", ({ m }) => ({
       kind: "drop",
       message: m,
     })),

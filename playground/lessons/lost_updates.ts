@@ -67,7 +67,7 @@ export const lostUpdates: Lesson = {
   fromMs: 2150, // no two nodes show the same number
   speed: 0.1,
   idea:
-    "The nodes share a counter in a database, the box lin-kv. To add the number of a client (c1 to c3), a node reads the counter, and writes the sum. Each shows its last addition.",
+    "Clients (c1 to c3) send numbers to add. A node reads the counter from a shared database, the box lin-kv, and writes the sum. Then it shows its addition.",
   question: {
     text: "Two nodes read the same number, and both add to it. What is lost?",
     answers: ["Nothing", "One of the additions", "Both additions"],

@@ -58,7 +58,7 @@ export const retries: Lesson = {
   id: "retries",
   title: "Trying again",
   run: runOf("g-counter", {
-    seed: 1540, // no addition of 0 in the first 10 s, which would show nothing
+    seed: 859, // no addition of 0 in the first 8 s, which would show nothing
     nodes: 3,
     clients: 1,
     operations: 60,

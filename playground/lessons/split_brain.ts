@@ -93,5 +93,5 @@ export const splitBrain: Lesson = {
       text: first.said,
     },
   answer:
-    "Both leaders have handed out the same number. Followers pass on the numbers of their leader, and the client reaches both sides. The next two lessons show a way out: a leader needs a majority, both to be elected and to answer.",
+    "Both leaders have handed out the same number. The client reaches both sides, so it got it twice. The next two lessons show a way out: a leader needs a majority, both to be elected and to answer.",
 };

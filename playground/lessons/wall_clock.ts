@@ -25,7 +25,7 @@ export function setUp(node: Node, { show }) {
     alert: tooEarly,
   }));
 
-  node.every(500, () => {
+  node.every(250, () => {
     for (const { deadline, stop } of waiting) {
       if (now() < deadline) continue;
       stop.abort(); // gives up
@@ -74,7 +74,7 @@ export const wallClock: Lesson = {
     "The ring was empty at once, although the reply would have come in time. So don’t measure time with Date.now(). Use a clock that never jumps, like performance.now(), or node.now() here.",
   better: BY_STOPWATCH,
   fixed: {
-    afterMs: 1400,
+    afterMs: 1300,
     text:
       "The wall clock has jumped again, but n0 has waited, and got its reply.",
   },

@@ -23,6 +23,9 @@ const SEARCH_MS = 2000;
 /** The same if the link was made at a violation, so that there is one. */
 const KNOWN_MS = 20_000;
 
+/** The time before a violation from which a link shows its reply, and not an earlier cause, in ms. */
+const REPLY_MS = 1000;
+
 /** Opens the page. */
 export async function open(): Promise<void> {
   let linked: Linked | undefined;
@@ -90,7 +93,7 @@ async function openViolation(
   const broken = violations.value.find((one) => one.atMs >= atMs - 1);
   if (broken === undefined) return false;
   if (atMs < broken.atMs - 1) {
-    await showCause(broken.event);
+    await showCause(broken.event, atMs < broken.atMs - REPLY_MS);
     await seek({ atMs, step });
     notice.value = noticeOf(broken);
   }

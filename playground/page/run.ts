@@ -130,7 +130,13 @@ function showCodeError(error: Failure): void {
   codeError.value = error;
   const { line, message } = error;
   const text = line === undefined ? message : `Line ${line}: ${message}`;
-  notice.value = codeNotice = { tone: "bad", text };
+  const { firstMs } = error;
+  notice.value = codeNotice = {
+    tone: "bad",
+    text,
+    ...firstMs !== undefined &&
+      { details: `It was first seen at ${Math.round(firstMs)} ms.` },
+  };
 }
 
 /** Starts the run again in a new worker, shortly before the point where the last one got stuck. */
@@ -412,12 +418,12 @@ export async function goToViolation(event: number): Promise<void> {
   notice.value = noticeOf(found);
 }
 
-/** Goes to the message that shows a violation while it is on its way, and selects it. */
-export async function showCause(event: number): Promise<void> {
+/** Goes to the message that shows a violation while it is on its way, and selects it. With `isLost`, it is the lost message behind it. */
+export async function showCause(event: number, isLost = false): Promise<void> {
   await goToViolation(event);
   const said = notice.value;
   const mine = run;
-  const cause = await remote.call("cause", event);
+  const cause = await remote.call("cause", event, isLost);
   if (mine !== run) return;
   if (cause === undefined) {
     tab.value = "log"; // no message shows it

@@ -4,7 +4,7 @@ import { listed } from "../../lib/util/listed.ts";
 import { busy, panels, recipe, types, words } from "../page/model.ts";
 import { theme } from "../page/theme.ts";
 import { colourOf, DARK, LIGHT, termColours } from "./colours.ts";
-import { groups } from "./groups.ts";
+import { groupOf, groups } from "./groups.ts";
 import { waitsLong } from "./waiting_client.ts";
 
 /** Explains types whose names are abbreviations. */
@@ -37,8 +37,8 @@ export function Legend() {
   );
   const hasGivenUp = useSeen((at?.unanswered.length ?? 0) > 0);
   const hasTrial = useSeen(nodes.some(({ role }) => role === "pre-candidate"));
-  const isOneWay = cuts.some(({ src, dest }) =>
-    !cuts.some((other) => other.src === dest && other.dest === src)
+  const isLineCut = cuts.some(({ src, dest }) =>
+    groupOf(src) === groupOf(dest)
   );
   const dot = (colour: string, kind = "") => (
     <span class={`dot ${kind}`} style={{ "--of": colour }} />
@@ -60,14 +60,15 @@ export function Legend() {
         <li>{dot(palette.soft, "square")} to or from a client</li>
       )}
       {hasErrors && <li>{dot(palette.cut, "reply")} error</li>}
-      {(hasLosses || cuts.length > 0) && (
+      {hasLosses && (
         <li>
-          <b class="error">✕</b> lost{cuts.length > 0 && " (pale: soon lost)"}
+          <b class="error">✕</b> lost
         </li>
       )}
-      {isOneWay && (
+      {cuts.length > 0 && <li>{dot(palette.soft, "pale")} will be lost</li>}
+      {isLineCut && (
         <li>
-          <b class="error">┃</b> cut towards the nearer node
+          <b class="error">┃</b> cut line
         </li>
       )}
       {groups.value.length > 1 && (
@@ -102,7 +103,12 @@ export function Legend() {
           {hasTerms ? "time until an election" : "timer"}
         </li>
       )}
-      {hasTrial && <li>pre-candidate: tests whether it could win</li>}
+      {hasTrial && (
+        <li>
+          {dot(palette.soft, "reply dashed")}{" "}
+          pre-candidate: tests if it could win
+        </li>
+      )}
       {hasCallbacks && (
         <>
           <li>{ring(palette.waiting)} request waiting</li>

@@ -7,6 +7,7 @@ import type { Frame, NodeView } from "../frame.ts";
 import {
   details,
   menuOpen,
+  recipe,
   select,
   type Selected,
   tab,
@@ -14,6 +15,7 @@ import {
 } from "../page/model.ts";
 import { regroup } from "../page/regroup.ts";
 import { hold, intervene, refreshPanels, release } from "../page/run.ts";
+import { isReplicated } from "../runs.ts";
 import { useFocusInside } from "./focus.ts";
 import { GROUP_NAMES, groups, MOST_GROUPS } from "./groups.ts";
 import type { Point } from "./geometry.ts";
@@ -118,7 +120,7 @@ function MessageMenu(
 }
 
 /** Returns the possible changes of a node. */
-function forNode({ id, state }: NodeView, { nodes }: Frame): Entry[] {
+function forNode({ id, state, rate }: NodeView, { nodes }: Frame): Entry[] {
   const isDown = state === "down";
   const group = groups.value.find((group) => group.includes(id));
   const all = nodes.map((node) => node.id);
@@ -159,6 +161,12 @@ function forNode({ id, state }: NodeView, { nodes }: Frame): Entry[] {
     action: isSlow
       ? { kind: "slow", node: id, messageMs: 0 }
       : { kind: "slow", node: id, messageMs: 200, callbackMs: 20 },
+  });
+  if (!isReplicated(recipe.value)) return entries;
+  // At twice the speed, its longest timeout is as short as the others' shortest.
+  entries.push({
+    name: rate === 1 ? "Time out first" : "Normal timeouts",
+    action: { kind: "clock", node: id, rate: rate === 1 ? 2 : 1 },
   });
   return entries;
 }
@@ -261,7 +269,7 @@ function Box({ name, said, entries, what, children }: {
             );
           }}
         >
-          {what.kind === "node" ? "Requests and clocks…" : "Details"}
+          {what.kind === "node" ? "Send a request…" : "Details"}
         </button>
       )}
     </div>

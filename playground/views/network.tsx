@@ -156,7 +156,8 @@ function linkAt(
 
 /** The buttons for nodes, and the names of clients and services. */
 function Things() {
-  const { clients, services } = things.value;
+  const { clients, services, homes = {} } = things.value;
+  const own = clients.filter((id) => !(id in homes));
   const { places } = layout.value;
   const at = words.value;
   return (
@@ -167,6 +168,7 @@ function Things() {
       {[...clients, ...services].map((id) => {
         const place = places.get(id);
         const waits = at && waitsLong(id, at);
+        const isOnly = own.length === 1 && own[0] === id;
         const gaveUp = at?.unanswered.includes(id) === true;
         return place && (
           <span
@@ -176,13 +178,13 @@ function Things() {
             }`}
             style={{ left: `${place.x}px`, top: `${place.y}px` }}
           >
-            {clients.length === 1 && clients[0] === id ? `client ${id}` : id}
+            {isOnly ? `client ${id}` : id}
             {at?.stored?.store === id && (
               <small>
                 {at.stored.key} = <b>{at.stored.value}</b>
               </small>
             )}
-            {waits && clients.length === 1 &&
+            {waits && isOnly &&
               (waits.isLost
                 ? ` waits for ${waits.node}, which has restarted`
                 : ` waits for ${waits.node}`)}

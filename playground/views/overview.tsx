@@ -39,7 +39,10 @@ function About() {
         which refill the orange rings. If one runs out, an election begins a new
         term.
       </p>
-      <p>Put a node into another group to cut it off.</p>
+      <p>
+        Click a node, a line or a message to change it. Put a node into another
+        group to cut it off.
+      </p>
       <p>
         The nodes are written with Gyre, a TypeScript library for such nodes.
         Under “Code”, you can write your own, also for Fly.io’s “Gossip Glomers”

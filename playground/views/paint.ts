@@ -81,15 +81,17 @@ function paintLinks(
     line(link.src, link.dest);
     ctx.stroke();
   }
-  ctx.strokeStyle = palette.line;
-  ctx.lineWidth = 1.25;
-  ctx.setLineDash([3, 7]);
+  ctx.strokeStyle = palette.soft;
+  ctx.lineWidth = 2;
+  ctx.setLineDash([4, 8]);
   for (const { x } of areas.slice(1)) {
     ctx.beginPath();
     ctx.moveTo(x - GAP / 2, 8);
     ctx.lineTo(x - GAP / 2, layout.height - 8);
     ctx.stroke();
   }
+  ctx.strokeStyle = palette.line;
+  ctx.lineWidth = 1.25;
   // To a client or a service, only while a message is on its way.
   ctx.setLineDash([2, 5]);
   ctx.beginPath();

@@ -1,5 +1,6 @@
 /** The logs of Raft replicas: one row per node, and a list of the entries. */
 import { MAX_SNAPSHOT_ENTRIES } from "../../lib/sim/scenarios/replica_snapshot.ts";
+import { listed } from "../../lib/util/listed.ts";
 import type { LogEntry, NodeLog } from "../panels.ts";
 import { selected } from "../page/model.ts";
 import { theme } from "../page/theme.ts";
@@ -15,11 +16,14 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
   const first = Math.max(1, last - MAX_SNAPSHOT_ENTRIES + 1);
   const indexes = Array.from({ length: last - first + 1 }, (_, i) => first + i);
   return (
-    <div class="stack">
+    <div
+      class="stack"
+      onSubmit={({ currentTarget }) => currentTarget.scrollIntoView()}
+    >
       <p class="soft">
-        Each box is a change to the data, with its term. The leader commits an
-        entry of its own term, and all before it, once most nodes have confirmed
-        it.
+        Each box is a client’s write, with its term. It is committed, which
+        means final, once the leader knows that most nodes have it, up to an
+        entry of its own term.
       </p>
       <div class="table logs" tabIndex={0}>
         <table style={{ "--entries": indexes.length }}>
@@ -77,7 +81,11 @@ function Row(
           <>
             {" "}
             <small class="term">term {term}</small>
-            <small>{commitIndex} of {lastIndex} committed</small>
+            <small>
+              {role === "down" || role === "joining"
+                ? "on its disk"
+                : `${commitIndex} of ${lastIndex} committed`}
+            </small>
           </>
         )}
       </th>
@@ -118,13 +126,20 @@ function Entry(
 function Entries(
   { logs, first }: { logs: readonly NodeLog[]; first: number },
 ) {
-  const all = new Map<string, LogEntry & { isCommitted: boolean }>();
-  for (const { entries, commitIndex } of logs) {
+  const all = new Map<
+    string,
+    LogEntry & { isCommitted: boolean; nodes: string[] }
+  >();
+  for (const { node, entries, commitIndex } of logs) {
     for (const entry of entries.filter(({ index }) => index >= first)) {
       const key = `${entry.index} ${entry.term}`;
       const isCommitted = entry.index <= commitIndex ||
         (all.get(key)?.isCommitted ?? false);
-      all.set(key, { ...entry, isCommitted });
+      all.set(key, {
+        ...entry,
+        isCommitted,
+        nodes: [...all.get(key)?.nodes ?? [], node],
+      });
     }
   }
   const inOrder = [...all.values()].sort((a, b) =>
@@ -142,7 +157,7 @@ function Entries(
           </tr>
         </thead>
         <tbody>
-          {inOrder.map(({ index, term, text, isAgain, isCommitted }) => (
+          {inOrder.map(({ index, term, text, isAgain, isCommitted, nodes }) => (
             <tr key={`${index} ${term}`}>
               <td class="number">{index}</td>
               <td>
@@ -150,6 +165,9 @@ function Entries(
               </td>
               <td class="body">
                 {text}
+                {inOrder.some((one) =>
+                  one.index === index && one.term !== term
+                ) && <small>in the log of {listed(nodes)}</small>}
                 {isAgain && <small>sent again, and counts only once</small>}
               </td>
             </tr>

@@ -14,10 +14,18 @@ import {
   words,
 } from "../page/model.ts";
 import { closedFor, firstLeader, type Opening } from "../page/opening.ts";
-import { changeInterventions, intervene, togglePlay } from "../page/run.ts";
+import {
+  changeInterventions,
+  intervene,
+  seek,
+  togglePlay,
+} from "../page/run.ts";
 import { newClient } from "../lessons/lesson.ts";
 import { newValue } from "./requests.ts";
 import { Do, NextLesson, nextLesson } from "./do.tsx";
+
+/** The time within which nodes that are back have usually caught up, in ms. */
+const CATCH_UP_MS = 2000;
 
 export function RaftStory({ at }: { at: Opening }) {
   const { nowMs } = words.value!;
@@ -92,18 +100,22 @@ export function RaftStory({ at }: { at: Opening }) {
           votes. With these lines cut, no node gets them. <Connect />
         </p>
       );
-    case "healed":
+    case "healed": {
+      const isRecent = nowMs - changesUntil(nowMs).at(-1)!.atMs! < CATCH_UP_MS;
       return (
         <p>
           {at.old !== undefined
             ? `${at.old} still believes that it leads, until it hears from ${at.leader}, the leader of term ${at.term}.`
+            : !isRecent
+            ? `${at.leader} leads, and has brought the others up to date.`
             : at.isNew
-            ? `${at.leader} leads now, and the others copy its log. Entries that differ are dropped. A node that still waits for such a write sends it to ${at.leader} again.`
+            ? `${at.leader} leads now, and the others will copy its log. They drop entries that differ, but ask ${at.leader} to make such writes after all.`
             : `${at.leader} still leads, and sends the others what they have missed.`}
           {" "}
-          <Next />
+          {isRecent && !playing.value ? <Play /> : <Next />}
         </p>
       );
+    }
     case "restarted":
       if (
         words.value!.nodes.some(({ state }) => state === "joining") &&
@@ -140,6 +152,15 @@ export function RaftStory({ at }: { at: Opening }) {
   }
 }
 
+/** Returns the client whose write to a node is the user's last change. */
+function writerAt(node: string): string | undefined {
+  const last = changesUntil(words.value!.nowMs).at(-1);
+  return last?.kind === "ask" && last.node === node &&
+      last.operation.f === "write"
+    ? last.client
+    : undefined;
+}
+
 /** Says what has become of a leader that is cut off. */
 function OldLeader({ node }: { node: string }) {
   const { role } = words.value!.nodes.find(({ id }) => id === node)!;
@@ -154,18 +175,18 @@ function OldLeader({ node }: { node: string }) {
     const client = newClient(words.value!);
     const ask = { kind: "ask", client, node, operation } as const;
     tab.value = "logs";
-    await changeInterventions([...list, { ...ask, atMs: last.atMs! + 1 }]);
+    await seek({ atMs: last.atMs! + 1 });
+    if (await intervene(ask)) togglePlay();
   };
   const canWrite = recipe.value.workload === "lin-kv" && last.kind !== "ask";
-  if (
-    last.kind === "ask" && last.node === node && last.operation.f === "write"
-  ) {
+  const writer = writerAt(node);
+  if (writer !== undefined) {
     return (
       <>
         {node} {role === "leader"
-          ? "still believes that it leads, but can’t"
-          : "has stopped leading, and couldn’t"} commit the write of{" "}
-        {last.client}. <Connect />
+          ? "still believes that it leads"
+          : "has stopped leading"}. Most nodes haven’t got the write of{" "}
+        {writer}, so it doesn’t count. <Connect />
       </>
     );
   }
@@ -196,6 +217,10 @@ function electionText(
   if (preCandidates.length > 0) {
     const whom = preCandidates.length === 1 ? "it" : "them";
     return `${ask(preCandidates)} whether the others would vote for ${whom}.`;
+  }
+  const writer = lost?.how === "cut off" && writerAt(lost.node);
+  if (writer) {
+    return `A client, ${writer}, sends ${lost.node} a write. ${lost.node} stores it, but can’t reach most nodes.`;
   }
   if (lost?.how === "slow") {
     return `${lost.node} is slow, so its messages come late. If an orange ring runs out before one arrives, there is an election.`;

@@ -50,7 +50,7 @@ function Said() {
           <button
             type="button"
             class="cause"
-            title="Show the message that caused this"
+            title="Show the wrong answer"
             onClick={() => showCause(violation)}
           >
             <strong>{text}</strong>
@@ -90,7 +90,7 @@ const REFERENCE = /((?<=\b[Aa]t )\d+ ms|lesson \d+|that message was lost)/;
 /** A text whose times and lessons are links. */
 function Linked({ text }: { text: string }) {
   const follow = async (part: string) => {
-    if (part.endsWith("lost")) return showCause(notice.value!.violation!);
+    if (part.endsWith("lost")) return showCause(notice.value!.violation!, true);
     const number = Number(/\d+/.exec(part));
     if (part.startsWith("lesson")) return beginLesson(LESSONS[number - 1]!);
     const said = notice.value;

@@ -36,18 +36,12 @@ interface Silence extends LogEntry {
 export function placeHandler(error: Failure, script: string): Failure {
   const type = FAILED.exec(error.message)?.[1];
   if (type === undefined || error.line !== undefined) return error;
-  const line = lineOf(type, script);
   const field = PROMISE.exec(error.message)?.[1];
-  if (field === undefined) return { ...error, line };
-  const { code = "" } = handlersIn(script).find((one) => one.line === line) ??
-    {};
-  const at = code.split("\n").findIndex((text) =>
-    new RegExp(`\\b${field}\\s*[:=]`).test(text)
-  );
+  if (field === undefined) return { ...error, line: lineOf(type, script) };
   return {
     ...error,
     message: `'${field}' in the reply to "${type}" is a promise: add await`,
-    line: line && line + Math.max(0, at),
+    line: lineInside(type, new RegExp(`\\b${field}\\s*[:=]`), script),
   };
 }
 
@@ -57,7 +51,7 @@ export function malformedIn(
   script: string,
 ): Failure | undefined {
   for (const message of problems) {
-    const type = /reply to "([^"]+)" is malformed/.exec(message)?.[1];
+    const type = /"([^"]+)",? is malformed/.exec(message)?.[1];
     const line = type === undefined ? undefined : lineOf(type, script);
     if (line !== undefined) return { message: plain(message), line };
   }
@@ -95,7 +89,7 @@ export function silentIn(
   return {
     message:
       `The handler of "${type}" returned nothing, so the client gets no reply. ${fix}`,
-    line: lineOf(type, script),
+    line: silentLine(type, script),
     atMs,
   };
 }
@@ -190,14 +184,34 @@ function behind(
 }
 
 function unanswered(
-  { node, type }: Silence,
+  { node, type, atMs: firstMs }: Silence,
   script: string,
 ): Failure {
   return {
+    firstMs,
     message:
       `${node} got "${type}", but sent no reply, as the handler returned nothing. Return {} to acknowledge`,
-    line: lineOf(type, script),
+    line: silentLine(type, script),
   };
+}
+
+/** Returns the line of a handler's bare `return`, or else its first line. */
+function silentLine(type: string, script: string): number | undefined {
+  return lineInside(type, /\breturn\s*(?:;|\}|$)/, script);
+}
+
+/** Returns the first line of a handler that matches a pattern, or else its first line. */
+function lineInside(
+  type: string,
+  pattern: RegExp,
+  script: string,
+): number | undefined {
+  const first = lineOf(type, script);
+  const { code = "" } = handlersIn(script).find(({ line }) => line === first) ??
+    {};
+  return first &&
+    first +
+      Math.max(0, code.split("\n").findIndex((text) => pattern.test(text)));
 }
 
 /** Returns the handlers that have returned nothing, unless the code may reply later. */

@@ -92,14 +92,10 @@ function voteIn({ node, before, after, got, sent }: Step): string | undefined {
       ? `${node} moves to term ${term}, and votes for ${src}.`
       : `${node} gives its one vote in term ${term} to ${src}.`;
   }
-  const why = after.role === "leader"
-    ? `it leads in term ${after.term}`
-    : after.term > term
-    ? "its own term is later"
+  const why = after.term > term || preVote && after.term === term
+    ? `term ${after.term} has already begun`
     : isNewTerm || after.term < term
-    ? "its own log is newer"
-    : preVote
-    ? `it is in term ${term} already`
+    ? `the log of ${src} is older`
     : `term ${term} has another candidate or leader`;
   return `${node} says no to ${src}: ${why}.`;
 }
@@ -203,15 +199,18 @@ export function hasDecided(
   to: Snapshot,
   trace: readonly string[],
 ): boolean {
-  return decisionsIn(from) !== decisionsIn(to) ||
-    trace.slice(from.events, to.events).some((line) => {
-      const vote = VOTE.exec(line)?.[0];
-      const earlier = trace.slice(
-        Math.max(0, from.events - RECENT),
-        from.events,
-      );
-      return vote !== undefined && !earlier.some((one) => one.endsWith(vote));
-    });
+  if (decisionsIn(from) !== decisionsIn(to)) return true;
+  return trace.slice(from.events, to.events).some((line) => {
+    const vote = VOTE.exec(line)?.[0];
+    if (vote === undefined) return false;
+    const { dest, body } = JSON.parse(line);
+    const asker = to.nodes.find(({ id }) => id === dest)?.shown as
+      | ReplicaSnapshot
+      | undefined;
+    if (body.term > (asker?.term ?? Infinity)) return false; // it only learns of a later term
+    const earlier = trace.slice(Math.max(0, from.events - RECENT), from.events);
+    return !earlier.some((one) => one.endsWith(vote));
+  });
 }
 
 /** Returns a text that changes with each decision of a node. */

@@ -42,7 +42,10 @@ const SPECIAL: readonly (readonly [RegExp, string])[] = [
 const PARTS: readonly (readonly [RegExp, string])[] = [
   [/a read of (n\d+), returned (\S+),/, "$1 returned $2"],
   [/^(n\d+)'s final read returned (\S+),/, "$1 returned $2"],
-  [/^(n\d+)'s final read is missing (\d+) of (\d+)/, "$1 lacks $2 of $3"],
+  [
+    /^(n\d+)'s final read is missing (\d+) of (\d+)/,
+    "$1, for example, lacks $2 of $3",
+  ],
   [/both got (\S+)$/, "$1 was handed out twice"],
 ];
 /**

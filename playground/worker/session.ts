@@ -394,7 +394,7 @@ export class SimulatedSession implements Session {
     });
   }
 
-  cause(event: number): Promise<MessageDetails | undefined> {
+  cause(event: number, isLost = false): Promise<MessageDetails | undefined> {
     return this.#inTurn(async () => {
       const { run, recorder, firstBreak } = this.#there;
       await run.sync();
@@ -403,7 +403,9 @@ export class SimulatedSession implements Session {
         : run.state.violations.find((one) => one.event === event)?.text;
       const { history } = run.playback.simulation;
       const operation = operationIn(text ?? "", history);
-      const lost = firstBreak?.event === event ? firstBreak.lost : undefined;
+      const lost = isLost && firstBreak?.event === event
+        ? firstBreak.lost
+        : undefined;
       const m = lost ?? (operation && recorder.replyTo(operation)) ??
         recorder.messageAt(event);
       return m === undefined
@@ -438,7 +440,7 @@ export class SimulatedSession implements Session {
         line: requestLine(there.own.script),
         ...place,
       };
-    there.rejection = { failure, atMs };
+    there.rejection = { failure: { firstMs: atMs, ...failure }, atMs };
   }
 
   /** Returns the states that nodes which are down or restarting have on their disks. */

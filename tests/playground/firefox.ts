@@ -28,7 +28,7 @@ Deno.test({
 
     await playground.button("take the first lesson").click();
     await page.locator(".guess button").first().click();
-    await playground.button("Drop the next request").click();
+    await playground.button("Drop a request").click();
     await page.getByText(LESSONS[0]!.answer.slice(0, 40)).waitFor();
 
     await playground.openEditor();

@@ -1100,6 +1100,14 @@ for (
       /The same "broadcast" goes round and round: (n\d) → n\d → \1/,
     ],
     [
+      "a bare return",
+      `node.on("broadcast", ({ body }) => {
+    if (!seen.has(body.message)) return;
+    return {};
+  });`,
+      'Line 6: The handler of "broadcast" returned nothing',
+    ],
+    [
       "a handler that reads a wrong field",
       `node.on("broadcast", ({ body }) => {
     seen.add(body.value);
@@ -1154,5 +1162,34 @@ inPage(
       await playground.tab("Overview").getAttribute("aria-selected"),
       "true",
     );
+  },
+);
+
+inPage(
+  "a malformed reply is reported at the line of its handler",
+  async (playground) => {
+    await playground.openEditor("broadcast");
+    await playground.write(`export function setUp(node) {
+  for (const type of ["topology", "broadcast"]) node.on(type, () => ({}));
+  node.on("read", () => ({ messages: new Set() }));
+}`);
+    await playground.page.locator(".code .error").getByText(
+      /^Line 3: .*JSON has no Set/,
+    ).waitFor();
+  },
+);
+
+inPage(
+  "a lost value leads to the lost message, and its headline to the wrong answer",
+  async (playground) => {
+    const { page } = playground;
+    await playground.openEditor("broadcast");
+    await playground.button("Run").click();
+    await playground.button("Try it with partitions").click();
+    const message = page.getByLabel("Message", { exact: true });
+    await playground.button("that message was lost").click();
+    await message.getByText("lost (partition)").waitFor();
+    await playground.button(/^Lost values/).click();
+    await message.getByText("read_ok", { exact: true }).waitFor();
   },
 );

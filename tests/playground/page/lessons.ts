@@ -130,7 +130,7 @@ inPage(
       assertEquals(await page.locator(".answer, .task").count(), 0);
       await page.locator(".guess button").first().click();
       await page.getByLabel("Speed").selectOption("1");
-      await playground.button("Drop the next request").click();
+      await playground.button("Drop a request").click();
       await page.locator(".answer").waitFor();
     }
   },
@@ -146,7 +146,7 @@ inPage(
     await playground.button("Play").first().click();
     await page.getByText("Finished: all checks passed.").waitFor();
     await page.getByLabel("Speed").selectOption("1");
-    await playground.button("Drop the next request").click();
+    await playground.button("Drop a request").click();
     await page.getByText(LESSONS[0]!.answer.slice(0, 40)).waitFor();
   },
 );
@@ -224,7 +224,7 @@ inPage(
     await playground.enter("Wall clock ahead, s", "60");
     await playground.button("Set").click();
     await playground.changes().first().waitFor();
-    await playground.goTo(1000);
+    await playground.goTo(1200);
     await result.getByText("n0: gave up too early").waitFor();
     await page.getByRole("columnheader", { name: "gave up" }).waitFor();
     await page.getByText(/^0 answered, 0 timed out, 1 given up, /).waitFor();

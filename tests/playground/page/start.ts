@@ -89,7 +89,7 @@ inPage(
     await said.getByText(/^n0 still believes that it leads|^n\d leads now/)
       .waitFor();
     await playground.goTo(3500); // n0 has heard of the new leader
-    await said.getByText(/^n\d leads now, and the others copy its log/)
+    await said.getByText(/^n\d leads now, and the others will copy its log/)
       .waitFor();
     await playground.change("n1", "Cut off");
     await said.getByText(
@@ -235,10 +235,10 @@ inPage(
     assert(network.y + network.height <= (await text.boundingBox())!.y);
     await page.locator(".guess button").first().click();
     // The network stays while the text scrolls.
-    await playground.button("Drop the next request").scrollIntoViewIfNeeded();
+    await playground.button("Drop a request").scrollIntoViewIfNeeded();
     await assertInside(page.locator(".stage"), size);
-    await playground.button("Drop the next request").click();
-    await playground.button("Drop the next request").and(page.locator(".done"))
+    await playground.button("Drop a request").click();
+    await playground.button("Drop a request").and(page.locator(".done"))
       .waitFor();
   },
   { width: 390, height: 844 },
@@ -325,7 +325,7 @@ inPage(
     const { page } = playground;
     await playground.goTo(1600);
     const check = async (shown: ReturnType<Playground["tab"]>) => {
-      await playground.button(/^(Details|Requests and clocks…)$/).click();
+      await playground.button(/^(Details|Send a request…)$/).click();
       await shown.waitFor();
       const network = (await page.locator(".middle").boundingBox())!;
       const player = (await page.locator(".player").boundingBox())!;
@@ -368,7 +368,7 @@ inPage(
     await playground.openLesson(LESSONS[0]!.title);
     await page.locator(".guess button").first().click();
     await check();
-    await assertInside(playground.button("Drop the next request"), size);
+    await assertInside(playground.button("Drop a request"), size);
     await playground.button("Code").click();
     await page.locator(".cm-line").first().waitFor();
     await playground.tab("Overview").click();
