@@ -244,3 +244,13 @@ export function countsOf(stats: NodeCounts | undefined): NodeCounts {
     COUNTERS.map((name) => [name, stats?.[name] ?? 0]),
   ) as NodeCounts;
 }
+
+/** Returns the ids that are neither nodes nor clients: services, and ids that don't exist. */
+export function othersOf(
+  { nodes }: Snapshot,
+  ends: ReadonlySet<string>,
+): string[] {
+  return [...ends].filter((id) =>
+    !/^c\d+$/.test(id) && !nodes.some((node) => node.id === id)
+  ).sort();
+}

@@ -26,7 +26,7 @@ const UNKNOWN = {
  */
 export function logsOf(
   { nodes }: Snapshot,
-  disks: ReadonlyMap<string, ReplicaSnapshot | undefined>,
+  disks: ReadonlyMap<string, ReplicaSnapshot | undefined> = new Map(),
 ): NodeLog[] {
   return nodes.map(
     ({ id: node, shown: live, incarnation, state }) => {

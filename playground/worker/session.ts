@@ -13,15 +13,13 @@ import type { Failure } from "../failure.ts";
 import type { Frame } from "../frame.ts";
 import type { Intervened, Point, Session } from "../protocol.ts";
 import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
-import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
 import { workloadOf } from "../../lib/sim/workloads/workload.ts";
 import { endOf, isReplicated } from "../runs.ts";
 import { askedByHand } from "./asked.ts";
 import { operationIn } from "./cause.ts";
 import { Circles } from "./circles.ts";
 import { codeErrorIn, FLOOD } from "./code_error.ts";
-import { draw } from "./diagram.ts";
-import { stateAtCrash } from "./disk.ts";
+import { Disks } from "./disks.ts";
 import { extended } from "./extended.ts";
 import {
   type FirstBreak,
@@ -29,7 +27,7 @@ import {
   hasReply,
   wrongIn,
 } from "./first_break.ts";
-import { frameOf } from "./frame_of.ts";
+import { frameOf, othersOf } from "./frame_of.ts";
 import { logOf } from "./log.ts";
 import { logsOf } from "./logs.ts";
 import { OwnConsole } from "./own_console.ts";
@@ -39,6 +37,7 @@ import { withoutEntries } from "./processes.ts";
 import { hasDecided, raftStepText } from "./raft_step.ts";
 import { Recorder, ROWS } from "./recorder.ts";
 import { partitionRemark, remarkOn } from "./remark.ts";
+import { diagramOf } from "./run_diagram.ts";
 import { ShownRun } from "./shown_run.ts";
 import { NOTHING, stepText } from "./step_text.ts";
 import { verdictsOf } from "./verdicts.ts";
@@ -47,16 +46,6 @@ import { verdictsOf } from "./verdicts.ts";
 const MOST_SILENT = 100;
 /** The same for steps without a decision. */
 const MOST_UNDECIDED = 500;
-/** The types of Raft's messages. They have the same colours in all runs. */
-const RAFT = [
-  "requestVote",
-  "preVote",
-  "appendEntries",
-  "installSnapshot",
-  "raft_request",
-  "raft_hello",
-  "raft_welcome",
-];
 /** The number of operations from which the checker takes long. */
 const LONG_HISTORY = 2000;
 
@@ -70,8 +59,7 @@ interface Run {
   run: ShownRun;
   recorder: Recorder;
   circles: Circles;
-  /** If nodes have disks: their states at crashes, by the trace line of the crash. */
-  disks: Map<number, ReplicaSnapshot | undefined> | undefined;
+  disks: Disks | undefined;
   /** The user's code and its output. Undefined for the library's nodes. */
   own: {
     output: OwnConsole;
@@ -142,7 +130,9 @@ export class SimulatedSession implements Session {
         run: shown,
         recorder: new Recorder(shown.playback.trace),
         circles: new Circles(shown.playback.trace),
-        disks: replicated && run.hasDisks ? new Map() : undefined,
+        disks: replicated && run.hasDisks
+          ? new Disks(options, this.#alive)
+          : undefined,
         own: script === undefined ? undefined : { script, output },
         rejection: undefined,
         floodMs: Infinity,
@@ -232,7 +222,7 @@ export class SimulatedSession implements Session {
       await run.playback.intervene(action);
       run.forgetLater();
       recorder.forget();
-      this.#there.disks?.clear();
+      this.#there.disks?.forget();
       this.#there.circles = new Circles(run.playback.trace);
       this.#forgetBreak();
       const { interventions } = run.playback;
@@ -268,7 +258,14 @@ export class SimulatedSession implements Session {
           : recorder.messages(events, messages, ROWS),
         log: wanted.log ? lines.shown : undefined,
         logs: wanted.logs
-          ? logsOf(snapshot, await this.#disks(snapshot))
+          ? logsOf(
+            snapshot,
+            await there.disks?.at(
+              snapshot,
+              recorder.faults(),
+              run.playback.interventions,
+            ),
+          )
           : undefined,
         chart: chart ? recorder.chart(events, nowMs) : undefined,
         faults: recorder.faults(),
@@ -283,7 +280,7 @@ export class SimulatedSession implements Session {
           : undefined,
         isCheckDue: there.isCheckDue,
         breaks: isWrong && !there.hasLookedBack,
-        diagram: drawing && this.#diagram(events, drawing),
+        diagram: drawing && diagramOf(snapshot, there, drawing),
         types: recorder.types(events),
         hasLosses: recorder.hasLosses(events),
         nodeTypes: recorder.nodeTypes(events),
@@ -443,35 +440,6 @@ export class SimulatedSession implements Session {
     there.rejection = { failure: { firstMs: atMs, ...failure }, atMs };
   }
 
-  /** Returns the states that nodes which are down or restarting have on their disks. */
-  async #disks(
-    { nodes, nowMs }: Snapshot,
-  ): Promise<Map<string, ReplicaSnapshot | undefined>> {
-    const { disks, options, recorder, run } = this.#there;
-    const found = new Map<string, ReplicaSnapshot | undefined>();
-    if (disks === undefined) return found;
-    for (const { id } of nodes.filter(({ shown }) => shown === undefined)) {
-      const crash = recorder.faults().findLast(({ text, fromMs }) =>
-        text === `crash of ${id}` && fromMs <= nowMs
-      );
-      if (crash === undefined) continue;
-      if (!disks.has(crash.line)) {
-        const { interventions } = run.playback;
-        disks.set(
-          crash.line,
-          await stateAtCrash(
-            { ...options, interventions },
-            id,
-            crash.fromMs,
-            this.#alive,
-          ),
-        );
-      }
-      found.set(id, disks.get(crash.line));
-    }
-    return found;
-  }
-
   #rejectionAt(nowMs: number): Failure | undefined {
     const { rejection } = this.#there;
     return rejection && rejection.atMs <= nowMs ? rejection.failure : undefined;
@@ -553,34 +521,6 @@ export class SimulatedSession implements Session {
     return frame;
   }
 
-  #diagram(
-    events: number,
-    { most, width, clients }: Required<PanelQuery>["drawing"],
-  ): string {
-    const { recorder, run, firstBreak, isReplicated } = this.#there;
-    const { lines, fromMs } = recorder.last(events, most);
-    const since = firstBreak && events - firstBreak.event;
-    if (since !== undefined && 0 < since && since <= most) {
-      lines.splice(lines.length - since + 1, 0, lineOf(firstBreak!));
-    }
-    const all = run.state;
-    const nodes = all.nodes.map(({ id }) => id);
-    const ends = recorder.ends(events);
-    const askers = all.clients.map(({ id }) => id).filter((id) => ends.has(id));
-    const others = othersOf(all, ends);
-    const there = nodes.filter((id) => ends.has(id));
-    if (there.length === 0) return "";
-    const lanes = [...clients ? askers : [], ...there, ...others];
-    const types = recorder.types(events);
-    if (isReplicated) types.unshift(...RAFT);
-    return draw(
-      { lines: lines.map(withPreVote), fromMs },
-      [...new Set(types)],
-      lanes,
-      width,
-    );
-  }
-
   /** Called when the run has changed from now on. */
   #forgetBreak(): void {
     const there = this.#there;
@@ -623,25 +563,5 @@ function allOf(
 ): InterventionOutcome[] {
   return all.map((intervention, i) =>
     known[i] ?? { intervention, outcome: "to come" }
-  );
-}
-
-/** Formats a failure as a trace line. */
-function lineOf({ atMs, finding: { check }, said: text }: FirstBreak): string {
-  return JSON.stringify({ t: atMs, e: "violation", check, text });
-}
-
-/** Returns the ids that are neither nodes nor clients: services, and ids that don't exist. */
-function othersOf({ nodes }: Snapshot, ends: ReadonlySet<string>): string[] {
-  return [...ends].filter((id) =>
-    !/^c\d+$/.test(id) && !nodes.some((node) => node.id === id)
-  ).sort();
-}
-
-/** Gives Raft's trial votes a type of their own in a trace line. */
-function withPreVote(line: string): string {
-  return line.replace(
-    /"requestVote(Reply)?"(?=,"preVote":true)/,
-    '"preVote$1"',
   );
 }

@@ -1,0 +1,86 @@
+/** Reads the logs that replicas have on their disks while they are down. */
+import { idOf } from "../../lib/node/node.ts";
+import {
+  type Intervention,
+  Simulation,
+  type SimulationOptions,
+  type Snapshot,
+} from "../../lib/sim/mod.ts";
+import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
+import type { PastFault } from "../panels.ts";
+import { withShow } from "./processes.ts";
+
+/** The disks of the replicas of a run. */
+export class Disks {
+  readonly #options: SimulationOptions;
+  readonly #alive: () => void;
+  /** The states at crashes, by the trace line of the crash. */
+  readonly #states = new Map<number, ReplicaSnapshot | undefined>();
+
+  /** @param alive Called regularly during long work. */
+  constructor(options: SimulationOptions, alive: () => void) {
+    this.#options = options;
+    this.#alive = alive;
+  }
+
+  /** Returns the states of the nodes that are down or restarting, by id. */
+  async at(
+    { nodes, nowMs }: Snapshot,
+    faults: readonly PastFault[],
+    interventions: readonly Intervention[],
+  ): Promise<Map<string, ReplicaSnapshot | undefined>> {
+    const found = new Map<string, ReplicaSnapshot | undefined>();
+    for (const { id } of nodes.filter(({ shown }) => shown === undefined)) {
+      const crash = faults.findLast(({ text, fromMs }) =>
+        text === `crash of ${id}` && fromMs <= nowMs
+      );
+      if (crash === undefined) continue;
+      if (!this.#states.has(crash.line)) {
+        const options = { ...this.#options, interventions };
+        this.#states.set(
+          crash.line,
+          await stateAtCrash(options, id, crash.fromMs, this.#alive),
+        );
+      }
+      found.set(id, this.#states.get(crash.line));
+    }
+    return found;
+  }
+
+  /** Called when the run has changed. */
+  forget(): void {
+    this.#states.clear();
+  }
+}
+
+/**
+ * Returns the last state of a replica before a crash. Snapshots have no state of a
+ * process that has ended, so the run is repeated up to the crash.
+ *
+ * @param options The run, with its interventions.
+ * @param id The node.
+ * @param atMs The time of the crash.
+ * @param alive Called regularly.
+ */
+async function stateAtCrash(
+  options: SimulationOptions,
+  id: string,
+  atMs: number,
+  alive: () => void,
+): Promise<ReplicaSnapshot | undefined> {
+  const processes: { id: () => string | undefined; show: () => unknown }[] = [];
+  const setUp = withShow(options.setUp, (show, node) => {
+    processes.push({ id: () => idOf(node), show });
+    return show;
+  });
+  const simulation = new Simulation({ ...options, setUp });
+  while (simulation.nowMs < atMs && simulation.result === undefined) {
+    await simulation.runUntil({
+      atMs: Math.min(atMs, simulation.nowMs + 5000),
+    });
+    alive();
+  }
+  return processes.findLast((one) => one.id() === id)?.show() as
+    | ReplicaSnapshot
+    | undefined;
+}
