@@ -98,6 +98,8 @@ export interface AskedByHand {
   f: string;
   /** The time of the intervention, in ms. The client sends the request after its current one has ended. */
   askedMs: number;
+  /** Whether it is a write that another node has put into Raft's log. */
+  isPassedOn: boolean;
   outcome: "waits" | "answered" | "failed" | "unanswered";
   /** Describes the outcome. */
   text: string;

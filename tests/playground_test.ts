@@ -1329,8 +1329,22 @@ Deno.test("a wrong sum has a hint: an overwritten number, an old one, or a repea
   };
   assert(
     hint([told, { e: "lost", m: 9 }].map((one) => JSON.stringify(one)))
-      .includes("lost 1 message to each other"),
+      .includes("lost 1 message between nodes"),
   );
+  const finals = (...values: number[]) =>
+    hint([
+      told,
+      { e: "lost", m: 9 },
+      ...values.map((value, i) => ({
+        t: 7,
+        e: "send",
+        src: `n${i}`,
+        dest: "c1",
+        body: { type: "read_ok", value },
+      })),
+    ].map((one) => JSON.stringify(one)));
+  assert(finals(5, 5).startsWith("All nodes have the same wrong sum"));
+  assert(finals(5, 6).startsWith("The network lost"));
 });
 
 Deno.test("a client that gives up is marked until its next request, and the step says so", async () => {

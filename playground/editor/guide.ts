@@ -25,6 +25,7 @@ const ELEMENTS =
 
 const OTHERS = `<h2>Other nodes, and a store that all share</h2>
 <pre>node.send("n1", { type: "news", value: 7 });
+node.every(500, () => { /* every 500 ms */ });
 const reply = await node.rpc("n1", { type: "ask" });
 
 const kv = node.kv("seq-kv"); // or "lin-kv"

@@ -7,7 +7,7 @@ const IMPATIENT = `import type { Node } from "@gyre/node";
 export function setUp(node: Node, { show }) {
   show(() => {
     const { reaped, late } = node.stats();
-    const text = reaped + " timed out" + (late > 0 ? " (answered late)" : "");
+    const text = reaped + " timed out" + (late > 0 ? ", replies came too late" : "");
     return reaped > 0 ? { text, alert: true } : {};
   });
 
@@ -49,5 +49,5 @@ export const falseTimeouts: Lesson = {
   ],
   isDone: (seen) => did(seen, "slow") && sum(seen, "late") > 2,
   answer:
-    "Requests wait in line at n1, and time out, although it answers each of them. So after a timeout, the work may have been done. If the limit is too short, a busy node looks like a broken one.",
+    "Requests time out, although n1 answers each of them in the end. So after a timeout, the work may have been done. If the limit is too short, a busy node looks like a broken one.",
 };

@@ -10,7 +10,7 @@ const COUNTING = `import type { Node } from "@gyre/node";
 export function setUp(node: Node, { show }) {
   show(() => {
     const { reaped, late } = node.stats();
-    const text = late > 0 ? "no reply in time, late one ignored" : "no reply in time";
+    const text = late > 0 ? "ignored a late reply" : "timed out";
     return reaped > 0 ? { text, alert: true } : {};
   });
 

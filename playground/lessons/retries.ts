@@ -58,7 +58,7 @@ export const retries: Lesson = {
   id: "retries",
   title: "Trying again",
   run: runOf("g-counter", {
-    seed: 859, // no addition of 0 in the first 8 s, which would show nothing
+    seed: 1055, // the first addition is alone, and none in the first 8 s is 0
     nodes: 3,
     clients: 1,
     operations: 60,
@@ -94,7 +94,7 @@ export const retries: Lesson = {
     "n0 added the same number twice. The sender can’t know whether the request or the reply was lost. So give each request an id, and do each id only once.",
   better: ONCE,
   fixed: {
-    afterMs: 1500,
+    afterMs: 1200,
     text: "The reply was lost again, but n0 has added the number only once.",
   },
 };

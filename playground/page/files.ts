@@ -32,9 +32,11 @@ const files = signal<Readonly<Record<string, File>>>(
   stored("files") ?? {},
 );
 onStored<Record<string, File>>("files", (changed) => files.value = changed);
+/** The file that the user has edited last. */
+export const lastFile = computed(() => Object.values(files.value).at(-1));
 /** The file in the editor. */
 export const file = signal<File>(
-  Object.values(files.value).at(-1) ?? fileFor("echo"), // the simplest one
+  lastFile.value ?? fileFor("echo"), // the simplest one
 );
 
 /** The code of lessons and links that was opened. It never changes: the user edits a copy. */

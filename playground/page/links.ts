@@ -12,6 +12,7 @@ import {
   notice,
   type PanelTab,
   recipe,
+  soughtMs,
   speed,
   SPEEDS,
   tab,
@@ -117,12 +118,14 @@ export async function writeAddress(
   const { atMs: nowMs, step = 0 } = frame.value
     ? pointOf(frame.value)
     : { atMs: 0 };
+  // A reload must not stop where the run only passes.
+  const isOnTheWay = soughtMs.value !== undefined;
   const atMs = Math.round(nowMs * 1000) / 1000;
   const factor = speed.value === Infinity ? FULL : speed.value;
   const view = [TABS.indexOf(tab.value), flags(), step];
   while (view.at(-1) === 0) view.pop();
   const hash = `#${link}@${[atMs > 0 ? atMs : "", factor, ...view].join("..")}`;
-  if (isLeaving) return;
+  if (isLeaving || isOnTheWay) return;
   if (location.hash !== hash) history.replaceState(history.state, "", hash);
   address.value = location.href;
 }

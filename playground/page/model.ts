@@ -62,8 +62,6 @@ export const reachedMs = signal(0);
 export const panels = signal<Panels | undefined>(undefined);
 export const playing = signal(false);
 export const speed = signal(0.1);
-/** Whether the user has asked for the end of a run, and not chosen a speed since. Changed code then runs to its end, too. */
-export const isHurried = signal(false);
 export const busy = signal(false);
 export const selected = signal<Selected | undefined>(undefined);
 /** Whether the menu of the selected object is open. */
@@ -110,4 +108,23 @@ export function select(what: Selected | undefined, opensMenu = false): void {
   if (what?.kind !== "message" || details.value?.m !== what.m) {
     details.value = undefined;
   }
+}
+
+/** Whether a partition is only on the way to the next one: the user moves nodes one at a time. */
+export function isReplaced(
+  one: Intervention,
+  next: Intervention | undefined,
+): boolean {
+  return one.kind === "partition" && next?.kind === "partition" &&
+    next.groups.length > 1 && one.atMs === next.atMs;
+}
+
+/** Removes a change, and the partitions that it has replaced. */
+export function withoutChange(
+  list: readonly Intervention[],
+  number: number,
+): Intervention[] {
+  let first = number;
+  while (first > 0 && isReplaced(list[first - 1]!, list[first])) first--;
+  return list.toSpliced(first, number - first + 1);
 }

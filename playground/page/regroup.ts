@@ -10,7 +10,14 @@ import { intervene } from "./run.ts";
  * @param node The node.
  * @param to The number of its new group. A new number adds a group.
  */
-export async function regroup(node: string, to: number): Promise<void> {
+export function regroup(node: string, to: number): Promise<void> {
+  // Each move starts from the groups that the one before has left.
+  return last = last.then(() => move(node, to));
+}
+
+let last = Promise.resolve();
+
+async function move(node: string, to: number): Promise<void> {
   const now = groups.value;
   const next = moved(node, to);
   const areTogether = (

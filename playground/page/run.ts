@@ -23,7 +23,7 @@ import {
   filter,
   frame,
   interventions,
-  isHurried,
+  isReplaced,
   ms,
   type Notice,
   notice,
@@ -40,6 +40,7 @@ import {
   speed,
   tab,
   violations,
+  withoutChange,
   words,
 } from "./model.ts";
 import { Remote, ReplacedError, SessionError, StuckError } from "./remote.ts";
@@ -299,7 +300,6 @@ export async function togglePlay(): Promise<void> {
 
 /** Plays at full speed until the run stops. */
 export function runToEnd(): void {
-  isHurried.value = true;
   const before = speed.value;
   speed.value = Infinity;
   if (!playing.value) togglePlay();
@@ -469,7 +469,13 @@ export async function intervene(
       atMs <= next.nowMs
     );
     reachedMs.value = next.nowMs;
-    earlier.value = [...earlier.value, interventions.value];
+    const [before, last] = made.interventions.filter(({ atMs = 0 }) =>
+      atMs <= next.nowMs
+    ).slice(-2);
+    // They are one change in the list, so they are undone together.
+    if (earlier.value.length === 0 || !isReplaced(before!, last)) {
+      earlier.value = [...earlier.value, interventions.value];
+    }
     interventions.value = made.interventions;
     show(next, "now");
     playing.value = wasPlaying && !next.ended;
@@ -513,7 +519,9 @@ export async function undo(): Promise<void> {
   const all = earlier.value;
   const done = interventions.value;
   const last = done.lastIndexOf(changesUntil(frame.value?.nowMs ?? 0).at(-1)!);
-  if (!await changeInterventions(all.at(-1) ?? done.toSpliced(last, 1))) return;
+  if (!await changeInterventions(all.at(-1) ?? withoutChange(done, last))) {
+    return;
+  }
   earlier.value = all.slice(0, -1);
 }
 
@@ -596,6 +604,7 @@ async function findBreak(): Promise<void> {
     details: "Looking for the first wrong answer…",
   };
   notice.value = search;
+  soughtMs.value = opened?.nowMs; // it returns there
   const found = await framed(remote.call("goToBreak"));
   // How far the run was past it depends on the machine.
   if (found !== undefined) reachedMs.value = found.nowMs;

@@ -10,9 +10,11 @@ import {
   busy,
   earlier,
   interventions,
+  isReplaced,
   ms,
   panels,
   recipe,
+  withoutChange,
   words,
 } from "../page/model.ts";
 import { changeInterventions, seek, undo, wholeHash } from "../page/run.ts";
@@ -149,15 +151,6 @@ function clocksText(
   return said.join(", ") || `clocks of ${node}: right`;
 }
 
-/** Whether a partition is only on the way to the next one: the user moves nodes one at a time. */
-function isReplaced(
-  one: Intervention,
-  next: Intervention | undefined,
-): boolean {
-  return one.kind === "partition" && next?.kind === "partition" &&
-    one.atMs === next.atMs;
-}
-
 function Line(
   { one, number, outcome, message, answer }: {
     one: Intervention;
@@ -217,7 +210,7 @@ function Line(
                 disabled={busy}
                 onClick={() =>
                   changeInterventions(
-                    interventions.value.toSpliced(number, 1),
+                    withoutChange(interventions.value, number),
                   )}
               >
                 Remove

@@ -15,7 +15,6 @@ import { isDone, isRepeating, repeated, showLesson } from "../page/lesson.ts";
 import {
   codeError,
   interventions,
-  isHurried,
   isOff,
   lesson,
   notice,
@@ -31,8 +30,12 @@ import { baseOf, ownRun, titleOf, WORKLOADS } from "../runs.ts";
 import { FileName } from "./file_name.tsx";
 import { Log } from "./log.tsx";
 
-/** Runs the code in the editor. */
-async function run(): Promise<void> {
+/**
+ * Runs the code in the editor.
+ *
+ * @param isTest Whether to go to the result at once.
+ */
+async function run(isTest = false): Promise<void> {
   const { workload, code, before, lesson: from } = file.value;
   isRepeating.value = false;
   const current = lesson.value?.run.workload;
@@ -53,7 +56,7 @@ async function run(): Promise<void> {
   const fromMs = from === lesson.value?.id ? lesson.value?.fromMs : undefined;
   await begin(next, fromMs === undefined ? { step: 0 } : { atMs: fromMs });
   if (codeError.value !== undefined) return;
-  if (isHurried.value && lesson.value === undefined) return runToEnd();
+  if (isTest) return runToEnd();
   await togglePlay();
   // The lesson's own code repeats nothing: the user can do that.
   const { id, run } = lesson.value ?? {};
@@ -84,7 +87,7 @@ export function Code() {
       loading.value = false;
       editor.current = createEditor(box.current!, file.value, {
         edited: edit,
-        run,
+        run: () => run(),
         explain: (name) => explained.value = name,
       });
       if (runState.value === "running") editor.current.mark(codeError.value);
@@ -133,10 +136,21 @@ export function Code() {
           class="button primary"
           title="Ctrl+Enter"
           disabled={loading}
-          onClick={run}
+          onClick={() => run()}
         >
           Run
         </button>
+        {lesson.value === undefined && (
+          <button
+            type="button"
+            class="button"
+            title="Runs to the result at once"
+            disabled={loading}
+            onClick={() => run(true)}
+          >
+            Test
+          </button>
+        )}
         <span class="soft state">
           {stateText()}
         </span>

@@ -57,7 +57,7 @@ export function Legend() {
         ))}
       <li>{dot(palette.soft, "reply")} reply</li>
       {clients.length > 0 && (
-        <li>{dot(palette.soft, "square")} to or from a client</li>
+        <li>{dot(palette.soft, "square")} client ↔ any node</li>
       )}
       {hasErrors && <li>{dot(palette.cut, "reply")} error</li>}
       {hasLosses && (
@@ -106,7 +106,7 @@ export function Legend() {
       {hasTrial && (
         <li>
           {dot(palette.soft, "reply dashed")}{" "}
-          pre-candidate: tests if it could win
+          wants to lead (pre-candidate: only a test)
         </li>
       )}
       {hasCallbacks && (

@@ -64,7 +64,7 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
     if (!hasGuessed) return;
     const news = document.querySelector(".lesson > :nth-last-child(2)"); // above the legend
     news?.scrollIntoView({ block: "nearest" });
-  }, [hasGuessed, isDone.value]);
+  }, [hasGuessed, isDone.value, tab.value]);
   return (
     <section
       class="side lesson"
@@ -123,7 +123,7 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
                 ? ""
                 : guess.value === lesson.question.right
                 ? "You were right. "
-                : `Answer: ${lesson.question
+                : `No. The answer: ${lesson.question
                   .answers[lesson.question.right]!}. `}
             </b>
             {unbroken(lesson.answer)}

@@ -165,7 +165,7 @@ function forNode({ id, state, rate }: NodeView, { nodes }: Frame): Entry[] {
   if (!isReplicated(recipe.value)) return entries;
   // At twice the speed, its longest timeout is as short as the others' shortest.
   entries.push({
-    name: rate === 1 ? "Time out first" : "Normal timeouts",
+    name: rate === 1 ? "Halve its timeouts" : "Normal timeouts",
     action: { kind: "clock", node: id, rate: rate === 1 ? 2 : 1 },
   });
   return entries;

@@ -5,6 +5,7 @@ import {
   frame,
   interventions,
   isOff,
+  isReplaced,
   menuOpen,
   panels,
   playing,
@@ -46,7 +47,9 @@ function StepText() {
   const { stepText, decision, step } = words.value ?? {};
   if (stepText === undefined) return null;
   const changes = interventions.value.flatMap((one, i) =>
-    one.step === step ? textOf(one, panels.value?.changed[i]) : []
+    one.step === step && !isReplaced(one, interventions.value[i + 1])
+      ? textOf(one, panels.value?.changed[i])
+      : []
   );
   return (
     <>

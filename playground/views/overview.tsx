@@ -52,7 +52,8 @@ function About() {
         <summary>For those who know Raft’s paper</summary>
         These nodes have two common additions. A node first holds a trial vote,
         as a pre-candidate (PreVote). And a leader steps down if most nodes stop
-        answering it (CheckQuorum).
+        answering it (CheckQuorum). Any node takes requests, and passes them on
+        until a leader answers.
       </details>
     </section>
   );

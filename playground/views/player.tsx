@@ -3,7 +3,6 @@ import {
   busy,
   frame,
   interventions,
-  isHurried,
   isOff,
   ms,
   playing,
@@ -91,7 +90,6 @@ export function Player() {
         value={String(speed.value)}
         onChange={(event) => {
           speed.value = Number(event.currentTarget.value);
-          isHurried.value = false;
           writeAddressSoon(interventions.value);
         }}
       >

@@ -21,9 +21,9 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
       onSubmit={({ currentTarget }) => currentTarget.scrollIntoView()}
     >
       <p class="soft">
-        Each box is a client’s write, with its term. It is committed, which
-        means final, once the leader knows that most nodes have it, up to an
-        entry of its own term.
+        Each box is an entry, such as a client’s write, with its term. It is
+        committed, or final, once most nodes have it, and also one of the
+        leader’s term.
       </p>
       <div class="table logs" tabIndex={0}>
         <table style={{ "--entries": indexes.length }}>

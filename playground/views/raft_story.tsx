@@ -101,15 +101,24 @@ export function RaftStory({ at }: { at: Opening }) {
         </p>
       );
     case "healed": {
+      const write = panels.value?.asked.findLast(({ f, node }) =>
+        f === "write" && node !== at.leader
+      );
       const isRecent = nowMs - changesUntil(nowMs).at(-1)!.atMs! < CATCH_UP_MS;
       return (
         <p>
           {at.old !== undefined
             ? `${at.old} still believes that it leads, until it hears from ${at.leader}, the leader of term ${at.term}.`
+            : at.isNew && write?.isPassedOn
+            ? `${write.node} has passed the write of ${write.client} on to ${at.leader}. So it happens after all${
+              write.outcome === "answered" ? "" : ": no answer doesn’t mean no"
+            }.`
+            : at.isNew && write && write.outcome !== "answered" && !isRecent
+            ? `The write of ${write.client} was never committed, and is lost.`
             : !isRecent
             ? `${at.leader} leads, and has brought the others up to date.`
             : at.isNew
-            ? `${at.leader} leads now, and the others will copy its log. They drop entries that differ, but ask ${at.leader} to make such writes after all.`
+            ? `${at.leader} leads now, and the others will copy its log. They drop entries that differ from it.`
             : `${at.leader} still leads, and sends the others what they have missed.`}
           {" "}
           {isRecent && !playing.value ? <Play /> : <Next />}
@@ -186,7 +195,7 @@ function OldLeader({ node }: { node: string }) {
         {node} {role === "leader"
           ? "still believes that it leads"
           : "has stopped leading"}. Most nodes haven’t got the write of{" "}
-        {writer}, so it doesn’t count. <Connect />
+        {writer}, so it isn’t committed. <Connect />
       </>
     );
   }

@@ -1,7 +1,7 @@
 /** The sentence above the network: what has happened, and what to do next. */
 import { plural } from "../../lib/util/plural.ts";
 import { LESSONS } from "../lessons/mod.ts";
-import { file, runState } from "../page/files.ts";
+import { file, lastFile, openFile, runState } from "../page/files.ts";
 import { beginLesson } from "../page/lesson.ts";
 import { addEntry, ownLesson } from "../page/links.ts";
 import {
@@ -22,6 +22,7 @@ import {
 import { isStuck, opening } from "../page/opening.ts";
 import { hasFinger } from "../page/pointer.ts";
 import { begin, runToEnd, seek, showCause, togglePlay } from "../page/run.ts";
+import { textOf, timeOf } from "./changes.tsx";
 import { Do, NextLesson, nextLesson } from "./do.tsx";
 import { kindsOf } from "./faults.ts";
 import { groups } from "./groups.ts";
@@ -109,6 +110,12 @@ function Linked({ text }: { text: string }) {
   );
 }
 
+/** Opens the file that the user has edited last. */
+function backToFile(): void {
+  openFile(lastFile.value!);
+  tab.value = "code";
+}
+
 /** Whether the user's own nodes have had an easy run. */
 function isUntested(): boolean {
   const { source, options } = settings.value;
@@ -173,7 +180,20 @@ function Prompt() {
       </p>
     );
   }
-  if (at !== undefined) return <RaftStory at={at} />;
+  if (at !== undefined) {
+    const next = interventions.value.at(-coming);
+    return (
+      <div class="told">
+        <RaftStory at={at} />
+        {coming > 0 && at.step !== "crash" && (
+          <small>
+            Your next change follows at {timeOf(next!)}:{" "}
+            {textOf(next!, undefined)}
+          </small>
+        )}
+      </div>
+    );
+  }
   return (
     <p class="soft">
       {joining !== undefined
@@ -195,7 +215,9 @@ function Prompt() {
             <NextLesson />
             {ownLesson.value && (
               <>
-                <a class="do" href="#">To the first page</a>
+                {lastFile.value
+                  ? <Do act={backToFile}>Back to your node</Do>
+                  : <a class="do" href="#">To the first page</a>}
               </>
             )}
           </>

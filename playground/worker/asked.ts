@@ -1,5 +1,5 @@
 /** The outcomes of requests that the user sent. */
-import type { HistoryEntry, Snapshot } from "../../lib/sim/mod.ts";
+import type { HistoryEntry, Operation, Snapshot } from "../../lib/sim/mod.ts";
 import type { AskedByHand } from "../panels.ts";
 
 /**
@@ -7,10 +7,12 @@ import type { AskedByHand } from "../panels.ts";
  *
  * @param snapshot The state of the run.
  * @param history The clients' operations.
+ * @param trace The lines of the trace.
  */
 export function askedByHand(
-  { interventions, clients }: Snapshot,
+  { interventions, clients, events }: Snapshot,
   history: readonly HistoryEntry[],
+  trace: readonly string[],
 ): AskedByHand[] {
   const waiting = new Set(clients.map(({ asks }) => asks?.index));
   const taken = new Set<HistoryEntry>();
@@ -23,7 +25,11 @@ export function askedByHand(
       JSON.stringify([entry.key, entry.value]) ===
         JSON.stringify([operation.key, operation.value])
     );
-    const asked = { number, client, node, f: operation.f, askedMs };
+    const isPassedOn = operation.f === "write" &&
+      trace.some((line, i) =>
+        i < events && isEntryOfOther(line, node, operation)
+      );
+    const asked = { number, client, node, f: operation.f, askedMs, isPassedOn };
     if (entry !== undefined) taken.add(entry);
     if (entry === undefined || waiting.has(entry.index)) {
       const text = entry === undefined
@@ -35,13 +41,25 @@ export function askedByHand(
   });
 }
 
+/** Whether a trace line shows that another leader than a node sends an entry with a write. */
+function isEntryOfOther(
+  line: string,
+  node: string,
+  { key, value }: Operation,
+): boolean {
+  return line.includes(JSON.stringify({ type: "write", key, value })) &&
+    line.includes('"appendEntries"') && !line.includes(`"src":"${node}"`);
+}
+
 function outcomeOf(
   { status, result, error }: HistoryEntry,
 ): Pick<AskedByHand, "outcome" | "text"> {
   if (status === "ok") {
     return {
       outcome: "answered",
-      text: `answered ${JSON.stringify(result) ?? ""}`.trim(),
+      text: result === undefined
+        ? "confirmed"
+        : `answered ${JSON.stringify(result)}`,
     };
   }
   return error === undefined || error.startsWith("no reply")

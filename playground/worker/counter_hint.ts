@@ -32,13 +32,27 @@ export function counterHint(trace: readonly string[]): string | undefined {
   if (new Set(arrived).size < arrived.length) {
     return "Some messages arrived twice. Each may count only once, as in lesson 6";
   }
+  const isPeer = ({ e, src, dest }: TraceEvent) =>
+    e === "send" && /^n\d/.test(src!) && /^n\d/.test(dest!);
+  const sent = events.filter(isPeer);
+  if (sent.length > 0 && agreeIn(events)) {
+    return "All nodes have the same wrong sum, so their messages got through. How do they merge them? With one count per node, no addition is lost or counted twice";
+  }
   const gone = new Set(events.flatMap(({ e, m }) => e === "lost" ? [m] : []));
-  const { length } = events.filter(({ e, m, src, dest }) =>
-    e === "send" && gone.has(m) && /^n\d/.test(src!) && /^n\d/.test(dest!)
-  );
+  const { length } = sent.filter(({ m }) => gone.has(m));
   return length === 0
     ? undefined
-    : `The nodes lost ${
+    : `The network lost ${
       plural(length, "message")
-    } to each other. Do they send the same again, as in lesson 8?`;
+    } between nodes. Send each node's news again and again, as in lesson 8`;
+}
+
+/** Whether all nodes have answered their last reads at once, and with the same sum. */
+function agreeIn(events: readonly TraceEvent[]): boolean {
+  const replies = events.filter(({ e, dest, body }) =>
+    e === "send" && body!.type === "read_ok" && /^c\d/.test(dest!)
+  );
+  const last = replies.filter(({ t }) => t === replies.at(-1)!.t);
+  return last.length > 1 &&
+    new Set(last.map(({ body }) => body!.value)).size === 1;
 }

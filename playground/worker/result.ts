@@ -228,6 +228,7 @@ export function plain(
       /key does not exist$/,
       "$&. kv.readOr(key, 0) returns 0 for a missing key",
     )
+    .replace(/^the request/, "The request")
     .replace(/missing field ('[^']+')/, "$1 is missing or undefined");
 }
 

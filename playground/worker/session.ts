@@ -290,7 +290,7 @@ export class SimulatedSession implements Session {
           const message = recorder.message(Infinity, intervention.message);
           return message && `${message.type} ${message.src} → ${message.dest}`;
         }),
-        asked: askedByHand(snapshot, simulation.history),
+        asked: askedByHand(snapshot, simulation.history, run.playback.trace),
         codeError: own && codeErrorIn({
           playback: run.playback,
           snapshot,

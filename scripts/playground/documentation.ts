@@ -9,7 +9,11 @@ export function documentation(): string {
   const read = (name: string) =>
     Deno.readTextFileSync(new URL(`docs/${name}`, root));
   const [services] = /^## Services\n[^]*?(?=^#)/m.exec(read("other-nodes.md"))!;
-  const markdown = `${read("node-api.md")}\n${services}`;
+  // People come here to solve the challenges themselves.
+  const solution = /This node solves challenge[^]*?```\n\n/;
+  const markdown = `${read("node-api.md")}\n${
+    services.replace(solution, "\n")
+  }`;
   const marked = new Marked({
     renderer: {
       link({ tokens }) {

@@ -1193,3 +1193,18 @@ inPage(
     await message.getByText("read_ok", { exact: true }).waitFor();
   },
 );
+
+inPage(
+  "“Test” goes to the result, and the help keeps the solutions to itself",
+  async (playground) => {
+    const { page } = playground;
+    await playground.openEditor();
+    await page.getByLabel("Speed").selectOption("0.01");
+    await playground.button("Test").click();
+    await page.getByText("Finished: all checks passed.").waitFor();
+    await playground.button("Help").click();
+    const help = page.getByLabel("Documentation");
+    await help.getByText("It never creates a key").waitFor();
+    assertEquals(await help.getByText("solves challenge").count(), 0);
+  },
+);

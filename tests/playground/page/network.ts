@@ -500,3 +500,21 @@ inPage("a line can be cut with the keyboard", async (playground) => {
   ).press("Enter");
   await playground.changes().getByText("n0 – n2").waitFor();
 });
+
+inPage(
+  "nodes that are moved one right after the other are one change, which is undone as one",
+  async (playground) => {
+    const { page } = playground;
+    await playground.goTo(800);
+    await page.evaluate(`for (const id of ["n3", "n4"]) {
+    const select = document.querySelector('[aria-label="Group of ' + id + '"]');
+    select.value = "B";
+    select.dispatchEvent(new Event("change", { bubbles: true }));
+  }`);
+    const shown = playground.changes().filter({ visible: true });
+    await shown.getByText("partition: n0, n1, n2 | n3, n4").waitFor();
+    assertEquals(await shown.count(), 1);
+    await playground.button("Undo the last").click();
+    await playground.done(0);
+  },
+);

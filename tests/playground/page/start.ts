@@ -564,6 +564,14 @@ inPage(
     await write.getByText("not known to be committed").waitFor({
       state: "attached",
     });
+    await page.getByLabel("Speed").selectOption("1");
+    await playground.button("Connect all nodes").waitFor();
+    await playground.goTo(1700);
+    await playground.button("Connect all nodes").click();
+    await playground.playUntil(
+      page.getByText("n0 has passed the write of c2 on to n4"),
+      "1",
+    );
   },
 );
 
