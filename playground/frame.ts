@@ -144,6 +144,8 @@ export interface Broken {
   /** The number of the trace's event. */
   event: number;
   atMs: number;
+  /** An earlier time that shows it better than a message, in ms. */
+  seenMs?: number | undefined;
   node: string | undefined;
 }
 

@@ -1,6 +1,7 @@
 /** What the playground says about the leader after the user's changes. */
 import { assert, assertEquals } from "@std/assert";
 import type { Intervention, InterventionAction } from "../lib/sim/mod.ts";
+import type { Flying } from "../playground/frame.ts";
 import { leadershipIn } from "../playground/page/leadership.ts";
 import type { NodeLog } from "../playground/panels.ts";
 import { OPENING } from "../playground/runs.ts";
@@ -190,4 +191,41 @@ Deno.test("a node with a fast clock times out first, and is refused if its log i
     `${said}`,
   );
   assert(!said.at(-1)!.startsWith("n1"));
+});
+
+Deno.test("leadership: a request doesn't hide the election before it", async () => {
+  const ask = {
+    kind: "ask",
+    client: "c2",
+    node: "n0",
+    operation: { f: "read", key: 0 },
+  } as const;
+  assertEquals((await after(100, cutOff("n0"), ask))?.step, "elected");
+});
+
+Deno.test("a repeated request for a vote is called late, and trial votes have a type of their own", async () => {
+  const { session } = await changed(0, [CRASH]);
+  let vote: Flying | undefined;
+  while (vote === undefined) {
+    const { flying } = await session.step();
+    vote = flying.find(({ type, term, dest }) =>
+      type === "requestVote" && term === 2 && dest === "n1"
+    );
+  }
+  await session.intervene({ kind: "duplicate", message: vote.m, ms: 300 });
+  await session.seek({ atMs: vote.sentMs + 200 });
+  let said = "";
+  while (!said.includes("gets requestVote from n4")) {
+    const { decision, stepText } = await session.step();
+    said = `${decision} ${stepText}`;
+  }
+  assert(
+    said.startsWith("The request of n4 is late: term 2 has a leader"),
+    said,
+  );
+  const { messages } = await session.panels({ messages: "preVote" });
+  assertEquals(
+    new Set(messages!.rows.map(({ type }) => type)),
+    new Set(["preVote", "preVoteReply"]),
+  );
 });

@@ -966,7 +966,7 @@ Deno.test("saidOf and causeOf name the nodes out of reach when the others must g
     );
     assertStringIncludes(
       causeOf(found, []),
-      "n0 and n1 were out of reach from 40000 to 48000 ms, but 3 of 5 nodes must be enough. n2 was sent ",
+      "n0 and n1 were out of reach from 40000 to 48000 ms, and n2 kept clients waiting, such as at 44000 ms.",
     );
   }
 });
@@ -1152,7 +1152,7 @@ Deno.test("a step names the sender of each message, and a request that times out
   const messages = [
     { type: "init_ok", src: "n0", dest: "c00", body: "{}" },
     { type: "add", src: "c2", dest: "n1", body: "{}" },
-    { type: "requestVote", src: "n2", dest: "n0", body: '{"preVote":true}' },
+    { type: "preVote", src: "n2", dest: "n0", body: '{"preVote":true}' },
   ];
   const text = (...events: object[]) =>
     stepText(events.map((one) => JSON.stringify(one)), (m) => messages[m]);

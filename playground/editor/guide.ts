@@ -24,8 +24,9 @@ const ELEMENTS =
   "<p>It is normal that the numbers have gaps, and that the last ones are above 1,000,000.</p>";
 
 const OTHERS = `<h2>Other nodes, and a store that all share</h2>
-<pre>node.send("n1", { type: "news", value: 7 });
+<pre>node.send("n1", { type: "news", value: 7 }); // no answer
 node.every(500, () => { /* every 500 ms */ });
+// Throws if no answer comes within 2 s.
 const reply = await node.rpc("n1", { type: "ask" });
 
 const kv = node.kv("seq-kv"); // or "lin-kv"

@@ -27,7 +27,7 @@ export const falseTimeouts: Lesson = {
     "n0 and n2 ask n1, and wait 400 ms for each reply. It comes after 260 ms, and no message is lost. So no request times out.",
   question: {
     text:
-      "n1 gets busy: after each reply, it needs half a second. What do the other nodes get?",
+      "n1 gets busy: after each reply, it does other work for half a second. What do the other nodes get?",
     answers: [
       "Timeouts, as if n1 were down",
       "A warning that n1 is busy",

@@ -11,7 +11,7 @@ export function setUp(node: Node, { show }) {
   show(() => {
     const { reaped, late } = node.stats();
     const text = late > 0 ? "ignored a late reply" : "timed out";
-    return reaped > 0 ? { text, alert: true } : {};
+    return reaped > 0 ? { text, alert: late === 0 } : {};
   });
 
 ${inTurns(1000, ASK)}${HANDLERS}`;

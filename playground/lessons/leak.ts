@@ -40,7 +40,7 @@ export const leak: Lesson = {
     nodes: ["n0"],
     text: `n0 keeps ${
       first!.pending
-    } of its requests in memory, and sends more and more.`,
+    } of its requests in memory, and the number only grows.`,
   }),
   answer:
     "n0 keeps all its requests for an hour. n1 and n2 remove theirs after 1.5 s, when the time is up. Gyre, the library that these nodes use, calls that reaping.",

@@ -73,14 +73,15 @@ export function votesNeeded({ nodes }: Frame): number {
  * Returns the effect of the last change; `undefined` if there is nothing to say.
  *
  * @param at The current state.
- * @param changes The changes so far.
+ * @param all The changes so far. Requests among them don't affect the leader.
  * @param hasDisks Whether nodes keep their memory when they crash.
  */
 export function leadershipIn(
   at: Frame,
-  changes: readonly Intervention[],
+  all: readonly Intervention[],
   hasDisks: boolean,
 ): Leadership | undefined {
+  const changes = all.filter(({ kind }) => kind !== "ask" && kind !== "send");
   const last = changes.at(-1);
   if (last === undefined) return undefined;
   // Only the largest group can elect a leader.

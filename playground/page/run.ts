@@ -422,6 +422,12 @@ export async function goToViolation(event: number): Promise<void> {
 export async function showCause(event: number, isLost = false): Promise<void> {
   await goToViolation(event);
   const said = notice.value;
+  const atMs = violations.value.find((one) => one.event === event)?.seenMs;
+  if (atMs !== undefined) {
+    await seek({ atMs });
+    notice.value = said;
+    return;
+  }
   const mine = run;
   const cause = await remote.call("cause", event, isLost);
   if (mine !== run) return;

@@ -71,7 +71,9 @@ async function run(isTest = false): Promise<void> {
 function stateText(): string {
   if (isOff.value) return "not running";
   if (runState.value !== "running" || playing.value) return runState.value;
-  if (codeError.value !== undefined) return "stopped";
+  if (codeError.value !== undefined || notice.value?.violation !== undefined) {
+    return "stopped";
+  }
   return words.value?.ended ? "finished" : "paused";
 }
 

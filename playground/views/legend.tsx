@@ -105,8 +105,7 @@ export function Legend() {
       )}
       {hasTrial && (
         <li>
-          {dot(palette.soft, "reply dashed")}{" "}
-          wants to lead (pre-candidate: only a test)
+          {dot(palette.soft, "reply dashed")} wants to lead
         </li>
       )}
       {hasCallbacks && (

@@ -21,9 +21,8 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
       onSubmit={({ currentTarget }) => currentTarget.scrollIntoView()}
     >
       <p class="soft">
-        Each box is an entry, such as a client’s write, with its term. It is
-        committed, or final, once most nodes have it, and also one of the
-        leader’s term.
+        Each box is an entry, such as a client’s write, and shows its term. A
+        committed entry is final: no later leader can drop it.
       </p>
       <div class="table logs" tabIndex={0}>
         <table style={{ "--entries": indexes.length }}>

@@ -54,7 +54,7 @@ export function RaftStory({ at }: { at: Opening }) {
       return (
         <p>
           {at.lost && `${at.lost.node} is ${at.lost.how}. `}
-          {at.leader} still reaches most nodes, so there is no election.{" "}
+          {at.leader} still reaches most nodes, so it stays the leader.{" "}
           {at.lost ? <Mend lost={[at.lost]} /> : <Connect />}
           {firstLeader.value && (
             <>
@@ -118,7 +118,7 @@ export function RaftStory({ at }: { at: Opening }) {
             : !isRecent
             ? `${at.leader} leads, and has brought the others up to date.`
             : at.isNew
-            ? `${at.leader} leads now, and the others will copy its log. They drop entries that differ from it.`
+            ? `${at.leader} leads now, and its log replaces what differs in the others’.`
             : `${at.leader} still leads, and sends the others what they have missed.`}
           {" "}
           {isRecent && !playing.value ? <Play /> : <Next />}
@@ -174,7 +174,9 @@ function writerAt(node: string): string | undefined {
 function OldLeader({ node }: { node: string }) {
   const { role } = words.value!.nodes.find(({ id }) => id === node)!;
   const { value: list } = interventions;
-  const last = list.at(-1)!;
+  const last = changesUntil(words.value!.nowMs).findLast(({ kind }) =>
+    kind === "partition" || kind === "cut"
+  );
   // Only at that moment does the node still take a write into its log.
   const write = async () => {
     const value = Number(
@@ -184,10 +186,10 @@ function OldLeader({ node }: { node: string }) {
     const client = newClient(words.value!);
     const ask = { kind: "ask", client, node, operation } as const;
     tab.value = "logs";
-    await seek({ atMs: last.atMs! + 1 });
+    await seek({ atMs: last!.atMs! + 1 });
     if (await intervene(ask)) togglePlay();
   };
-  const canWrite = recipe.value.workload === "lin-kv" && last.kind !== "ask";
+  const canWrite = recipe.value.workload === "lin-kv" && last !== undefined;
   const writer = writerAt(node);
   if (writer !== undefined) {
     return (
@@ -229,7 +231,7 @@ function electionText(
   }
   const writer = lost?.how === "cut off" && writerAt(lost.node);
   if (writer) {
-    return `A client, ${writer}, sends ${lost.node} a write. ${lost.node} stores it, but can’t reach most nodes.`;
+    return `A client, ${writer}, sends ${lost.node} a write. But ${lost.node} can’t reach most nodes.`;
   }
   if (lost?.how === "slow") {
     return `${lost.node} is slow, so its messages come late. If an orange ring runs out before one arrives, there is an election.`;

@@ -51,7 +51,7 @@ function Said() {
           <button
             type="button"
             class="cause"
-            title="Show the wrong answer"
+            title="Show it in the network"
             onClick={() => showCause(violation)}
           >
             <strong>{text}</strong>

@@ -58,8 +58,8 @@ function marks(): Mark[] {
   ].sort((a, b) => a.atMs - b.atMs);
 }
 
-/** The part of the time line that a label needs, in %. */
-const LABEL_ROOM = 14;
+/** The part of the time line that a letter of a label needs, in %. */
+const LETTER = 1;
 /** The times that the scale names, in s. */
 const TICKS = [1, 5, 20, 60, 300];
 
@@ -75,9 +75,12 @@ export function TimeLine() {
   const labels: { left: number; texts: Set<string> }[] = [];
   for (const { label, atMs } of marked) {
     if (label === undefined) continue;
-    const left = Math.min(part(atMs), 100 - LABEL_ROOM);
+    const left = Math.min(part(atMs), 100 - LETTER * label.length);
     const last = labels.at(-1);
-    if (last !== undefined && left < last.left + LABEL_ROOM * last.texts.size) {
+    if (
+      last !== undefined &&
+      left < last.left + LETTER * ([...last.texts].join(", ").length + 2)
+    ) {
       last.texts.add(label);
     } else labels.push({ left, texts: new Set([label]) });
   }

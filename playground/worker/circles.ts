@@ -61,7 +61,7 @@ export class Circles {
     if (senders.filter((one) => one === src).length < ROUNDS) return;
     const round = senders.slice(before.lastIndexOf(src!)).join(" → ");
     const message =
-      `The same "${fields.type}" goes round and round: ${round}. Remember a message before you pass it on, and don't pass on known ones`;
+      `The same "${fields.type}" goes round and round: ${round}. Pass it on only the first time, and remember it before you do`;
     this.#found = { line: this.#read, failure: { message, atMs } };
   }
 }

@@ -19,7 +19,7 @@ import {
   type NodeView,
 } from "../frame.ts";
 import type { FirstBreak } from "./first_break.ts";
-import { causeOf, saidOf } from "./result.ts";
+import { causeOf, outageIn, saidOf } from "./result.ts";
 import { isReply } from "../../lib/sim/trace/colours.ts";
 import { errorOf } from "./error_of.ts";
 import { shownBy, stateBefore } from "./shown.ts";
@@ -123,6 +123,7 @@ function brokenIn(
     ...violation,
     said: saidOf(violation),
     text: causeOf(violation, []),
+    seenMs: outageIn(violation.text),
   }));
   if (firstBreak === undefined || steps < firstBreak.step) return broken;
   const { finding: { check }, said, cause: text, event, atMs } = firstBreak;

@@ -43,11 +43,15 @@ export function lostValueIn(
   }
   const message = lostWith(element, node!, trace);
   if (message !== undefined) {
-    const { src, m: lost, why } = message;
+    const { src, m: lost, why, body } = message;
     const where = why === "partition" ? " in a partition" : "";
     return {
       text:
-        `${src} sent the value ${element} to ${node}, but that message was lost${where}. Send it again until ${node} answers`,
+        `${src} sent the value ${element} to ${node}, but that message was lost${where}. ${
+          body!.msg_id === undefined
+            ? "node.send gets no answer. Use node.rpc, which fails without one, and try again"
+            : `Send it again until ${node} answers`
+        }`,
       lost: lost!,
     };
   }

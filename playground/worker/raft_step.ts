@@ -19,6 +19,8 @@ interface Fields {
   term: number;
   preVote?: boolean;
   voteGranted?: boolean;
+  lastLogIndex?: number;
+  lastLogTerm?: number;
   prevLogIndex?: number;
   entries?: readonly Entry[];
 }
@@ -92,11 +94,18 @@ function voteIn({ node, before, after, got, sent }: Step): string | undefined {
       ? `${node} moves to term ${term}, and votes for ${src}.`
       : `${node} gives its one vote in term ${term} to ${src}.`;
   }
-  const why = after.term > term || preVote && after.term === term
-    ? `term ${after.term} has already begun`
-    : isNewTerm || after.term < term
+  const ownTerm = lastTermOf(before) ?? 0;
+  const isOlder = got.lastLogTerm! < ownTerm ||
+    got.lastLogTerm === ownTerm && got.lastLogIndex! < before.lastIndex;
+  if (ownTerm >= term) {
+    return `The request of ${src} is late: term ${ownTerm} has a leader already.`;
+  }
+  const hasBegun = after.term > term || preVote && after.term === term;
+  const why = isOlder
     ? `the log of ${src} is older`
-    : `term ${term} has another candidate or leader`;
+    : hasBegun
+    ? `term ${after.term} has already begun`
+    : `it has voted for another node in term ${term}, or knows its leader`;
   return `${node} says no to ${src}: ${why}.`;
 }
 
@@ -207,7 +216,8 @@ export function hasDecided(
     const asker = to.nodes.find(({ id }) => id === dest)?.shown as
       | ReplicaSnapshot
       | undefined;
-    if (body.term > (asker?.term ?? Infinity)) return false; // it only learns of a later term
+    // The answer comes too late, or only tells of a later term.
+    if (asker?.votes === undefined || body.term > asker.term) return false;
     const earlier = trace.slice(Math.max(0, from.events - RECENT), from.events);
     return !earlier.some((one) => one.endsWith(vote));
   });

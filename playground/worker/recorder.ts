@@ -13,7 +13,7 @@ import type {
 import { errorOf } from "./error_of.ts";
 import { StoredNumber } from "./stored_number.ts";
 import { beginningOf } from "./text.ts";
-import type { TraceEvent } from "./trace_event.ts";
+import { type TraceEvent, withPreVote } from "./trace_event.ts";
 
 /** The maximum number of messages and log lines to show. */
 export const ROWS = 200;
@@ -191,7 +191,10 @@ export class Recorder {
       all++;
       if (wanted.length > 0) {
         const end = endOf(sent, lines);
-        const line = this.#trace[sent.line]!;
+        const line = withPreVote(this.#trace[sent.line]!).replace(
+          '"preVote":false',
+          "",
+        );
         const text = `${line.slice(line.indexOf('"src"'))} ${
           end?.fate ?? ON_ITS_WAY
         } ${end?.why ?? ""}`.toLowerCase();
@@ -336,7 +339,9 @@ export class Recorder {
       atMs: t,
       src,
       dest,
-      type: body.type,
+      type: body.preVote === true
+        ? body.type.replace("requestVote", "preVote")
+        : body.type,
       isReply: isReply(body),
       error: errorOf(body),
       fate: end?.fate ?? ON_ITS_WAY,

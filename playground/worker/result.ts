@@ -155,11 +155,11 @@ export function causeOf(
   }
   const stuck = stuckIn(text, history);
   if (stuck === undefined) {
-    const [, node, away, verb, time, left] = SILENT.exec(text) ?? [];
-    const outage = away && !UNRELATED.test(text)
-      ? `${away} ${verb} out of reach from ${time}, but ${left} must be enough. `
-      : "";
-    return plain(text.replace(SILENT, `${outage}${node}`), history);
+    const [, node, away, verb, time] = SILENT.exec(text) ?? [];
+    const atMs = outageIn(text);
+    return atMs === undefined
+      ? plain(text.replace(SILENT, `${node}`), history)
+      : `${away} ${verb} out of reach from ${time}, and ${node} kept clients waiting, such as at ${atMs} ms. Does a handler wait for all other nodes? Reply without those that don't answer, and retry in the background`;
   }
   const { key, read } = stuck;
   const write = history.findLast((entry) =>
@@ -180,6 +180,15 @@ export function causeOf(
   } wrote ${written} to key ${key} through ${write.node}. After that, ${
     clientOf(read)
   } read ${seen} through ${read.node}.`;
+}
+
+/** Returns the middle of the time for which a silent node couldn't reach others, in ms, if that is why it was silent. */
+export function outageIn(text: string): number | undefined {
+  const [from, until] = SILENT.exec(text)?.[4]?.match(/[\d.]+/g)?.map(Number) ??
+    [];
+  return until === undefined || UNRELATED.test(text)
+    ? undefined
+    : Math.round((from! + until) / 2);
 }
 
 function clientOf({ process }: HistoryEntry): string {

@@ -5,6 +5,7 @@ import { draw } from "./diagram.ts";
 import type { FirstBreak } from "./first_break.ts";
 import { othersOf } from "./frame_of.ts";
 import type { Recorder } from "./recorder.ts";
+import { withPreVote } from "./trace_event.ts";
 
 /** The types of Raft's messages. They have the same colours in all runs. */
 const RAFT = [
@@ -53,12 +54,4 @@ export function diagramOf(
 /** Formats a failure as a trace line. */
 function lineOf({ atMs, finding: { check }, said: text }: FirstBreak): string {
   return JSON.stringify({ t: atMs, e: "violation", check, text });
-}
-
-/** Gives Raft's trial votes a type of their own in a trace line. */
-function withPreVote(line: string): string {
-  return line.replace(
-    /"requestVote(Reply)?"(?=,"preVote":true)/,
-    '"preVote$1"',
-  );
 }

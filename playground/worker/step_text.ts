@@ -60,13 +60,10 @@ function ofText(node: string | undefined): string {
   return node === undefined ? "" : ` of ${node}`;
 }
 
-/** Returns the type. Raft's nodes ask for votes twice, first only to see whether they would get them. */
+/** Returns the type, with the answer if it is a vote. */
 function typeText({ type, body }: Named): string {
-  const name = body.includes('"preVote":true')
-    ? type.replace("request", "pre")
-    : type;
   const isGranted = /"voteGranted":(true|false)/.exec(body)?.[1];
-  return isGranted ? `${name} (${isGranted === "true" ? "yes" : "no"})` : name;
+  return isGranted ? `${type} (${isGranted === "true" ? "yes" : "no"})` : type;
 }
 
 function gotText({ src, dest, ...message }: Named): string {

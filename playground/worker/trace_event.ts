@@ -16,6 +16,7 @@ export interface TraceEvent {
     in_reply_to?: number;
     code?: unknown;
     term?: unknown;
+    preVote?: unknown;
     /** The fields of requests to services with keys, and of their replies. */
     key?: unknown;
     value?: unknown;
@@ -33,4 +34,12 @@ export interface TraceEvent {
   garbled?: boolean;
   /** By receiver: the senders that a partition cuts off. */
   drops?: Readonly<Record<string, readonly string[]>>;
+}
+
+/** Gives Raft's trial votes a type of their own in a trace line. */
+export function withPreVote(line: string): string {
+  return line.replace(
+    /"requestVote(Reply)?"(?=,"preVote":true)/,
+    '"preVote$1"',
+  );
 }

@@ -1208,3 +1208,27 @@ inPage(
     assertEquals(await help.getByText("solves challenge").count(), 0);
   },
 );
+
+inPage(
+  "a handler that waits for a node out of reach is told so, and its headline shows that time",
+  async (playground) => {
+    const { page } = playground;
+    await playground.openEditor("broadcast");
+    await playground.write(`export function setUp(node) {
+  const seen = new Set();
+  node.on("topology", () => ({}));
+  node.on("read", () => ({ messages: [...seen] }));
+  node.on("tell", ({ body }) => (seen.add(body.message), {}));
+  node.on("broadcast", async ({ body: { message } }) => {
+    await Promise.all(node.nodeIds.map(async (id) => {
+      while (!await node.rpc(id, { type: "tell", message }).catch(() => {}));
+    }));
+    return {};
+  });
+}`);
+    await playground.button("Try it with partitions").click();
+    await page.locator(".story").getByText("retry in the background").waitFor();
+    await playground.button(/^n\d doesn’t answer while/).click();
+    await page.locator(".clock strong").getByText("24.00 s").waitFor();
+  },
+);

@@ -89,11 +89,11 @@ inPage(
     await said.getByText(/^n0 still believes that it leads|^n\d leads now/)
       .waitFor();
     await playground.goTo(3500); // n0 has heard of the new leader
-    await said.getByText(/^n\d leads now, and the others will copy its log/)
+    await said.getByText(/^n\d leads now, and its log replaces what differs/)
       .waitFor();
     await playground.change("n1", "Cut off");
     await said.getByText(
-      /^n\d still reaches most nodes, so there is no election/,
+      /^n\d still reaches most nodes, so it stays the leader/,
     )
       .waitFor();
     await playground.change("n2", "Cut off");
