@@ -1,10 +1,15 @@
 /** What the playground says about the leader after the user's changes. */
 import { assert, assertEquals } from "@std/assert";
-import type { Intervention, InterventionAction } from "../lib/sim/mod.ts";
+import type {
+  Intervention,
+  InterventionAction,
+  Snapshot,
+} from "../lib/sim/mod.ts";
 import type { Flying } from "../playground/frame.ts";
 import { leadershipIn } from "../playground/page/leadership.ts";
 import type { NodeLog } from "../playground/panels.ts";
 import { OPENING } from "../playground/runs.ts";
+import { raftStepText } from "../playground/worker/raft_step.ts";
 import { SimulatedSession } from "../playground/worker/session.ts";
 
 /** Makes a change every 2 s from 800 ms, and goes to some time after the last one. */
@@ -130,7 +135,7 @@ Deno.test("single steps name the decisions of an election, and of a leader that 
     "n1 moves to term 2, and votes for n4.",
     "n4 has 2 votes now.",
     "n4 has a majority, and leads in term 2.",
-    "so it is committed.",
+    "It is committed, with all before it.",
     "n0 stops leading, as most nodes haven’t answered for too long.",
     "A heartbeat refills the ring of n1.",
   ];
@@ -227,5 +232,50 @@ Deno.test("a repeated request for a vote is called late, and trial votes have a 
   assertEquals(
     new Set(messages!.rows.map(({ type }) => type)),
     new Set(["preVote", "preVoteReply"]),
+  );
+});
+
+Deno.test("a node with a disk starts again, instead of joining, and a refused vote names the node that has got it", async () => {
+  const { frame } = await changed(1, [CRASH, { kind: "restart", node: "n0" }]);
+  assertEquals(frame.nodes[0]!.state, "starting");
+
+  const follower = {
+    role: "follower",
+    term: 2,
+    commitIndex: 0,
+    lastIndex: 0,
+    entries: [],
+  };
+  const body = {
+    type: "requestVote",
+    term: 2,
+    lastLogTerm: 0,
+    lastLogIndex: 0,
+  };
+  const lines = [
+    { e: "recv", m: 0 },
+    {
+      e: "send",
+      src: "n1",
+      body: { type: "requestVoteReply", voteGranted: false },
+    },
+  ].map((event) => JSON.stringify(event));
+  const textWith = (votedFor: string) => {
+    const state = {
+      nodes: [{ id: "n1", shown: { ...follower, votedFor } }],
+    } as Snapshot;
+    return raftStepText(
+      lines,
+      () => ({ src: "n4", dest: "n1", body: JSON.stringify(body) }),
+      [state, state],
+    );
+  };
+  assertEquals(
+    textWith("n2"),
+    "n1 says no to n4: it has voted for n2 in term 2.",
+  );
+  assertEquals(
+    textWith("n1"),
+    "n1 says no to n4: it has voted for itself in term 2.",
   );
 });

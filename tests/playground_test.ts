@@ -575,9 +575,9 @@ Deno.test("logs: a request that was sent again to the next leader is marked", as
   assertEquals(found, groups[0]!.map((node) => [node, text!]));
 });
 
-Deno.test("a restarted replica is “joining” in the picture and in its log, until it follows the leader", async () => {
+Deno.test("without a disk, a restarted replica is “joining” in the picture and in its log, until it follows the leader", async () => {
   const session = new SimulatedSession(() => {});
-  await session.load(OPENING, { atMs: 500 }, undefined);
+  await session.load({ ...OPENING, hasDisks: false }, { atMs: 500 }, undefined);
   await session.intervene({ kind: "crash", node: "n0" });
   await session.seek({ atMs: 700 });
   await session.intervene({ kind: "restart", node: "n0" });
@@ -895,7 +895,7 @@ Deno.test("saidOf describes failed checks in plain words", () => {
       [
         "set",
         "n0's final read is missing 99 of 127 elements: 0, 1, …",
-        "Lost values: n0, for example, lacks 99 of 127",
+        "Lost values: n0, for example, lacks 99 of the 127 confirmed ones",
       ],
       [
         "unique-ids",

@@ -7,7 +7,7 @@ const GOSSIP = `import type { Node } from "@gyre/node";
 // Each node regularly tells all others everything that it knows.
 export function setUp(node: Node, { show }) {
   const known = new Set<number>();
-  show(() => known.size === 0 ? "no news yet" : "knows " + ranges(known));
+  show(() => known.size === 0 ? "no news yet" : "news " + ranges(known));
 
   node.on("topology", () => ({}));
   node.on("read", () => ({ messages: [...known] }));
@@ -79,7 +79,7 @@ export const gossip: Lesson = {
   fromMs: 200,
   speed: 0.5,
   idea:
-    "A client tells any node some news, and all should know it. So each node regularly tells the others all that it knows. The news are numbered.",
+    "A client tells any node some news, and all should know it. So each node regularly tells the others all that it knows. Each piece of news has a number.",
   question: {
     text:
       "n0 is cut off for a while, and misses some news. When does n0 learn it?",

@@ -39,7 +39,7 @@ export function setUp(node: Node, { show }) {
   show(() => {
     if (node.nodeId !== "n0") return {};
     const right = [...asked.values()].reduce((a, b) => a + b, 0);
-    return { text: "counter " + counter + ", should be " + right, alert: counter !== right };
+    return { text: "counter " + counter + (counter === right ? "" : ", should be " + right), alert: counter !== right };
   });
 }
 `;

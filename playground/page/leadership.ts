@@ -179,9 +179,7 @@ function stuckIn(
   hasDisks: boolean,
 ): Stuck | undefined {
   const needed = votesNeeded(at);
-  const haveStarted = at.nodes.every(({ state }) =>
-    state !== "starting" && !(hasDisks && state === "joining")
-  );
+  const haveStarted = at.nodes.every(({ state }) => state !== "starting");
   if (!haveStarted || votersIn(there) >= needed) return undefined;
   const stopped = there.nodes.flatMap(({ id: node, state: how }): Loss[] =>
     how === "paused" || how === "down" && hasDisks ? [{ node, how }] : []

@@ -36,7 +36,7 @@ export function Legend() {
     clients.length > 1 && clients.some((id) => waitsLong(id, at!)),
   );
   const hasGivenUp = useSeen((at?.unanswered.length ?? 0) > 0);
-  const hasTrial = useSeen(nodes.some(({ role }) => role === "pre-candidate"));
+  const hasTrial = nodes.some(({ role }) => role?.endsWith("candidate"));
   const isLineCut = cuts.some(({ src, dest }) =>
     groupOf(src) === groupOf(dest)
   );

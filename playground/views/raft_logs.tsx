@@ -81,7 +81,7 @@ function Row(
             {" "}
             <small class="term">term {term}</small>
             <small>
-              {role === "down" || role === "joining"
+              {role === "down" || role === "starting"
                 ? "on its disk"
                 : `${commitIndex} of ${lastIndex} committed`}
             </small>

@@ -28,8 +28,17 @@ import { Do, NextLesson, nextLesson } from "./do.tsx";
 const CATCH_UP_MS = 2000;
 
 export function RaftStory({ at }: { at: Opening }) {
-  const { nowMs } = words.value!;
+  const { nowMs, nodes } = words.value!;
   const coming = interventions.value.length - changesUntil(nowMs).length;
+  const starting = nodes.find(({ state }) => state === "starting");
+  if (starting !== undefined && at.step !== "start" && at.step !== "crash") {
+    return (
+      <p>
+        {starting.id}{" "}
+        starts, which takes a moment. Until then, it answers nobody. <Play />
+      </p>
+    );
+  }
   switch (at.step) {
     case "start":
       return <p>Five nodes elect a leader.</p>;
@@ -126,16 +135,6 @@ export function RaftStory({ at }: { at: Opening }) {
       );
     }
     case "restarted":
-      if (
-        words.value!.nodes.some(({ state }) => state === "joining") &&
-        recipe.value.hasDisks
-      ) {
-        return (
-          <p>
-            {at.node} restarts, and reads its data from its disk. <Play />
-          </p>
-        );
-      }
       return (
         <p>
           {recipe.value.hasDisks
@@ -223,7 +222,9 @@ function electionText(
   if (candidates.length > 0) {
     return `${
       ask(candidates)
-    } the others for their votes. A leader needs ${neededVotes()}.`;
+    } the others for their votes. A leader needs ${neededVotes()}.${
+      candidates.length > 1 ? " If the votes are split, they try again." : ""
+    }`;
   }
   if (preCandidates.length > 0) {
     const whom = preCandidates.length === 1 ? "it" : "them";

@@ -64,8 +64,8 @@ export function Result({ at }: { at: Frame }) {
       {kind === "holds" && hasRequests && reaped > 0 && (
         <div class="soft">
           The nodes had{" "}
-          {plural(reaped, "timeout")}. The checks only judge the answers to
-          clients.
+          {plural(reaped, "timeout")}. That is normal with faults: the checks
+          only judge the answers to clients.
         </div>
       )}
       <details>
@@ -114,7 +114,9 @@ function Verdicts({ verdicts }: { verdicts: readonly Verdict[] }) {
             <b>{name}</b>: {outcome === "broken"
               ? text.replace(" after the faults", "")
               : DEMANDS[name] ?? text}
-            {outcome === "unknown" && <span class="soft">: not decided</span>}
+            {outcome === "unknown" && (
+              <span class="soft">: not decided at this time</span>
+            )}
           </span>
         </li>
       ))}

@@ -46,6 +46,8 @@ export interface Beside {
   hasError?: boolean;
   /** Whether the nodes are Raft replicas. */
   isReplicated?: boolean;
+  /** Whether they keep their state in a crash, so that they need not join again. */
+  hasDisks?: boolean;
   /** Their last two leaders. */
   elected?: Frame["elected"];
 }
@@ -185,7 +187,7 @@ export function termOf(
 function nodeView(
   node: NodeSnapshot,
   { nowMs, ready }: Snapshot,
-  { isReplicated }: Beside,
+  { isReplicated, hasDisks }: Beside,
 ): NodeView {
   const {
     id,
@@ -212,7 +214,7 @@ function nodeView(
     id,
     state: incarnation !== 0 && !isOut
       ? state
-      : isReplicated
+      : isReplicated && !hasDisks
       ? stateBefore(incarnation)
       : "starting",
     rate: clockRate,

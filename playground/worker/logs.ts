@@ -22,17 +22,20 @@ const UNKNOWN = {
 /**
  * Returns the logs of all nodes.
  *
- * @param disks The states of nodes that are down, by id.
+ * @param disks The states of nodes that are down, by id; `undefined` if nodes have no disks.
  */
 export function logsOf(
   { nodes }: Snapshot,
-  disks: ReadonlyMap<string, ReplicaSnapshot | undefined> = new Map(),
+  disks?: ReadonlyMap<string, ReplicaSnapshot | undefined>,
 ): NodeLog[] {
   return nodes.map(
     ({ id: node, shown: live, incarnation, state }) => {
-      const shown = live ?? disks.get(node);
+      const shown = live ?? disks?.get(node);
+      const unready = disks === undefined
+        ? stateBefore(incarnation)
+        : "starting";
       if (shown === undefined) {
-        const role = state === "down" ? state : stateBefore(incarnation);
+        const role = state === "down" ? state : unready;
         return { node, role, ...UNKNOWN };
       }
       const { entries, role, ...replica } = shown as ReplicaSnapshot;
@@ -41,7 +44,7 @@ export function logsOf(
         role: state === "down"
           ? state
           : live === undefined || replica.term === 0
-          ? stateBefore(incarnation)
+          ? unready
           : ROLES[role],
         ...replica,
         entries: entries.map(({ index, entry }, i) => ({

@@ -49,8 +49,8 @@ export function lostValueIn(
       text:
         `${src} sent the value ${element} to ${node}, but that message was lost${where}. ${
           body!.msg_id === undefined
-            ? "node.send gets no answer. Use node.rpc, which fails without one, and try again"
-            : `Send it again until ${node} answers`
+            ? "node.send gets no answer. Use node.rpc in a loop, until it gets one"
+            : `Keep sending it until ${node} answers, however long that takes`
         }`,
       lost: lost!,
     };

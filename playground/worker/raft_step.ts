@@ -105,7 +105,11 @@ function voteIn({ node, before, after, got, sent }: Step): string | undefined {
     ? `the log of ${src} is older`
     : hasBegun
     ? `term ${after.term} has already begun`
-    : `it has voted for another node in term ${term}, or knows its leader`;
+    : after.votedFor === undefined
+    ? `term ${term} has a leader already`
+    : `it has voted for ${
+      after.votedFor === node ? "itself" : after.votedFor
+    } in term ${term}`;
   return `${node} says no to ${src}: ${why}.`;
 }
 
@@ -160,7 +164,7 @@ function progressIn(
     return `${node} passes a client’s request on to the leader.`;
   }
   if (commitIndex > before.commitIndex && after.role === "leader") {
-    return `Most nodes have entry ${commitIndex}, so it is committed.`;
+    return `Most nodes have entry ${commitIndex}, of the leader’s term. It is committed, with all before it.`;
   }
   if (got?.type !== "appendEntries") return undefined;
   if (got.term < term) {

@@ -36,7 +36,7 @@ const UNHANDLED = /^(n\d+) replied to "(\w+)" with error 10:/;
 const SPECIAL: readonly (readonly [RegExp, string])[] = [
   [/ is missing \d+ of \d+ /, "Lost values"],
   [/ more than once/, "A value is there twice"],
-  [/ contains .+, but .+ doesn't$/, "A node lacks a value"],
+  [/ contains .+, but .+ doesn't$/, "The nodes end with different values"],
 ];
 /** The most important part of some texts, and its short form. */
 const PARTS: readonly (readonly [RegExp, string])[] = [
@@ -44,7 +44,7 @@ const PARTS: readonly (readonly [RegExp, string])[] = [
   [/^(n\d+)'s final read returned (\S+),/, "$1 returned $2"],
   [
     /^(n\d+)'s final read is missing (\d+) of (\d+)/,
-    "$1, for example, lacks $2 of $3",
+    "$1, for example, lacks $2 of the $3 confirmed ones",
   ],
   [/both got (\S+)$/, "$1 was handed out twice"],
 ];

@@ -497,6 +497,7 @@ export class SimulatedSession implements Session {
       sinceMs,
       firstBreak,
       isReplicated: there.isReplicated,
+      hasDisks: there.disks !== undefined,
       elected: recorder.elected(snapshot.events),
       // A slow machine should report a flood before it gets even slower.
       hasError: this.#hasError ||

@@ -18,6 +18,8 @@ export interface ReplicaSnapshot {
   entries: { index: number; entry: Entry }[];
   /** The time until it starts an election, and the whole timeout, in ms on its clock. Absent for a leader. */
   election?: { leftMs: number; ofMs: number };
+  /** The node that it has voted for in its term. */
+  votedFor?: string;
   /** The number of votes that it has got in its current election. Present for candidates. */
   votes?: number;
 }

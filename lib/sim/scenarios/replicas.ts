@@ -1,7 +1,7 @@
 /** Nodes that replicate by Raft, and disturbances that make rare states common. */
 import type { Handler } from "../../node/handler.ts";
 import type { AnyNode } from "../../node/node.ts";
-import { MESSAGE_TYPES } from "../../raft/messages.ts";
+import { MESSAGE_TYPES, serverOf } from "../../raft/messages.ts";
 import { REPLICA_DEFAULTS, type ReplicaOptions } from "../../raft/options.ts";
 import type { Raft } from "../../raft/raft.ts";
 import { raftOf } from "../../raft/replica.ts";
@@ -43,7 +43,7 @@ function snapshotOf(
   tickMs: number,
   sinceTickMs: number,
 ): ReplicaSnapshot {
-  const { role, currentTerm, commitIndex, log } = raft;
+  const { role, currentTerm, commitIndex, log, votedFor } = raft;
   const { firstIndex, lastIndex, snapshot } = log;
   const from = Math.max(firstIndex, lastIndex - MAX_SNAPSHOT_ENTRIES + 1);
   return {
@@ -53,6 +53,7 @@ function snapshotOf(
     lastIndex,
     snapshotIndex: snapshot.index,
     entries: log.slice(from).map((entry, i) => ({ index: from + i, entry })),
+    ...votedFor !== undefined && { votedFor: serverOf(votedFor) },
     ...role !== "leader" && {
       election: {
         leftMs: Math.max(0, raft.electionTicksLeft * tickMs - sinceTickMs),

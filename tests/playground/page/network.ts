@@ -114,7 +114,7 @@ inPage(
         ["Slow down", /^n1, slow/],
         ["Full speed", /^n1, up/],
         ["Crash", /^n1, down/],
-        ["Restart", /^n1, joining/],
+        ["Restart", /^n1, starting/],
       ] as const
     ) {
       await playground.change("n1", name);
@@ -240,7 +240,7 @@ inPage(
     for (
       const [name, state] of [["Crash", /^n2, down/], [
         "Restart",
-        /^n2, joining/,
+        /^n2, starting/,
       ]] as const
     ) {
       await playground.node("n2").focus();
