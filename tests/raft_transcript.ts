@@ -77,12 +77,16 @@ class Transcript {
   /** Members that can't send or receive messages. */
   readonly #isolated: Set<Member> = new Set();
   #lines: string[] = [];
+  #plainElections = false;
 
   run(command: string): string {
     this.#lines = [];
     const [name, ...args] = command.split(" ") as [string, ...string[]];
     const id = memberOf(args[0] ?? "");
     switch (name) {
+      case "plain": // later members have plain elections
+        this.#plainElections = true;
+        break;
       case "lead": // creates a cluster of these members, led by the first one
         this.#members = args.map(memberOf);
         for (const member of this.#members) this.#add(member);
@@ -200,6 +204,7 @@ class Transcript {
       heartbeatTicks: 1,
       random: () => 0.5,
       maxMessageSize: 40,
+      plainElections: this.#plainElections,
     });
     this.#rafts.set(id, raft);
     this.#machines.set(id, []);

@@ -135,6 +135,7 @@ export class JournaledRaft {
       electionTicks: Math.max(2, Math.ceil(electionTimeoutMs / heartbeatMs)),
       heartbeatTicks: 1,
       random,
+      plainElections: this.#settings.plainElections,
       maxMessageSize: charsPerMessage(this.#node, maxMessageSize),
     });
     this.#onStart(raft, members);

@@ -60,6 +60,15 @@ export interface ReplicaOptions {
    */
   maxMessageSize?: number | undefined;
   /**
+   * Whether elections follow figure 2 of Raft's paper: there are no pre-votes, and
+   * a leader only steps down when it learns of a later term. This is for teaching.
+   * A node that was cut off deposes the leader when it returns, and a leader that is
+   * cut off keeps all requests in memory until then.
+   *
+   * @default {false}
+   */
+  plainElections?: boolean | undefined;
+  /**
    * The node's journal, or a function that opens it by node id, such as
    * `journalsIn` of `@gyre/node/journal` returns. A restarted node continues with
    * the state in its journal. Each node needs its own journal, and each cluster
@@ -73,6 +82,8 @@ export interface ReplicaOptions {
 /** The values of all options. */
 export interface ReplicaSettings
   extends Record<keyof typeof REPLICA_DEFAULTS, number> {
+  /** Whether elections follow figure 2 of Raft's paper. */
+  plainElections: boolean;
   /** Opens the node's journal. */
   journal: ((nodeId: string) => Journal) | undefined;
 }
@@ -82,7 +93,7 @@ export interface ReplicaSettings
  *
  * @param options The options.
  * @throws {RangeError} A number is out of range.
- * @throws {TypeError} An option is unknown, or `journal` has a wrong type.
+ * @throws {TypeError} An option is unknown, or has a wrong type.
  */
 export function replicaSettings(options: ReplicaOptions): ReplicaSettings {
   const {
@@ -92,8 +103,14 @@ export function replicaSettings(options: ReplicaOptions): ReplicaSettings {
     unavailableAfterMs = REPLICA_DEFAULTS.unavailableAfterMs,
     compactAfter = REPLICA_DEFAULTS.compactAfter,
     maxMessageSize = REPLICA_DEFAULTS.maxMessageSize,
+    plainElections = false,
     journal,
   } = options;
+  if (typeof plainElections !== "boolean") {
+    throw new TypeError(
+      `'plainElections' must be true or false, got ${show(plainElections)}`,
+    );
+  }
   checkDuration(electionTimeoutMs, "electionTimeoutMs");
   checkDuration(heartbeatMs, "heartbeatMs");
   checkDuration(requestTimeoutMs, "requestTimeoutMs");
@@ -109,6 +126,7 @@ export function replicaSettings(options: ReplicaOptions): ReplicaSettings {
     unavailableAfterMs,
     compactAfter,
     maxMessageSize,
+    plainElections,
     journal: journalOpener(journal),
   };
   checkNames(options, settings, "a Replica");

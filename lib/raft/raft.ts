@@ -74,6 +74,12 @@ export interface RaftOptions {
    * @default {16}
    */
   maxInFlight?: number;
+  /**
+   * Whether elections follow figure 2, without the additions of the thesis.
+   *
+   * @default {false}
+   */
+  plainElections?: boolean;
 }
 
 /** The output of {@linkcode Raft.ready}. */
@@ -151,6 +157,7 @@ export class Raft {
     this.#options = {
       maxMessageSize: REPLICA_DEFAULTS.maxMessageSize,
       maxInFlight: MAX_IN_FLIGHT,
+      plainElections: false,
       ...options,
     };
     const { members, stored } = options;
@@ -256,7 +263,8 @@ export class Raft {
     if (this.#role === "leader") this.#tickLeader();
     else if (this.#electionElapsed >= this.#electionTimeout) {
       if (!this.#log.members.includes(this.id)) return;
-      this.#campaign({ preVote: true, transfer: false });
+      const preVote = !this.#options.plainElections;
+      this.#campaign({ preVote, transfer: false });
     } else if (
       this.#role !== "follower" &&
       this.#electionElapsed % this.#options.heartbeatTicks === 0
@@ -394,7 +402,8 @@ export class Raft {
       if (message.type === "requestVote") {
         // A member that hears from its leader does not help to replace
         // it (§4.2.3 of the thesis).
-        if (this.#hearsLeader && !message.transfer) return;
+        const mayIgnore = !message.transfer && !this.#options.plainElections;
+        if (mayIgnore && this.#hearsLeader) return;
         if (!message.preVote) this.#becomeFollower(message.term);
       } else if (!isPreVoteGranted(message)) {
         this.#becomeFollower(message.term); // §5.1
@@ -448,7 +457,8 @@ export class Raft {
       this.#votedFor = undefined;
       this.#leaderCommit = 0;
     }
-    if (this.#role === "leader") {
+    const hasLed = this.#role === "leader";
+    if (hasLed) {
       this.#progress = new Map();
       this.#transferee = undefined;
       this.#reads = [];
@@ -456,6 +466,9 @@ export class Raft {
     }
     this.#role = "follower";
     this.#leader = leader;
+    // Without pre-votes, a candidate that can't win would delay the others
+    // with each of its terms.
+    if (this.#options.plainElections && !hasLed && leader === undefined) return;
     this.#resetElectionTimer();
   }
 
@@ -562,6 +575,7 @@ export class Raft {
       if (this.#role === "candidate") this.#becomeLeader();
       else this.#campaign({ preVote: false, transfer: false });
     } else if (
+      !this.#options.plainElections &&
       this.#hasMajority((member) => this.#votes.get(member) === false)
     ) this.#becomeFollower(this.#currentTerm);
   }
@@ -754,6 +768,7 @@ export class Raft {
     if (this.#electionElapsed >= this.#options.electionTicks) {
       this.#electionElapsed = 0;
       if (
+        !this.#options.plainElections &&
         !this.#hasMajority((member) =>
           member === this.id || this.#progress.get(member)!.active
         )

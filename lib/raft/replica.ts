@@ -92,7 +92,7 @@ export class Replica<Command, Query> {
    * @param machine The state machine, in the same initial state on all nodes.
    * @param options Timeouts, limits and the journal.
    * @throws {RangeError} An option is out of range.
-   * @throws {TypeError} An option is unknown, or `journal` has a wrong type.
+   * @throws {TypeError} An option is unknown, or has a wrong type.
    */
   constructor(
     node: AnyNode,
