@@ -1,4 +1,5 @@
 /** The data of one animation frame, which the worker sends to the page. */
+import type { ReplicaSnapshot } from "../lib/sim/scenarios/replica_snapshot.ts";
 
 /** A message in flight. */
 export interface Flying {
@@ -106,6 +107,15 @@ export interface NodeView {
   shown: string | undefined;
   /** Whether its code shows that something is wrong. */
   alert: boolean;
+  /** More of its state, if it is one of Gyre's Raft replicas. */
+  replica?:
+    | Pick<
+      ReplicaSnapshot,
+      "votedFor" | "lastIndex" | "commitIndex" | "followers"
+    >
+    | undefined;
+  /** The number of messages that have arrived, and that it hasn't read yet. */
+  unread?: number;
 }
 
 /** A client that waits for a reply. */

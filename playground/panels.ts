@@ -73,9 +73,16 @@ export interface NodeLog extends Omit<ReplicaSnapshot, "entries" | "role"> {
 
 /** The number of pending callbacks over time. */
 export interface Chart {
-  /** The sum over all nodes at each time. */
-  points: readonly (readonly [atMs: number, pending: number])[];
+  curves: readonly Curve[];
+  /** The highest number. */
   most: number;
+}
+
+/** A line of the chart. */
+export interface Curve {
+  /** `undefined` for the sum over all nodes. */
+  node: string | undefined;
+  points: readonly (readonly [atMs: number, pending: number])[];
 }
 
 /** A fault that the run has reached. */

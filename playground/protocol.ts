@@ -46,8 +46,8 @@ export interface Session {
    * @param isDecision Whether to go on until a Raft node has another role, term, number of votes or log.
    */
   step(isDecision?: boolean): Promise<Frame>;
-  /** Goes to the event before, usually one step back. */
-  back(): Promise<Frame>;
+  /** Goes to the event before, usually one step back, or to the decision before. */
+  back(isDecision?: boolean): Promise<Frame>;
   /** Makes an intervention at the current time. */
   intervene(action: InterventionAction): Promise<Intervened>;
   /** Returns the contents of the panels. */

@@ -13,14 +13,18 @@ import { raftStepText } from "../playground/worker/raft_step.ts";
 import { SimulatedSession } from "../playground/worker/session.ts";
 
 /** Makes a change every 2 s from 800 ms, and goes to some time after the last one. */
-async function changed(ms: number, actions: InterventionAction[]) {
+async function changed(
+  ms: number,
+  actions: InterventionAction[],
+  run = OPENING,
+) {
   const interventions = actions.map((one, i): Intervention => ({
     atMs: 800 + 2000 * i,
     ...one,
   }));
   const session = new SimulatedSession(() => {});
   const frame = await session.load(
-    { ...OPENING, options: { ...OPENING.options, interventions } },
+    { ...run, options: { ...run.options, interventions } },
     { atMs: interventions.at(-1)!.atMs! + ms },
     undefined,
   );
@@ -33,6 +37,7 @@ async function after(ms: number, ...actions: InterventionAction[]) {
 }
 
 const NODES = ["n0", "n1", "n2", "n3", "n4"];
+const PAPER = { ...OPENING, hasPlainElections: true };
 const CRASH = { kind: "crash", node: "n0" } as const;
 const CONNECT = { kind: "partition", groups: [NODES] } as const;
 const cutOff = (node: string): InterventionAction => ({
@@ -278,4 +283,51 @@ Deno.test("a node with a disk starts again, instead of joining, and a refused vo
     textWith("n1"),
     "n1 says no to n4: it has voted for itself in term 2.",
   );
+});
+
+Deno.test("going back from decision to decision passes the same steps as going on", async () => {
+  const { session } = await changed(0, [CRASH]);
+  const onwards = [];
+  while (onwards.length < 15) {
+    const { step, decision } = await session.step(true);
+    onwards.push({ step, decision });
+  }
+  for (const expected of onwards.slice(0, -1).toReversed()) {
+    const { step, decision } = await session.back(true);
+    assertEquals({ step, decision }, expected);
+  }
+});
+
+Deno.test("with the paper's elections, a node that was cut off deposes the leader, and loses with its old log", async () => {
+  const { session, frame, interventions } = await changed(-1, [
+    cutOff("n1"),
+    CONNECT,
+  ], PAPER);
+  assertEquals(leadershipIn(frame, interventions.slice(0, 1), true), {
+    step: "majority",
+    leader: "n0",
+    lost: undefined,
+    ahead: ["n1"],
+  });
+  const said: string[] = [];
+  const states = new Set<string | undefined>();
+  while (!said.at(-1)?.includes("has a majority")) {
+    const frame = await session.step(true);
+    said.push(frame.decision!);
+    states.add(leadershipIn(frame, interventions, true)?.step);
+  }
+  assert(states.has("deposed"), [...states].join());
+  assert(
+    said.some((one) => /n0.* learns of term \d, and stops/.test(one)),
+    `${said}`,
+  );
+  assert(
+    said.some((one) => one.includes("the log of n1 is older.")),
+    `${said}`,
+  );
+  assert(
+    said.some((one) => one.includes("ring has run out: it begins term")),
+    `${said}`,
+  );
+  assert(!said.at(-1)!.startsWith("n1"));
 });

@@ -163,7 +163,10 @@ Deno.test("recorder: returns the recorded state after a step back, and the new o
   await playback.goTo({ atMs: 1500 });
   const then = look();
   assert(then.messages.all > 10 && then.types.length > 1);
-  assertEquals(then.chart.points.at(-1)![1], pending(playback));
+  const lastOf = ({ chart: { curves } }: typeof then) =>
+    curves.reduce((sum, { points }) => sum + points.at(-1)![1], 0);
+  assertEquals(lastOf(then), pending(playback));
+  assertEquals(then.chart.curves.map(({ node }) => node), ["n0", "n1", "n2"]);
   await playback.goTo({ atMs: 6000 });
   const later = look();
   assert(later.messages.all > then.messages.all);
@@ -180,7 +183,7 @@ Deno.test("recorder: returns the recorded state after a step back, and the new o
   assertEquals(rows.map(({ m }) => m), [message]);
   assertEquals(recorder.message(events, 1_000_000), undefined);
   await playback.goTo({ atMs: 6000 });
-  assertEquals(look().chart.points.at(-1)![1], pending(playback));
+  assertEquals(lastOf(look()), pending(playback));
 });
 
 Deno.test("recorder: a diagram of the last events includes older pending RPCs, messages and crashes", async () => {

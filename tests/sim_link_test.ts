@@ -39,6 +39,7 @@ const RUN: LinkedRun = {
   leavesOut: true,
   isCalm: true,
   hasDisks: true,
+  hasPlainElections: true,
 };
 
 /** Creates a link with any JSON text, also an invalid one. */
@@ -72,6 +73,7 @@ Deno.test("link: decodeLink returns the encoded run, and needs no URL escapes", 
     leavesOut: fc.boolean(),
     isCalm: fc.boolean(),
     hasDisks: fc.boolean(),
+    hasPlainElections: fc.boolean(),
     source: text,
   }, { requiredKeys: ["workload", "options"] });
   await fc.assert(fc.asyncProperty(runs, async (run) => {

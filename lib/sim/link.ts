@@ -62,6 +62,12 @@ export interface LinkedRun {
    */
   hasDisks?: boolean;
   /**
+   * Whether calm Raft replicas have the option `plainElections`.
+   *
+   * @default {false}
+   */
+  hasPlainElections?: boolean;
+  /**
    * The source code of a node, used instead of the workload's own node.
    *
    * @default none
@@ -80,6 +86,7 @@ const FIELDS: Names<LinkedRun> = {
   leavesOut: true,
   isCalm: true,
   hasDisks: true,
+  hasPlainElections: true,
   source: true,
 };
 

@@ -1,6 +1,12 @@
 /** Keyboard shortcuts of the page. */
 import { drawer, menuOpen, select, selected } from "./model.ts";
-import { back, step, stepToDecision, togglePlay } from "./run.ts";
+import {
+  back,
+  backToDecision,
+  step,
+  stepToDecision,
+  togglePlay,
+} from "./run.ts";
 
 /** Elements that take text. */
 const TAKES_TEXT =
@@ -36,6 +42,7 @@ export function listenToKeys(): void {
     if (target instanceof Element && target.matches(key.except)) return;
     event.preventDefault();
     if (event.key === "ArrowRight" && event.shiftKey) stepToDecision();
+    else if (event.key === "ArrowLeft" && event.shiftKey) backToDecision();
     else if (event.key !== " " || !event.repeat) key.does();
   }, { capture: true });
   // Buttons are pressed when Space is released.

@@ -25,7 +25,15 @@ export type Stuck =
 export type Leadership =
   | Stuck
   /** The change has cut lines or stopped a follower, but the leader stays. */
-  | { step: "majority"; leader: string; lost: Loss | undefined }
+  | {
+    step: "majority";
+    leader: string;
+    lost: Loss | undefined;
+    /** The nodes that have begun later terms, of which the leader can't hear. */
+    ahead?: readonly string[];
+  }
+  /** A node has come back with a later term, which has ended that of a leader who is well. */
+  | { step: "deposed"; leader: string }
   | {
     step: "election";
     /** The old leader, unless it is well. */
@@ -96,6 +104,11 @@ export function leadershipIn(
   if (latest === undefined) return undefined;
   const { node: leader, term, atMs } = latest;
   const lost = lossOf(leader, at);
+  const { term: itsTerm = 0 } = at.nodes.find(({ id }) => id === leader)!;
+  const isBack = awaySince(changes) !== undefined && atMs < (last.atMs ?? 0);
+  if (lost === undefined && itsTerm > term && isBack) {
+    return { step: "deposed", leader };
+  }
   if (lost !== undefined || leaderIn(there)?.id !== leader) {
     const withRole = (wanted: string) =>
       there.nodes.filter(({ role, state }) =>
@@ -119,7 +132,15 @@ export function leadershipIn(
     ? lossOf(last.node, at)
     : undefined;
   if (follower !== undefined || at.cuts.length > 0) {
-    return { step: "majority", leader, lost: follower };
+    const ahead = at.nodes.filter((node) =>
+      node.state === "up" && (node.term ?? 0) > term
+    ).map(({ id }) => id);
+    return {
+      step: "majority",
+      leader,
+      lost: follower,
+      ...ahead.length > 0 && { ahead },
+    };
   }
   const awayMs = awaySince(changes);
   if (awayMs === undefined) return undefined;

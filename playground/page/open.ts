@@ -14,7 +14,8 @@ import {
   violations,
 } from "./model.ts";
 import { isStored, openSource, ranId } from "./files.ts";
-import { begin, goToFirstViolation, seek, showCause } from "./run.ts";
+import { showCause } from "./causes.ts";
+import { begin, goToFirstViolation, seek } from "./run.ts";
 import { reducesMotion } from "./theme.ts";
 import { keepView, viewBefore } from "./view.ts";
 

@@ -1,7 +1,7 @@
 /** Moves nodes between the groups of a partition. */
 import { groups, moved } from "../views/groups.ts";
 import { words } from "./model.ts";
-import { intervene } from "./run.ts";
+import { intervene } from "./intervene.ts";
 
 /**
  * Moves a node to another group. Links inside a group stay cut if the user has cut

@@ -1,21 +1,16 @@
 /** Controls the run: the worker simulates, and the page shows its frames. */
-import type {
-  Intervention,
-  InterventionAction,
-  LinkedRun,
-} from "../../lib/sim/mod.ts";
+import type { Intervention, LinkedRun } from "../../lib/sim/mod.ts";
 import type { Failure } from "../failure.ts";
 import type { Frame } from "../frame.ts";
 import type { MessageDetails } from "../panels.ts";
 import { type Point, pointOf } from "../protocol.ts";
-import { activeUntil, isReplicated } from "../runs.ts";
+import { isReplicated } from "../runs.ts";
 import { urlOf } from "./code.ts";
 import { scriptOf } from "./editor_module.ts";
 import { endOf } from "./end_text.ts";
 import { withInterventions, writeAddress, writeAddressSoon } from "./links.ts";
 import {
   busy,
-  changesUntil,
   codeError,
   details,
   diagramClients,
@@ -23,7 +18,6 @@ import {
   filter,
   frame,
   interventions,
-  isReplaced,
   ms,
   type Notice,
   notice,
@@ -32,7 +26,6 @@ import {
   playing,
   reachedMs,
   recipe,
-  select,
   selected,
   settings,
   shownMs,
@@ -40,7 +33,6 @@ import {
   speed,
   tab,
   violations,
-  withoutChange,
   words,
 } from "./model.ts";
 import { Remote, ReplacedError, SessionError, StuckError } from "./remote.ts";
@@ -56,7 +48,8 @@ const CHECK_MS = 2000;
 /** The time that is added to a run when it continues after its end, in ms. */
 const EXTENSION_MS = 30_000;
 
-const remote = new Remote(urlOf("worker-code"));
+/** The worker. */
+export const remote = new Remote(urlOf("worker-code"));
 /** Whether a call that advances the simulation is pending. */
 let advancing = false;
 let advancedAt = 0;
@@ -71,8 +64,14 @@ let preparing = false;
 /** The last error in the user's code that has paused the run. */
 let lastError = "";
 
+/** Returns a function that tells whether no other run has started since. */
+export function currentRun(): () => boolean {
+  const mine = run;
+  return () => mine === run;
+}
+
 /** Shows a frame. */
-function show(next: Frame, when: "now" | "soon"): void {
+export function show(next: Frame, when: "now" | "soon"): void {
   const at = playing.value ? when : "now"; // the last frame after a pause
   frame.value = next;
   reachedMs.value = Math.max(reachedMs.value, next.nowMs);
@@ -92,7 +91,8 @@ function show(next: Frame, when: "now" | "soon"): void {
   if (broke !== undefined) {
     playing.value = false;
     words.value = next;
-    notice.value = noticeOf(broke);
+    // An error in the code that has just paused the run explains more.
+    if (!isAboutCode(notice.value)) notice.value = noticeOf(broke);
     diagramClients.value = true; // checks are about the clients' answers
   } else if (next.ended && playing.value) {
     playing.value = false;
@@ -113,7 +113,7 @@ function hasOtherRoles({ nodes }: Frame): boolean {
 }
 
 /** Shows an error of the worker. */
-async function failed(error: unknown): Promise<void> {
+export async function failed(error: unknown): Promise<void> {
   playing.value = false;
   busy.value = false;
   if (error instanceof StuckError) return await recover();
@@ -126,6 +126,10 @@ async function failed(error: unknown): Promise<void> {
 
 /** The message about the latest error in the user's code. */
 let codeNotice: Notice | undefined;
+
+function isAboutCode(said: Notice | undefined): boolean {
+  return said !== undefined && said === codeNotice;
+}
 
 function showCodeError(error: Failure): void {
   codeError.value = error;
@@ -181,7 +185,7 @@ let loading: Promise<Frame | undefined> | undefined;
  *
  * @returns Whether there is a run.
  */
-async function isLoaded(): Promise<boolean> {
+export async function isLoaded(): Promise<boolean> {
   await loading;
   return loading === undefined || frame.value !== undefined;
 }
@@ -332,6 +336,13 @@ export function release(): void {
   if (isHeld) togglePlay();
 }
 
+/** Stops the run for a change. Returns whether it should play again afterwards. */
+export function interrupt(): boolean {
+  const wasPlaying = playing.value || isHeld;
+  playing.value = isHeld = false;
+  return wasPlaying;
+}
+
 /** Makes the run longer, so that it can continue and be changed. */
 export async function extend(): Promise<void> {
   const atMs = frame.value?.nowMs ?? 0;
@@ -374,13 +385,22 @@ function explainStep(): void {
 }
 
 /** Pauses, and goes one step back. */
-export async function back(): Promise<void> {
+export function back(): Promise<void> {
+  return backward(false);
+}
+
+/** Pauses, and goes back to the last decision of a node of Gyre's Raft. */
+export function backToDecision(): Promise<void> {
+  return backward(isReplicated(recipe.value));
+}
+
+async function backward(isDecision: boolean): Promise<void> {
   isHeld = false;
   if (!await isLoaded()) return;
   await seeking; // it may be on its way to an earlier time
   playing.value = false;
   notice.value = undefined;
-  await framed(remote.call("back"));
+  await framed(remote.call("back", isDecision));
   explainStep();
 }
 
@@ -408,127 +428,6 @@ async function seekAll(): Promise<void> {
   seeking = undefined;
   soughtMs.value = undefined;
   explainStep();
-}
-
-/** Returns to a violation, with its message. */
-export async function goToViolation(event: number): Promise<void> {
-  const found = violations.value.find((one) => one.event === event);
-  if (found === undefined) return;
-  await seek({ atMs: found.atMs });
-  notice.value = noticeOf(found);
-}
-
-/** Goes to the message that shows a violation while it is on its way, and selects it. With `isLost`, it is the lost message behind it. */
-export async function showCause(event: number, isLost = false): Promise<void> {
-  await goToViolation(event);
-  const said = notice.value;
-  const atMs = violations.value.find((one) => one.event === event)?.seenMs;
-  if (atMs !== undefined) {
-    await seek({ atMs });
-    notice.value = said;
-    return;
-  }
-  const mine = run;
-  const cause = await remote.call("cause", event, isLost);
-  if (mine !== run) return;
-  if (cause === undefined) {
-    tab.value = "log"; // no message shows it
-    await refreshPanels();
-    return;
-  }
-  tab.value = "messages";
-  await goToMessage(cause);
-  notice.value = said;
-}
-
-/** Goes to a time at which a message is on its way, or is lost, and selects it. */
-export function goToMessage(
-  { m, atMs, endedMs = atMs, fate }: MessageDetails,
-): Promise<void> {
-  select({ kind: "message", m });
-  return seek({ atMs: fate === "lost" ? endedMs : (atMs + endedMs) / 2 });
-}
-
-/**
- * Makes an intervention at the current time.
- *
- * @param action The intervention.
- * @param isTry Whether to ignore that it is not possible any more.
- * @returns Whether it was possible.
- */
-export async function intervene(
-  action: InterventionAction,
-  isTry = false,
-): Promise<boolean> {
-  const wasPlaying = playing.value || isHeld;
-  playing.value = isHeld = false;
-  if (!await isLoaded()) return false;
-  if ((frame.value?.nowMs ?? 0) >= activeUntil(recipe.value.options)) {
-    await extend();
-  }
-  const mine = run;
-  try {
-    const made = await remote.call("intervene", action);
-    if (mine !== run) return false;
-    const { frame: next } = made;
-    violations.value = violations.value.filter(({ atMs }) =>
-      atMs <= next.nowMs
-    );
-    reachedMs.value = next.nowMs;
-    const [before, last] = made.interventions.filter(({ atMs = 0 }) =>
-      atMs <= next.nowMs
-    ).slice(-2);
-    // They are one change in the list, so they are undone together.
-    if (earlier.value.length === 0 || !isReplaced(before!, last)) {
-      earlier.value = [...earlier.value, interventions.value];
-    }
-    interventions.value = made.interventions;
-    show(next, "now");
-    playing.value = wasPlaying && !next.ended;
-    return true;
-  } catch (error) {
-    if (mine !== run) return false;
-    if (!(error instanceof SessionError)) await failed(error);
-    else if (!isTry) notice.value = { tone: "bad", text: error.message };
-    playing.value = wasPlaying;
-    return false;
-  }
-}
-
-/**
- * Replaces all interventions, returns to the current time, and goes on if the run was playing.
- *
- * @returns Whether they are possible. If not, the run stays as it was.
- */
-export async function changeInterventions(
-  next: readonly Intervention[],
-): Promise<boolean> {
-  const wasPlaying = playing.value;
-  playing.value = false;
-  const before = interventions.value;
-  const [known, reached] = [violations.value, reachedMs.value];
-  // Steps may have changed, so it returns to the time.
-  const made = await load({ atMs: frame.value?.nowMs ?? 0 }, next);
-  if (made === undefined) {
-    violations.value = known;
-    reachedMs.value = reached;
-    await writeAddress(interventions.value);
-  } else {
-    earlier.value = [...earlier.value, before];
-    if (wasPlaying && notice.value === undefined) playing.value = true;
-  }
-  return made !== undefined;
-}
-
-/** Undoes what the user did last to the interventions, or the last one before a reload. */
-export async function undo(): Promise<void> {
-  const all = earlier.value;
-  const done = interventions.value;
-  const last = done.lastIndexOf(changesUntil(frame.value?.nowMs ?? 0).at(-1)!);
-  if (!await changeInterventions(all.at(-1) ?? withoutChange(done, last))) {
-    return;
-  }
-  earlier.value = all.slice(0, -1);
 }
 
 /** Returns the hash of the whole run. */
@@ -615,8 +514,7 @@ async function findBreak(): Promise<void> {
   // How far the run was past it depends on the machine.
   if (found !== undefined) reachedMs.value = found.nowMs;
   // An error in the code explains the wrong answer.
-  const isExplained = before !== undefined && before === codeNotice;
-  if (notice.value === search || isExplained) notice.value = before;
+  if (notice.value === search || isAboutCode(before)) notice.value = before;
   else codeError.value = undefined; // the run has got stuck later
   if (opened === undefined) return;
   await seek(pointOf(opened));

@@ -17,7 +17,8 @@ import {
   withoutChange,
   words,
 } from "../page/model.ts";
-import { changeInterventions, seek, undo, wholeHash } from "../page/run.ts";
+import { changeInterventions, undo } from "../page/intervene.ts";
+import { seek, wholeHash } from "../page/run.ts";
 import { activeUntil } from "../runs.ts";
 import { EditChange } from "./edit_change.tsx";
 import { unbroken } from "./unbroken.ts";

@@ -1,6 +1,6 @@
 /** The number of pending requests over time. */
 import type { Frame } from "../frame.ts";
-import type { Chart as ChartData } from "../panels.ts";
+import type { Chart as ChartData, Curve } from "../panels.ts";
 import { ms } from "../page/model.ts";
 
 const SIZE = {
@@ -13,7 +13,7 @@ const SIZE = {
 };
 
 export function Chart(
-  { chart: { points, most }, at: { nowMs, nodes } }: {
+  { chart: { curves, most }, at: { nowMs } }: {
     chart: ChartData;
     at: Frame;
   },
@@ -25,19 +25,25 @@ export function Chart(
     left + (width - left - right) * atMs / Math.max(1, nowMs);
   const y = (count: number) =>
     height - bottom - (height - top - bottom) * count / high;
-  const line = points.map(([atMs, count], i) =>
-    i === 0 ? `M${x(atMs)} ${y(count)}` : `H${x(atMs)}V${y(count)}`
-  ).join("");
-  const now = nodes.reduce((sum, { pending }) => sum + pending, 0);
+  const lineOf = ({ points }: Curve) =>
+    points.map(([atMs, count], i) =>
+      i === 0 ? `M${x(atMs)} ${y(count)}` : `H${x(atMs)}V${y(count)}`
+    ).join("");
+  const textOf = ({ points, node = "all nodes" }: Curve) =>
+    `${points.at(-1)![1]} at ${node}`;
+  const peakOf = ({ points }: Curve) => Math.max(...points.map(([, n]) => n));
+  const highest = curves.find((curve) => peakOf(curve) === most)!;
+  const others = curves.filter((curve) => curve !== highest);
   return (
     <figure class="chart">
       <figcaption>
-        Waiting requests of all nodes together: {now}
+        Waiting requests: <b>{textOf(highest)}</b>
+        {others.map((curve) => `, ${textOf(curve)}`)}
       </figcaption>
       <svg
         viewBox={`0 0 ${width} ${height}`}
         role="img"
-        aria-label={`${now} now, ${most} at most`}
+        aria-label={`${most} at most`}
       >
         {[0, high].map((count) => (
           <g key={count}>
@@ -51,8 +57,10 @@ export function Chart(
             <text x={left - 5} y={y(count) + 4} text-anchor="end">{count}</text>
           </g>
         ))}
-        <path class="area" d={`${line}V${y(0)}H${x(0)}Z`} />
-        <path class="curve" d={line} />
+        {others.map((curve) => (
+          <path key={curve.node} class="curve other" d={lineOf(curve)} />
+        ))}
+        <path class="curve" d={lineOf(highest)} />
         <text x={left} y={height - 4}>0</text>
         <text x={width - right} y={height - 4} text-anchor="end">
           {ms(nowMs)}

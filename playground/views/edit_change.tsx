@@ -2,7 +2,7 @@
 import { useSignal } from "@preact/signals";
 import type { Intervention } from "../../lib/sim/mod.ts";
 import { interventions } from "../page/model.ts";
-import { changeInterventions } from "../page/run.ts";
+import { changeInterventions } from "../page/intervene.ts";
 
 /** Returns the interventions with another one instead of one of them, in the order of their times. */
 function replaced(number: number, next: Intervention): Intervention[] {

@@ -26,14 +26,8 @@ import {
   tab,
   words,
 } from "../page/model.ts";
-import {
-  begin,
-  changeInterventions,
-  intervene,
-  pause,
-  seek,
-  togglePlay,
-} from "../page/run.ts";
+import { changeInterventions, intervene } from "../page/intervene.ts";
+import { begin, pause, seek, togglePlay } from "../page/run.ts";
 import { activeUntil, ownRun } from "../runs.ts";
 import { unbroken } from "./unbroken.ts";
 import { Legend } from "./legend.tsx";

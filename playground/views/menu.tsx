@@ -14,7 +14,8 @@ import {
   words,
 } from "../page/model.ts";
 import { regroup } from "../page/regroup.ts";
-import { hold, intervene, refreshPanels, release } from "../page/run.ts";
+import { intervene } from "../page/intervene.ts";
+import { hold, refreshPanels, release } from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
 import { useFocusInside } from "./focus.ts";
 import { GROUP_NAMES, groups, MOST_GROUPS } from "./groups.ts";

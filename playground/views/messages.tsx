@@ -9,7 +9,8 @@ import {
   selected,
   words,
 } from "../page/model.ts";
-import { goToMessage, lookUpSelected, refreshPanels } from "../page/run.ts";
+import { goToMessage } from "../page/causes.ts";
+import { lookUpSelected, refreshPanels } from "../page/run.ts";
 import { RaftMessages } from "./raft_messages.tsx";
 
 export function Messages() {

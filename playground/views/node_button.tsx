@@ -114,13 +114,15 @@ interface Label {
 
 /** Returns the texts below a node. */
 function labelsOf(node: NodeView): Label[] {
-  const { id, state, rate, wallAheadMs, role, term, shown } = node;
+  const { id, state, rate, wallAheadMs, role, term, shown, unread = 0 } = node;
   const isWrong = warnings.value.some((one) => one.id === id);
   const labels: Label[] = [];
   const add = (text: string, kind: Label["kind"] = "plain") =>
     labels.push({ text, kind });
   if (state === "down") add("down", "bad");
-  else if (state !== "up") add(state);
+  else if (state !== "up") {
+    add(unread > 0 ? `${state}: ${unread} unread` : state);
+  }
   const { nodeRadius, ringRoom, places, width } = layout.value;
   const { x } = places.get(id)!;
   const isNarrow = nodeRadius + ringRoom < TERM_ROOM;

@@ -2,8 +2,9 @@
 import { useRef } from "preact/hooks";
 import type { Frame, NodeView } from "../frame.ts";
 import { ms, recipe } from "../page/model.ts";
-import { intervene } from "../page/run.ts";
+import { intervene } from "../page/intervene.ts";
 import { isReplicated } from "../runs.ts";
+import { Followers, ReplicaFacts } from "./replica_facts.tsx";
 import { SendForm } from "./send_form.tsx";
 
 /** The maximum number of pending requests to list. */
@@ -21,6 +22,7 @@ export function NodeDetails({ node, at }: { node: NodeView; at: Frame }) {
             <dd class="mono">{shown}</dd>
           </>
         )}
+        <ReplicaFacts node={node} />
         {!isReplicated(recipe.value) && (
           <>
             <dt>Requests to nodes</dt>
@@ -46,6 +48,7 @@ export function NodeDetails({ node, at }: { node: NodeView; at: Frame }) {
       <Clocks node={node} />
       {/* Last, because its length changes while time runs. */}
       <dl class="facts">
+        <Followers node={node} />
         {waiting.slice(0, MOST).flatMap(({ id, dest, untilMs }) => [
           <dt key={`to ${id}`}>Request to {dest}</dt>,
           <dd key={id}>times out in {ms(Math.max(0, untilMs - at.nowMs))}</dd>,

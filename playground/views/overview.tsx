@@ -8,6 +8,7 @@ import { Changes } from "./changes.tsx";
 import { Chart } from "./chart.tsx";
 import { GROUP_NAMES, groupOf, groups } from "./groups.ts";
 import { NodeDetails } from "./node_details.tsx";
+import { RaftRules } from "./raft_rules.tsx";
 import { Result } from "./result.tsx";
 
 export function Overview({ at }: { at: Frame }) {
@@ -22,6 +23,7 @@ export function Overview({ at }: { at: Frame }) {
       <Nodes at={at} />
       {node && <NodeDetails node={node} at={at} key={node.id} />}
       <Changes />
+      <RaftRules />
       {!node && isOpening.value && <About />}
       {!node && chart && chart.most > 0 && <Chart chart={chart} at={at} />}
     </div>
@@ -48,13 +50,6 @@ function About() {
         Under “Code”, you can write your own, also for Fly.io’s “Gossip Glomers”
         exercises.
       </p>
-      <details>
-        <summary>For those who know Raft’s paper</summary>
-        These nodes have two common additions. A node first holds a trial vote,
-        as a pre-candidate (PreVote). And a leader steps down if most nodes stop
-        answering it (CheckQuorum). Any node takes requests, and passes them on
-        until a leader answers.
-      </details>
     </section>
   );
 }

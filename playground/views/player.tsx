@@ -13,7 +13,14 @@ import {
   words,
 } from "../page/model.ts";
 import { writeAddressSoon } from "../page/links.ts";
-import { back, seek, step, stepToDecision, togglePlay } from "../page/run.ts";
+import {
+  back,
+  backToDecision,
+  seek,
+  step,
+  stepToDecision,
+  togglePlay,
+} from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
 import { BACK, PAUSE, PLAY, START, STEP } from "./icons.tsx";
 import { TimeLine } from "./time_line.tsx";
@@ -74,15 +81,27 @@ export function Player() {
           {STEP}
         </button>
         {isReplicated(recipe.value) && (
-          <button
-            type="button"
-            class="button decision"
-            title="Skips to the next timeout, vote or change of a log (Shift+→)"
-            disabled={at === undefined || at.ended}
-            onClick={stepToDecision}
-          >
-            Next decision
-          </button>
+          <>
+            <button
+              type="button"
+              class="button decision"
+              aria-label="Previous decision"
+              title="Goes back to the last timeout, vote or change of a log (Shift+←)"
+              disabled={atStart}
+              onClick={backToDecision}
+            >
+              Previous
+            </button>
+            <button
+              type="button"
+              class="button decision"
+              title="Skips to the next timeout, vote or change of a log (Shift+→)"
+              disabled={at === undefined || at.ended}
+              onClick={stepToDecision}
+            >
+              Next decision
+            </button>
+          </>
         )}
       </div>
       <select

@@ -14,12 +14,8 @@ import {
   words,
 } from "../page/model.ts";
 import { closedFor, firstLeader, type Opening } from "../page/opening.ts";
-import {
-  changeInterventions,
-  intervene,
-  seek,
-  togglePlay,
-} from "../page/run.ts";
+import { changeInterventions, intervene } from "../page/intervene.ts";
+import { seek, togglePlay } from "../page/run.ts";
 import { newClient } from "../lessons/lesson.ts";
 import { newValue } from "./requests.ts";
 import { Do, NextLesson, nextLesson } from "./do.tsx";
@@ -59,7 +55,24 @@ export function RaftStory({ at }: { at: Opening }) {
             : <Crash />}
         </p>
       );
+    case "deposed":
+      return (
+        <p>
+          A node has come back with a later term, so {at.leader}{" "}
+          has stopped leading. A node whose log is too old can’t win the
+          election. <Play />
+        </p>
+      );
     case "majority":
+      if (at.ahead !== undefined) {
+        return (
+          <p>
+            {at.leader} still leads most nodes. {listed(at.ahead)}{" "}
+            can’t hear it, and {at.ahead.length === 1 ? "starts" : "start"}{" "}
+            one election after another, each in a new term. <Connect />
+          </p>
+        );
+      }
       return (
         <p>
           {at.lost && `${at.lost.node} is ${at.lost.how}. `}

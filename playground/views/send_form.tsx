@@ -10,7 +10,8 @@ import {
   recipe,
   words,
 } from "../page/model.ts";
-import { intervene, togglePlay } from "../page/run.ts";
+import { intervene } from "../page/intervene.ts";
+import { togglePlay } from "../page/run.ts";
 import { Do } from "./do.tsx";
 import { homeOf } from "./layout.ts";
 import { type Field, newValue, requestsOf } from "./requests.ts";

@@ -19,6 +19,7 @@ import { begin, togglePlay } from "../page/run.ts";
 import {
   baseOf,
   OPENING,
+  REPLICATED,
   runOf,
   TEXTBOOK,
   titleOf,
@@ -96,6 +97,9 @@ export function SetupDrawer() {
     await begin({
       ...next,
       ...node === undefined ? TEXTBOOK : { source: node.code },
+      ...node === undefined && REPLICATED.includes(next.workload) &&
+        settings.value.hasPlainElections &&
+        { hasPlainElections: true },
     });
     togglePlay();
   };

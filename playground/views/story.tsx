@@ -21,7 +21,8 @@ import {
 } from "../page/model.ts";
 import { isStuck, opening } from "../page/opening.ts";
 import { hasFinger } from "../page/pointer.ts";
-import { begin, runToEnd, seek, showCause, togglePlay } from "../page/run.ts";
+import { showCause } from "../page/causes.ts";
+import { begin, runToEnd, seek, togglePlay } from "../page/run.ts";
 import { textOf, timeOf } from "./changes.tsx";
 import { Do, NextLesson, nextLesson } from "./do.tsx";
 import { kindsOf } from "./faults.ts";

@@ -8,7 +8,8 @@ import {
   violations,
   words,
 } from "../page/model.ts";
-import { goToViolation, seek } from "../page/run.ts";
+import { goToViolation } from "../page/causes.ts";
+import { seek } from "../page/run.ts";
 import { goTo, textOf, timeOf } from "./changes.tsx";
 
 /** A moment that the time line marks. */

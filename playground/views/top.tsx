@@ -79,7 +79,7 @@ const MOST_FAULTS = 2;
 
 /** Says whose node is running, with which random faults. */
 function Running() {
-  const { workload, source, options } = recipe.value;
+  const { workload, source, options, hasPlainElections } = recipe.value;
   const { nodes = 3 } = options;
   const faults = kindsOf(options);
   const count = nodes === 1 ? "1 node" : `${nodes} nodes`;
@@ -94,7 +94,8 @@ function Running() {
       <span class="soft">
         {ownLesson.value === undefined && `${requests} requests, `}
         {count}
-        {wrong}:
+        {wrong}
+        {hasPlainElections && ", the paper’s elections"}:
       </span>{" "}
       <strong class={source === undefined ? "" : "own"}>{whose}</strong>
     </p>

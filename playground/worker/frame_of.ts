@@ -218,6 +218,7 @@ function nodeView(
       ? stateBefore(incarnation)
       : "starting",
     rate: clockRate,
+    unread: node.unread,
     wallAheadMs: node.wallOffsetMs,
     waiting: inOrder.map(({ id, dest, registeredAtMs, deadlineMs }) => ({
       id,

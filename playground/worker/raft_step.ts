@@ -110,7 +110,12 @@ function voteIn({ node, before, after, got, sent }: Step): string | undefined {
     : `it has voted for ${
       after.votedFor === node ? "itself" : after.votedFor
     } in term ${term}`;
-  return `${node} says no to ${src}: ${why}.`;
+  const learns = !isNewTerm
+    ? ""
+    : before.role === "leader"
+    ? ` It learns of term ${term}, and stops leading.`
+    : ` It moves to term ${term}.`;
+  return `${node} says no to ${src}: ${why}.${learns}`;
 }
 
 /** Describes a change of the role or the term. */
@@ -130,7 +135,10 @@ function roleIn({ node, before, after, sent }: Step): string | undefined {
     return `${node} has a majority, and leads in term ${term}.`;
   }
   if (role === "candidate") {
-    return `${node} begins term ${term}, and votes for itself.`;
+    const who = before.role === "preCandidate"
+      ? node
+      : `${node}’s ring has run out: it`;
+    return `${who} begins term ${term}, and votes for itself.`;
   }
   if (before.role !== "leader") {
     return isNewTerm

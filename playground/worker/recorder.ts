@@ -10,6 +10,7 @@ import type {
   MessageRow,
   PastFault,
 } from "../panels.ts";
+import { chartOf, type PendingChange } from "./chart.ts";
 import { errorOf } from "./error_of.ts";
 import { StoredNumber } from "./stored_number.ts";
 import { beginningOf } from "./text.ts";
@@ -47,8 +48,6 @@ const MOST_LASTING = 200;
 const BODY_SHOWN = 160;
 /** The maximum number of lost messages in a frame. */
 const MOST_LOST = 40;
-/** The maximum number of points in a chart. */
-const POINTS = 240;
 
 /**
  * Reads a trace. When a run goes back, its trace keeps the later lines. Therefore
@@ -80,7 +79,7 @@ export class Recorder {
   #open: Map<string, Lasting> = new Map();
   #faults: Map<number, PastFault> = new Map();
   #pending: Map<string, number> = new Map();
-  #curve: { line: number; atMs: number; pending: number }[] = [];
+  #curve: PendingChange[] = [];
   #total = 0;
 
   /** @param trace The lines of the trace. More may be added. */
@@ -277,29 +276,7 @@ export class Recorder {
   /** Returns the number of pending callbacks over time. */
   chart(lines: number, nowMs: number): Chart {
     this.#readOn();
-    const step = Math.max(1, nowMs / POINTS);
-    const points: [number, number][] = [[0, 0]];
-    let now = 0;
-    let most = 0;
-    for (const { line, atMs, pending } of this.#curve) {
-      if (line >= lines) break;
-      const last = points.at(-1)!;
-      // Keep the highest point of each section, so that no peak is lost, and the last one.
-      if (Math.floor(last[0] / step) === Math.floor(atMs / step)) {
-        last[1] = Math.max(last[1], pending);
-      } else {
-        if (last[1] !== now) {
-          points.push([Math.min(atMs, last[0] + step / 2), now]);
-        }
-        points.push([atMs, pending]);
-      }
-      now = pending;
-      most = Math.max(most, pending);
-    }
-    const last = points.at(-1)!;
-    if (last[1] !== now) points.push([Math.min(nowMs, last[0] + step), now]);
-    points.push([nowMs, now]);
-    return { points, most };
+    return chartOf(this.#curve.filter(({ line }) => line < lines), nowMs);
   }
 
   /**
@@ -458,9 +435,10 @@ export class Recorder {
 
   #change(node: string, by: number, line: number, t: number): void {
     if (by === 0) return;
-    this.#pending.set(node, (this.#pending.get(node) ?? 0) + by);
+    const own = (this.#pending.get(node) ?? 0) + by;
+    this.#pending.set(node, own);
     this.#total += by;
-    this.#curve.push({ line, atMs: t, pending: this.#total });
+    this.#curve.push({ line, atMs: t, node, own, total: this.#total });
   }
 }
 

@@ -34,18 +34,15 @@ import { OwnConsole } from "./own_console.ts";
 import { explainTimeout, requestLine } from "./own_handlers.ts";
 import { CodeFailure, errorText, loadCode, placeIn } from "./own_node.ts";
 import { withoutEntries } from "./processes.ts";
-import { hasDecided, raftStepText } from "./raft_step.ts";
+import { raftStepText } from "./raft_step.ts";
 import { Recorder, ROWS } from "./recorder.ts";
 import { partitionRemark, remarkOn } from "./remark.ts";
 import { diagramOf } from "./run_diagram.ts";
 import { ShownRun } from "./shown_run.ts";
+import { decisionBefore, eventBefore, stepOn } from "./stepping.ts";
 import { NOTHING, stepText } from "./step_text.ts";
 import { verdictsOf } from "./verdicts.ts";
 
-/** The maximum number of steps without an event that a single step passes over. */
-const MOST_SILENT = 100;
-/** The same for steps without a decision. */
-const MOST_UNDECIDED = 500;
 /** The number of operations from which the checker takes long. */
 const LONG_HISTORY = 2000;
 
@@ -182,18 +179,8 @@ export class SimulatedSession implements Session {
   step(isDecision = false): Promise<Frame> {
     return this.#inTurn(async () => {
       const { run } = this.#there;
-      let { state } = run;
-      const from = state;
-      const hasHappened = (to: Snapshot) =>
-        isDecision
-          ? hasDecided(from, to, run.playback.trace)
-          : to.events !== from.events;
-      const last = state.steps + (isDecision ? MOST_UNDECIDED : MOST_SILENT);
-      do {
-        if (isDecision) this.#skipTo(state);
-        await run.goTo({ step: state.steps + 1 });
-        state = run.state;
-      } while (!hasHappened(state) && !state.over && state.steps < last);
+      const before = await stepOn(run, isDecision);
+      if (isDecision) this.#skipTo(before);
       return this.#stepFrame();
     });
   }
@@ -204,11 +191,10 @@ export class SimulatedSession implements Session {
     this.#there.sinceEvents = events;
   }
 
-  back(): Promise<Frame> {
+  back(isDecision = false): Promise<Frame> {
     return this.#inTurn(async () => {
       const { run } = this.#there;
-      let to = Math.max(0, run.state.steps - 1);
-      while (to > 0 && run.isSilent(to)) to--;
+      const to = isDecision ? await decisionBefore(run) : eventBefore(run);
       await run.goTo({ step: to });
       this.#skipTo(run.state);
       return this.#stepFrame();

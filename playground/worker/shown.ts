@@ -19,7 +19,10 @@ interface Drawn {
   timers?: unknown;
 }
 
-type Shown = Pick<NodeView, "role" | "term" | "timers" | "shown" | "alert">;
+type Shown = Pick<
+  NodeView,
+  "role" | "term" | "timers" | "shown" | "alert" | "replica"
+>;
 
 const NOTHING: Shown = {
   role: undefined,
@@ -48,14 +51,15 @@ export function shownBy(
     untilMs: at(clockMs + leftMs),
   });
   if (isReplica) {
-    const { role, term, election, votes } = shown as ReplicaSnapshot;
+    const { role, term, election, votes, entries: _, ...replica } =
+      shown as ReplicaSnapshot;
     if (term === 0) return NOTHING; // there was no election yet
     const timers = election ? [timer(election)] : [];
     // It begins a term only if it can win the votes.
     const text = votes &&
       `${role === "preCandidate" ? "would get " : ""}${plural(votes, "vote")}`;
     return {
-      ...{ ...NOTHING, role: ROLES[role], term, timers },
+      ...{ ...NOTHING, role: ROLES[role], term, timers, replica },
       shown: text || undefined,
     };
   }

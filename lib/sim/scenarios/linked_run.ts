@@ -42,10 +42,12 @@ export function withFewerKinds(workload: Workload, seed: number): Workload {
 }
 
 /** Returns other nodes for a scenario whose seed would vary its own. Replicas keep their whole logs. */
-function calm(name: string, hasDisks: boolean): Scenario["setUp"] | undefined {
+function calm(
+  { workload: name, hasDisks, hasPlainElections: plainElections }: LinkedRun,
+): Scenario["setUp"] | undefined {
   if (name === "callbacks") return callbacks;
   if (!REPLICATED.has(name)) return undefined;
-  return replica(name, { compactAfter: 1000 }, hasDisks);
+  return replica(name, { compactAfter: 1000, plainElections }, hasDisks);
 }
 
 /**
@@ -54,15 +56,8 @@ function calm(name: string, hasDisks: boolean): Scenario["setUp"] | undefined {
  * @param run The decoded link.
  * @throws {Error} There is no scenario with the link's workload.
  */
-export function optionsOf(
-  {
-    workload: name,
-    options,
-    leavesOut = false,
-    isCalm = false,
-    hasDisks = false,
-  }: LinkedRun,
-): SimulationOptions {
+export function optionsOf(run: LinkedRun): SimulationOptions {
+  const { workload: name, options, leavesOut = false, isCalm = false } = run;
   const scenario = Object.hasOwn(SCENARIOS, name) && SCENARIOS[name];
   if (!scenario) {
     throw new Error(
@@ -73,7 +68,7 @@ export function optionsOf(
   }
   const { workload, checks } = scenario;
   const { setUp, crashes } = isCalm
-    ? { ...scenario, setUp: calm(name, hasDisks) ?? scenario.setUp }
+    ? { ...scenario, setUp: calm(run) ?? scenario.setUp }
     : REPLICATED.has(name)
     ? seededReplicas(name, options)
     : scenario;

@@ -22,6 +22,8 @@ export interface ReplicaSnapshot {
   votedFor?: string;
   /** The number of votes that it has got in its current election. Present for candidates. */
   votes?: number;
+  /** What it knows about the other logs: the next entry to send, and the last one that matches. Present for a leader. */
+  followers?: { node: string; nextIndex: number; matchIndex: number }[];
 }
 
 /** The maximum number of entries in a {@linkcode ReplicaSnapshot}. */

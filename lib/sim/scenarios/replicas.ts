@@ -60,6 +60,11 @@ function snapshotOf(
         ofMs: raft.electionTimeoutTicks * tickMs,
       },
     },
+    ...role === "leader" && {
+      followers: [...raft.progress].map((
+        [member, { nextIndex, matchIndex }],
+      ) => ({ node: serverOf(member), nextIndex, matchIndex })),
+    },
     ...(role === "candidate" || role === "preCandidate") && {
       votes: [...raft.votes.values()].filter((isGranted) => isGranted).length,
     },

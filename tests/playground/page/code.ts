@@ -139,6 +139,40 @@ inPage(
 );
 
 inPage(
+  "an error in the code stays on the page if a violation follows in the next frame",
+  async (playground) => {
+    const { page } = playground;
+    await playground.openEditor("broadcast");
+    await page.getByLabel("Speed").selectOption("2");
+    // The order on a slow machine: the panels find the error, while the call that
+    // reaches the end of the run is already on its way.
+    await page.evaluate(`{
+      const post = Worker.prototype.postMessage;
+      let hasPlayed = false, held;
+      Worker.prototype.postMessage = function (asked, ...rest) {
+        hasPlayed ||= asked.name === "advance";
+        if (hasPlayed && asked.name === "panels") return void (held = asked);
+        const isDue = held && asked.name === "advance" && asked.args[0] > 2000;
+        if (!isDue) return post.call(this, asked, ...rest);
+        Worker.prototype.postMessage = post;
+        this.postMessage(held);
+        this.postMessage({ ...asked, name: "seek", args: [{ atMs: 40000 }] });
+      };
+    }`);
+    await playground.write(`export function setUp(node) {
+  node.on("topology", () => ({}));
+  node.on("read", () => ({ messages: [] }));
+  node.on("broadcast", () => {
+    if (node.now() > 500) node.send("n0", { type: "tell" });
+    return {};
+  });
+}`);
+    await page.locator(".clock").getByText(/^3\d\.\d+ s/).waitFor();
+    await page.locator(".story").getByText("but have no handler").waitFor();
+  },
+);
+
+inPage(
   "each file has its own undo history, which other tabs of the panel don't end",
   async (playground) => {
     const { page } = playground;

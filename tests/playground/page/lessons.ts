@@ -490,3 +490,20 @@ inPage(
     assert(firstMs > cut!.atMs!, `${firstMs} ms, cut at ${cut!.atMs} ms`);
   },
 );
+
+inPage(
+  "a slow node shows its unread messages, and the chart has a line for each node",
+  async (playground) => {
+    const { page } = playground;
+    await playground.openLesson("A busy node");
+    await page.locator(".guess button").first().click();
+    await playground.button("Slow n1 down").click();
+    await playground.goTo(2425);
+    await playground.button(/^n1, slow, slow: 2 unread/).waitFor();
+    await playground.openLesson("Requests that wait");
+    await playground.goTo(6050);
+    await page.getByText("Waiting requests: 39 at n0, 10 at n1, 10 at n2")
+      .waitFor();
+    assertEquals(await page.locator(".chart .curve").count(), 3);
+  },
+);

@@ -588,3 +588,41 @@ inPage(
       .waitFor();
   },
 );
+
+inPage(
+  "with the paper's elections, the same changes leave two leaders, also after a reload",
+  async (playground) => {
+    const { page } = playground;
+    const choice = page.getByLabel("Without them, as in Raft’s paper");
+    await page.getByText("the rules of elections").click();
+    await playground.goTo(800);
+    await playground.change("n0", "Cut off");
+    await playground.goTo(3000);
+    await playground.button(/^n0, up, pre-candidate/).waitFor();
+    await choice.check();
+    await playground.button(/^n0, up, leader · term 1/).waitFor();
+    await page.getByText("n0 still believes that it leads.").waitFor();
+    await page.reload();
+    await playground.button(/^n0, up, leader · term 1/).waitFor();
+    await playground.button(/^n[1-4], up, leader/).waitFor();
+    await choice.uncheck();
+    await playground.button(/^n0, up, pre-candidate/).waitFor();
+  },
+);
+
+inPage(
+  "the details of a replica have its vote and its log, and “Previous” returns to a decision",
+  async (playground) => {
+    const { page } = playground;
+    await playground.goTo(800);
+    await playground.showDetails("n0");
+    await page.getByText("for itself").waitFor();
+    await page.getByText(/^matches up to \d+; \d+ is sent next/).nth(3)
+      .waitFor();
+    await playground.showDetails("n1");
+    await page.getByText("for n0", { exact: true }).waitFor();
+    await playground.button("Previous decision").click();
+    await page.locator(".step").getByText(/stores entry|is committed/)
+      .waitFor();
+  },
+);

@@ -1,0 +1,42 @@
+/** The choice between Gyre's elections and those of Raft's paper. */
+import { frame, interventions, playing, recipe } from "../page/model.ts";
+import { addEntry } from "../page/links.ts";
+import { begin, togglePlay } from "../page/run.ts";
+import { isReplicated } from "../runs.ts";
+
+export function RaftRules() {
+  const { isCalm, hasPlainElections = false } = recipe.value;
+  if (!isReplicated(recipe.value) || !isCalm) return null;
+  return (
+    <details class="rules" open={hasPlainElections || undefined}>
+      <summary>For those who know Raft: the rules of elections</summary>
+      <p class="soft">
+        Gyre has two common additions. A node first holds a trial vote, as a
+        pre-candidate (PreVote). And a leader steps down if most nodes stop
+        answering it (CheckQuorum).
+      </p>
+      <label>
+        <input
+          type="checkbox"
+          checked={hasPlainElections}
+          onChange={({ currentTarget }) => choose(currentTarget.checked)}
+        />{" "}
+        Without them, as in Raft’s paper
+      </label>
+    </details>
+  );
+}
+
+/** Repeats the run up to now with other rules. Single messages would be others, so changes to them are left out. */
+async function choose(isPlain: boolean): Promise<void> {
+  const { hasPlainElections: _, options, ...run } = recipe.value;
+  const kept = interventions.value.filter((one) => !("message" in one));
+  const wasPlaying = playing.value;
+  addEntry();
+  await begin({
+    ...run,
+    ...isPlain && { hasPlainElections: true },
+    options: kept.length > 0 ? { ...options, interventions: kept } : options,
+  }, { atMs: frame.value?.nowMs ?? 0 });
+  if (wasPlaying) await togglePlay();
+}

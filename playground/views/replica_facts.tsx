@@ -1,0 +1,31 @@
+/** The state of one of Gyre's Raft replicas, as rows of a list of facts. */
+import type { NodeView } from "../frame.ts";
+
+export function ReplicaFacts(
+  { node: { id, term, replica } }: { node: NodeView },
+) {
+  if (replica === undefined) return null;
+  const { votedFor = "nobody", lastIndex, commitIndex } = replica;
+  return (
+    <>
+      <dt>Vote in term {term}</dt>
+      <dd>for {votedFor === id ? "itself" : votedFor}</dd>
+      <dt>Log</dt>
+      <dd>up to entry {lastIndex}, committed up to {commitIndex}</dd>
+    </>
+  );
+}
+
+/** What a leader knows about the other logs. */
+export function Followers({ node: { replica } }: { node: NodeView }) {
+  return (
+    <>
+      {replica?.followers?.flatMap(({ node, nextIndex, matchIndex }) => [
+        <dt key={`of ${node}`}>Log of {node}</dt>,
+        <dd key={node} title="matchIndex and nextIndex">
+          matches up to {matchIndex}; {nextIndex} is sent next
+        </dd>,
+      ])}
+    </>
+  );
+}
