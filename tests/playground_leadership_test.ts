@@ -331,3 +331,15 @@ Deno.test("with the paper's elections, a node that was cut off deposes the leade
   );
   assert(!said.at(-1)!.startsWith("n1"));
 });
+
+Deno.test("a message of a node that is down is called one from before its crash", async () => {
+  const { session } = await changed(0, [CRASH]);
+  const said: string[] = [];
+  while (said.length < 20) said.push((await session.step()).decision!);
+  assert(
+    said.some((one) =>
+      one.startsWith("n0 sent this message before it crashed.")
+    ),
+    `${said}`,
+  );
+});

@@ -21,7 +21,7 @@ const NODE = `<h1>Your node</h1>
 /** The workloads whose clients add numbers to a set. */
 const HAS_ELEMENTS = ["broadcast", "g-set"];
 const ELEMENTS =
-  "<p>It is normal that the numbers have gaps, and that the last ones are above 1,000,000.</p>";
+  "<p>It is normal that the numbers have gaps, and that the last ones are above 1,000,000 and come from extra clients.</p>";
 
 const OTHERS = `<h2>Other nodes, and a store that all share</h2>
 <pre>node.send("n1", { type: "news", value: 7 }); // no answer

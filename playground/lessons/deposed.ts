@@ -60,5 +60,5 @@ export const deposed: Lesson = {
       frame.cuts.some(({ src }) => src === node)
     ),
   answer:
-    "The client got no value. The old leader can’t know whether the others have changed it since. So it may only reply while it reaches a majority. It reached nobody, and stopped leading.",
+    "The client got no value. The old leader can’t know whether the others have changed it since. So it may only reply while it reaches a majority. It reached nobody. Gyre’s leaders then step down, which Raft’s paper doesn’t require.",
 };

@@ -7,7 +7,7 @@ const IMPATIENT = `import type { Node } from "@gyre/node";
 export function setUp(node: Node, { show }) {
   show(() => {
     const { reaped, late } = node.stats();
-    const text = reaped + " timed out" + (late > 0 ? ", replies came too late" : "");
+    const text = reaped + " timed out" + (late > 0 ? " (late replies)" : "");
     return reaped > 0 ? { text, alert: true } : {};
   });
 

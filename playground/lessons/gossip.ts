@@ -7,7 +7,7 @@ const GOSSIP = `import type { Node } from "@gyre/node";
 // Each node regularly tells all others everything that it knows.
 export function setUp(node: Node, { show }) {
   const known = new Set<number>();
-  show(() => known.size === 0 ? "no news yet" : "news " + ranges(known));
+  show(() => known.size === 0 ? "no news yet" : "has news " + ranges(known));
 
   node.on("topology", () => ({}));
   node.on("read", () => ({ messages: [...known] }));

@@ -71,7 +71,7 @@ export const wallClock: Lesson = {
   ],
   isDone: (seen) => did(seen, "clock") && alerts(seen),
   answer:
-    "Its time was up at once, although the reply would have come in time. So don’t measure time with Date.now(). Use a clock that never jumps, like performance.now(), or node.now() here.",
+    "By its clock, the time was up at once. So n0 gave up, although the reply would have come in time. Don’t measure time with Date.now(). Use a clock that never jumps, like performance.now(), or node.now() here.",
   better: BY_STOPWATCH,
   fixed: {
     afterMs: 1300,

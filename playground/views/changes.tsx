@@ -105,7 +105,7 @@ export function textOf(one: Intervention, message: string | undefined): string {
     case "slow":
       return one.messageMs === 0
         ? `${one.node} at full speed`
-        : `slow ${one.node}: ${one.messageMs} ms a message`;
+        : `slow ${one.node}: ${one.messageMs} ms per message`;
     case "clock":
       return clocksText(one);
     case "send":

@@ -2,6 +2,8 @@
 import type { Frame } from "../frame.ts";
 import type { Chart as ChartData, Curve } from "../panels.ts";
 import { ms } from "../page/model.ts";
+import { theme } from "../page/theme.ts";
+import { termColours } from "./colours.ts";
 
 const SIZE = {
   width: 320,
@@ -31,14 +33,18 @@ export function Chart(
     ).join("");
   const textOf = ({ points, node = "all nodes" }: Curve) =>
     `${points.at(-1)![1]} at ${node}`;
-  const peakOf = ({ points }: Curve) => Math.max(...points.map(([, n]) => n));
-  const highest = curves.find((curve) => peakOf(curve) === most)!;
-  const others = curves.filter((curve) => curve !== highest);
+  const colourOf = (i: number) =>
+    termColours(i + 1, theme.value === "dark").strong;
   return (
     <figure class="chart">
       <figcaption>
-        Waiting requests: <b>{textOf(highest)}</b>
-        {others.map((curve) => `, ${textOf(curve)}`)}
+        Waiting requests:{" "}
+        {curves.map((curve, i) => (
+          <span key={i} style={{ color: colourOf(i) }}>
+            {i > 0 && ", "}
+            {textOf(curve)}
+          </span>
+        ))}
       </figcaption>
       <svg
         viewBox={`0 0 ${width} ${height}`}
@@ -57,10 +63,9 @@ export function Chart(
             <text x={left - 5} y={y(count) + 4} text-anchor="end">{count}</text>
           </g>
         ))}
-        {others.map((curve) => (
-          <path key={curve.node} class="curve other" d={lineOf(curve)} />
+        {curves.map((curve, i) => (
+          <path key={i} class="curve" stroke={colourOf(i)} d={lineOf(curve)} />
         ))}
-        <path class="curve" d={lineOf(highest)} />
         <text x={left} y={height - 4}>0</text>
         <text x={width - right} y={height - 4} text-anchor="end">
           {ms(nowMs)}

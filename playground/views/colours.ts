@@ -70,6 +70,8 @@ const TERMS: Readonly<
     { strong: "#8a3ab9", pale: "#f0dcfb" },
     { strong: "#a8326e", pale: "#fadbe9" },
     { strong: "#5c6b00", pale: "#e9efbf" },
+    { strong: "#4a5568", pale: "#e0e4ea" },
+    { strong: "#7a4a1d", pale: "#eee0d0" },
     { strong: "#0f7490", pale: "#cfeef7" },
   ],
   dark: [
@@ -78,6 +80,8 @@ const TERMS: Readonly<
     { strong: "#d09bf2", pale: "#44275a" },
     { strong: "#f08fbb", pale: "#55243c" },
     { strong: "#c3d36a", pale: "#3d4416" },
+    { strong: "#b9c2d0", pale: "#383f4a" },
+    { strong: "#d3b08c", pale: "#4a3724" },
     { strong: "#6cc7e2", pale: "#17414f" },
   ],
 };

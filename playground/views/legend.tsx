@@ -57,7 +57,10 @@ export function Legend() {
         ))}
       <li>{dot(palette.soft, "reply")} reply</li>
       {clients.length > 0 && (
-        <li>{dot(palette.soft, "square")} client ↔ any node</li>
+        <li>
+          {dot(palette.soft, "square")}
+          {dot(palette.soft, "square reply")} client ↔ any node
+        </li>
       )}
       {hasErrors && <li>{dot(palette.cut, "reply")} error</li>}
       {hasLosses && (
@@ -68,7 +71,7 @@ export function Legend() {
       {cuts.length > 0 && <li>{dot(palette.soft, "pale")} will be lost</li>}
       {isLineCut && (
         <li>
-          <b class="error">┃</b> cut line
+          <b class="error">┃</b> cut line: a partition between two nodes
         </li>
       )}
       {groups.value.length > 1 && (

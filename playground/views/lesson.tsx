@@ -46,6 +46,8 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
     !actions.some(({ isAwaited, act }) =>
       isAwaited && words.value && act(words.value)
     );
+  const isBetterShown = tab.value === "code" &&
+    recipe.value.source === lesson.better;
   const section = useRef<HTMLElement>(null);
   useEffect(() => {
     // On a phone, the whole page may have been scrolled.
@@ -128,7 +130,7 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
                 Watch again
               </button>
             )}
-            {lesson.better !== undefined && (
+            {lesson.better !== undefined && !isBetterShown && (
               <button
                 type="button"
                 class="button"

@@ -114,11 +114,21 @@ function MessageMenu(
       entries={isFlying ? entries : []}
       what={what}
     >
-      <code>{spaced(message.body)}</code>
+      <code>
+        {spaced(
+          isReplicated(recipe.value)
+            ? message.body.replace(RAFT_DETAILS, "")
+            : message.body,
+        )}
+      </code>
       {!isFlying && <p>It is not on its way any more.</p>}
     </Box>
   );
 }
+
+/** The fields of Raft's messages that only “Details” shows, so that the others fit. */
+const RAFT_DETAILS =
+  /"(?:from|to)":"n\d+\/\w+",|"(?:preVote|transfer)":false,/g;
 
 /** Returns the possible changes of a node. */
 function forNode({ id, state, rate }: NodeView, { nodes }: Frame): Entry[] {

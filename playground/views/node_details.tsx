@@ -1,7 +1,7 @@
 /** The details of the selected node, its clocks, and a form for requests. */
 import { useRef } from "preact/hooks";
 import type { Frame, NodeView } from "../frame.ts";
-import { ms, recipe } from "../page/model.ts";
+import { ms, recipe, select } from "../page/model.ts";
 import { intervene } from "../page/intervene.ts";
 import { isReplicated } from "../runs.ts";
 import { Followers, ReplicaFacts } from "./replica_facts.tsx";
@@ -14,7 +14,17 @@ export function NodeDetails({ node, at }: { node: NodeView; at: Frame }) {
   const { id, state, pending, shown, counts, waiting } = node;
   return (
     <section class="stack" aria-labelledby="node-title">
-      <h2 id="node-title">Node {id}</h2>
+      <div class="row">
+        <h2 id="node-title">Node {id}</h2>
+        <button
+          type="button"
+          class="button small quiet end"
+          aria-label={`Hide the details of ${id}`}
+          onClick={() => select(undefined)}
+        >
+          ✕
+        </button>
+      </div>
       <dl class="facts">
         {shown !== undefined && (
           <>

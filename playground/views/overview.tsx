@@ -33,7 +33,8 @@ export function Overview({ at }: { at: Frame }) {
 /** Tells a first visitor what the page is. */
 function About() {
   return (
-    <section class="about" aria-label="About">
+    <section class="about" aria-labelledby="about-title">
+      <h2 id="about-title">What is this?</h2>
       <p>
         This page simulates servers that work together while things fail. These
         five use Raft, a way to agree on data by electing a leader. The client

@@ -132,7 +132,7 @@ export function RaftStory({ at }: { at: Opening }) {
           {at.old !== undefined
             ? `${at.old} still believes that it leads, until it hears from ${at.leader}, the leader of term ${at.term}.`
             : at.isNew && write?.isPassedOn
-            ? `${write.node} has passed the write of ${write.client} on to ${at.leader}. So it happens after all${
+            ? `Gyre retries requests: ${write.node} has passed the write of ${write.client} on to ${at.leader}. So it happens after all${
               write.outcome === "answered" ? "" : ": no answer doesn’t mean no"
             }.`
             : at.isNew && write && write.outcome !== "answered" && !isRecent
@@ -221,7 +221,7 @@ function OldLeader({ node }: { node: string }) {
       {canWrite && (
         <>
           <Do act={write}>What if {node} had got a write?</Do>
-          {" Or: "}
+          {" (That goes back to the cut.) Or: "}
         </>
       )}
       <Connect />

@@ -63,14 +63,13 @@ export function Result({ at }: { at: Frame }) {
       </p>
       {kind === "holds" && hasRequests && reaped > 0 && (
         <div class="soft">
-          The nodes had{" "}
-          {plural(reaped, "timeout")}. That is normal with faults: the checks
-          only judge the answers to clients.
+          The nodes had {plural(reaped, "timeout")}. {hasClients &&
+            "That is normal with faults: the checks only judge the answers to clients."}
         </div>
       )}
       <details>
         <summary>Checks</summary>
-        <Verdicts verdicts={own} />
+        {own.length > 0 && <Verdicts verdicts={own} />}
         <details>
           <summary>{others.length} checks of Gyre itself</summary>
           <Verdicts verdicts={others} />

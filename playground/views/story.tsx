@@ -168,8 +168,8 @@ function Prompt() {
   ) {
     return (
       <p>
-        Press “Run” to start “{file.value.name}”. Until then, the picture shows
-        other code.
+        Press “Run” to watch “{file.value.name}”, or “Test” for its result.
+        Until then, the picture shows other code.
       </p>
     );
   }
@@ -216,9 +216,10 @@ function Prompt() {
             <NextLesson />
             {ownLesson.value && (
               <>
+                {nextLesson.value && " · "}
                 {lastFile.value
                   ? <Do act={backToFile}>Back to your node</Do>
-                  : <a class="do" href="#">To the first page</a>}
+                  : <a class="do" href="#">To the start page</a>}
               </>
             )}
           </>

@@ -23,7 +23,7 @@ export function Top() {
   return (
     <header class="top">
       <h1>
-        <a href="#" title="To the first page">
+        <a href="#" title="To the start page">
           <Logo />
           Gyre <span>playground</span>
         </a>

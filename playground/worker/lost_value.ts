@@ -49,9 +49,9 @@ export function lostValueIn(
       text:
         `${src} sent the value ${element} to ${node}, but that message was lost${where}. ${
           body!.msg_id === undefined
-            ? "node.send gets no answer. Use node.rpc in a loop, until it gets one"
+            ? "node.send gets no answer. Repeat node.rpc until it gets one"
             : `Keep sending it until ${node} answers, however long that takes`
-        }`,
+        }, but don't let the client wait for that`,
       lost: lost!,
     };
   }

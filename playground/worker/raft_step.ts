@@ -66,7 +66,16 @@ export function raftStepText(
       sent,
       got: message?.dest === node ? got : undefined,
     };
-    return [voteIn(step) ?? roleIn(step) ?? progressIn(step), logIn(step)]
+    const isFromDead = states[1].nodes.some(({ id, state }) =>
+      id === step.got?.src && state === "down"
+    );
+    return [
+      isFromDead
+        ? `${got.src} sent this message before it crashed.`
+        : undefined,
+      voteIn(step) ?? roleIn(step) ?? progressIn(step),
+      logIn(step),
+    ]
       .filter((text) => text !== undefined);
   });
   return texts.join(" ");
@@ -115,7 +124,9 @@ function voteIn({ node, before, after, got, sent }: Step): string | undefined {
     : before.role === "leader"
     ? ` It learns of term ${term}, and stops leading.`
     : ` It moves to term ${term}.`;
-  return `${node} says no to ${src}: ${why}.${learns}`;
+  // The sender may be in a later term by now.
+  const when = isOlder && !preVote && !isNewTerm ? ` for term ${term}` : "";
+  return `${node} says no to ${src}${when}: ${why}.${learns}`;
 }
 
 /** Describes a change of the role or the term. */
@@ -138,7 +149,7 @@ function roleIn({ node, before, after, sent }: Step): string | undefined {
     const who = before.role === "preCandidate"
       ? node
       : `${node}’s ring has run out: it`;
-    return `${who} begins term ${term}, and votes for itself.`;
+    return `${who} begins term ${term}, and votes for itself. It asks the others until they answer.`;
   }
   if (before.role !== "leader") {
     return isNewTerm

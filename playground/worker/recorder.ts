@@ -370,7 +370,9 @@ export class Recorder {
             ? event.kind!
             : event.kind === "busy"
             ? `${node} is slow`
-            : `${event.kind} of ${node}`,
+            : `${
+              event.kind === "drift" ? "clock rate" : event.kind
+            } of ${node}`,
           fromMs: t,
           untilMs: Infinity,
         });

@@ -579,7 +579,8 @@ inPage(
   "the first page says what it is, and a crashed majority comes back from its disks",
   async (playground) => {
     const { page } = playground;
-    await page.getByLabel("About").getByText("a TypeScript library").waitFor();
+    await page.getByLabel("What is this?").getByText("a TypeScript library")
+      .waitFor();
     await playground.goTo(800);
     for (const id of ["n0", "n1", "n2"]) await playground.change(id, "Crash");
     await page.getByLabel("Speed").selectOption("1");
@@ -621,6 +622,8 @@ inPage(
       .waitFor();
     await playground.showDetails("n1");
     await page.getByText("for n0", { exact: true }).waitFor();
+    await playground.button("Hide the details of n1").click();
+    await page.getByRole("heading", { name: "What is this?" }).waitFor();
     await playground.button("Previous decision").click();
     await page.locator(".step").getByText(/stores entry|is committed/)
       .waitFor();
