@@ -343,3 +343,24 @@ Deno.test("a message of a node that is down is called one from before its crash"
     `${said}`,
   );
 });
+
+Deno.test("leadership: a fast clock is explained, and a dropped message doesn't hide that", async () => {
+  const fast = { kind: "clock", node: "n1", rate: 2 } as const;
+  const { frame, interventions } = await changed(500, [fast]);
+  const drop = { kind: "drop", message: 1 } as const;
+  assertEquals(leadershipIn(frame, [...interventions, drop], true), {
+    step: "hasty",
+    leader: "n0",
+    node: "n1",
+  });
+});
+
+Deno.test("going from decision to decision stops where an outdated leader is refused", async () => {
+  const { session } = await changed(0, [cutOff("n0"), CONNECT], PAPER);
+  const said: string[] = [];
+  while (said.length < 8) said.push((await session.step(true)).decision!);
+  assert(
+    said.some((one) => one.endsWith("refuses n0, as term 1 is over.")),
+    `${said}`,
+  );
+});

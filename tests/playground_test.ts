@@ -805,7 +805,7 @@ Deno.test("a node first asks whether it would get votes, then for votes, and has
   }
   for (
     const text of [
-      "pre-candidate, term 1: would get 1 vote",
+      "pre-candidate, term 1: 1 yes so far",
       "candidate, term 2: 2 votes",
     ]
   ) assert(seen.has(text), [...seen].join());

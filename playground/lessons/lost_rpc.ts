@@ -12,7 +12,7 @@ const GREETING = `import type { Node } from "@gyre/node";
 export function setUp(node: Node, { show }) {
   let timedOut = 0;
   show(() => ({
-    text: timedOut > 0 ? timedOut + " timed out" : "",
+    text: timedOut > 0 ? "timeouts: " + timedOut : "",
     alert: timedOut > 0,
   }));
 

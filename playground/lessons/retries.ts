@@ -94,7 +94,7 @@ export const retries: Lesson = {
     "n0 added the same number twice. The sender can’t know whether the request or the reply was lost. So give each request an id, and do each id only once.",
   better: ONCE,
   fixed: {
-    afterMs: 1200,
+    afterMs: 1700,
     text: "The reply was lost again, but n0 has added the number only once.",
   },
 };

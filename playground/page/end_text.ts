@@ -9,11 +9,16 @@ export function endOf({ nowMs }: Frame): Notice {
   if (first === undefined) {
     return { tone: "good", text: "Finished: all checks passed.", ended: true };
   }
-  const { said, event: violation, atMs } = first;
+  const { said, text, event: violation, atMs } = first;
+  const broken = {
+    tone: "bad",
+    violation,
+    ...text !== said && { details: text },
+  } as const;
   const untilMs = activeUntil(recipe.value.options);
   if (nowMs < untilMs) { // a longer run would end there, too
-    return { tone: "bad", text: `This error ends the run. ${said}`, violation };
+    return { ...broken, text: `This error ends the run. ${said}` };
   }
   const ended = atMs < untilMs; // a longer run would hide a later error
-  return { tone: "bad", text: `Finished. ${said}`, violation, ended };
+  return { ...broken, text: `Finished. ${said}`, ended };
 }

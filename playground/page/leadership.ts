@@ -54,6 +54,8 @@ export type Leadership =
     /** A leader of an earlier term that hasn't heard of the new one. */
     old: string | undefined;
   }
+  /** A follower's clock is fast, so that its timeouts are short. */
+  | { step: "hasty"; leader: string; node: string }
   | { step: "restarted"; leader: string; node: string };
 
 /** The states in which a node can't elect a leader. */
@@ -81,7 +83,7 @@ export function votesNeeded({ nodes }: Frame): number {
  * Returns the effect of the last change; `undefined` if there is nothing to say.
  *
  * @param at The current state.
- * @param all The changes so far. Requests among them don't affect the leader.
+ * @param all The changes so far. Requests and changes to single messages are left out.
  * @param hasDisks Whether nodes keep their memory when they crash.
  */
 export function leadershipIn(
@@ -89,7 +91,9 @@ export function leadershipIn(
   all: readonly Intervention[],
   hasDisks: boolean,
 ): Leadership | undefined {
-  const changes = all.filter(({ kind }) => kind !== "ask" && kind !== "send");
+  const changes = all.filter((one) =>
+    one.kind !== "ask" && one.kind !== "send" && !("message" in one)
+  );
   const last = changes.at(-1);
   if (last === undefined) return undefined;
   // Only the largest group can elect a leader.
@@ -126,6 +130,9 @@ export function leadershipIn(
   }
   if (last.kind === "restart") {
     return { step: "restarted", leader, node: last.node };
+  }
+  if (last.kind === "clock" && (last.rate ?? 1) > 1 && last.node !== leader) {
+    return { step: "hasty", leader, node: last.node };
   }
   const follower = ["crash", "pause", "slow"].includes(last.kind) &&
       "node" in last

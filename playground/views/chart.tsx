@@ -33,14 +33,15 @@ export function Chart(
     ).join("");
   const textOf = ({ points, node = "all nodes" }: Curve) =>
     `${points.at(-1)![1]} at ${node}`;
-  const colourOf = (i: number) =>
-    termColours(i + 1, theme.value === "dark").strong;
+  // A node has the same colour in each run.
+  const colourOf = ({ node = "n0" }: Curve) =>
+    termColours(Number(node.slice(1)) + 1, theme.value === "dark").strong;
   return (
     <figure class="chart">
       <figcaption>
         Waiting requests:{" "}
         {curves.map((curve, i) => (
-          <span key={i} style={{ color: colourOf(i) }}>
+          <span key={i} style={{ color: colourOf(curve) }}>
             {i > 0 && ", "}
             {textOf(curve)}
           </span>
@@ -63,8 +64,15 @@ export function Chart(
             <text x={left - 5} y={y(count) + 4} text-anchor="end">{count}</text>
           </g>
         ))}
+        {/* Earlier lines are wider, so that equal ones remain visible. */}
         {curves.map((curve, i) => (
-          <path key={i} class="curve" stroke={colourOf(i)} d={lineOf(curve)} />
+          <path
+            key={i}
+            class="curve"
+            stroke-width={0.25 + 1.25 * (curves.length - i)}
+            stroke={colourOf(curve)}
+            d={lineOf(curve)}
+          />
         ))}
         <text x={left} y={height - 4}>0</text>
         <text x={width - right} y={height - 4} text-anchor="end">

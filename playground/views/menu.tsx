@@ -7,6 +7,7 @@ import type { Frame, NodeView } from "../frame.ts";
 import {
   details,
   menuOpen,
+  playing,
   recipe,
   select,
   type Selected,
@@ -15,7 +16,7 @@ import {
 } from "../page/model.ts";
 import { regroup } from "../page/regroup.ts";
 import { intervene } from "../page/intervene.ts";
-import { hold, refreshPanels, release } from "../page/run.ts";
+import { hold, refreshPanels, release, step } from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
 import { useFocusInside } from "./focus.ts";
 import { GROUP_NAMES, groups, MOST_GROUPS } from "./groups.ts";
@@ -105,7 +106,14 @@ function MessageMenu(
       name: "Duplicate",
       action: { kind: "duplicate", message: m, ms: LATER_MS / 2 },
     },
-    { name: "Deliver now", action: { kind: "deliver", message: m } },
+    {
+      name: "Deliver now",
+      // A paused run would stop just before the arrival.
+      action: async () => {
+        const isDone = await intervene({ kind: "deliver", message: m });
+        if (isDone && !playing.value) await step();
+      },
+    },
   ];
   return (
     <Box
@@ -176,7 +184,7 @@ function forNode({ id, state, rate }: NodeView, { nodes }: Frame): Entry[] {
   if (!isReplicated(recipe.value)) return entries;
   // At twice the speed, its longest timeout is as short as the others' shortest.
   entries.push({
-    name: rate === 1 ? "Halve its timeouts" : "Normal timeouts",
+    name: rate === 1 ? "Make it time out first" : "Normal timeouts",
     action: { kind: "clock", node: id, rate: rate === 1 ? 2 : 1 },
   });
   return entries;

@@ -170,7 +170,11 @@ function Things() {
       )}
       {[...clients, ...services].map((id) => {
         const place = places.get(id);
-        const waits = at && waitsLong(id, at);
+        // The user watches a client that they have made ask.
+        const isWatched = interventions.value.some((one) =>
+          one.kind === "ask" && one.client === id
+        );
+        const waits = at && waitsLong(id, at, isWatched ? 0 : undefined);
         const isOnly = own.length === 1 && own[0] === id;
         const gaveUp = at?.unanswered.includes(id) === true;
         return place && (
@@ -187,7 +191,7 @@ function Things() {
                 {at.stored.key} = <b>{at.stored.value}</b>
               </small>
             )}
-            {waits && isOnly &&
+            {waits && (isOnly || isWatched) &&
               (waits.isLost
                 ? ` waits for ${waits.node}, which has restarted`
                 : ` waits for ${waits.node}`)}

@@ -40,7 +40,7 @@ function About() {
         five use Raft, a way to agree on data by electing a leader. The client
         asks any node, which asks the leader. The leader keeps sending messages,
         which refill the orange rings. If one runs out, an election begins a new
-        term.
+        term: the next leader’s time in office.
       </p>
       <p>
         Click a node, a line or a message to change it. Put a node into another

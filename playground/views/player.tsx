@@ -85,12 +85,11 @@ export function Player() {
             <button
               type="button"
               class="button decision"
-              aria-label="Previous decision"
               title="Goes back to the last timeout, vote or change of a log (Shift+←)"
               disabled={atStart}
               onClick={backToDecision}
             >
-              Previous
+              Previous decision
             </button>
             <button
               type="button"

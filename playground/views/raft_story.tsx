@@ -55,6 +55,16 @@ export function RaftStory({ at }: { at: Opening }) {
             : <Crash />}
         </p>
       );
+    case "hasty":
+      return (
+        <p>
+          The clock of {at.node}{" "}
+          is fast, so its ring runs out first once the leader is silent.{" "}
+          <Do act={() => change({ kind: "crash", node: at.leader })}>
+            Crash {at.leader}
+          </Do>
+        </p>
+      );
     case "deposed":
       return (
         <p>
@@ -184,7 +194,7 @@ function writerAt(node: string): string | undefined {
 
 /** Says what has become of a leader that is cut off. */
 function OldLeader({ node }: { node: string }) {
-  const { role } = words.value!.nodes.find(({ id }) => id === node)!;
+  const { role, replica } = words.value!.nodes.find(({ id }) => id === node)!;
   const { value: list } = interventions;
   const last = changesUntil(words.value!.nowMs).findLast(({ kind }) =>
     kind === "partition" || kind === "cut"
@@ -202,6 +212,8 @@ function OldLeader({ node }: { node: string }) {
     if (await intervene(ask)) togglePlay();
   };
   const canWrite = recipe.value.workload === "lin-kv" && last !== undefined;
+  const hasWrite = replica !== undefined &&
+    replica.lastIndex > replica.commitIndex;
   const writer = writerAt(node);
   if (writer !== undefined) {
     return (
@@ -220,7 +232,9 @@ function OldLeader({ node }: { node: string }) {
         : `${node} has stopped leading, as most nodes didn’t answer. `}
       {canWrite && (
         <>
-          <Do act={write}>What if {node} had got a write?</Do>
+          <Do act={write}>
+            What if {node} had got {hasWrite ? "another" : "a"} write?
+          </Do>
           {" (That goes back to the cut.) Or: "}
         </>
       )}

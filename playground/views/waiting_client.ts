@@ -8,8 +8,9 @@ const WAITS_MS = 400;
 export function waitsLong(
   id: string,
   { waitingClients, nowMs }: Frame,
+  longMs: number = WAITS_MS,
 ): WaitingClient | undefined {
   return waitingClients.find((one) =>
-    one.id === id && nowMs - one.sinceMs > WAITS_MS
+    one.id === id && nowMs - one.sinceMs >= longMs
   );
 }

@@ -44,7 +44,7 @@ export function counterHint(trace: readonly string[]): string | undefined {
     ? undefined
     : `The network lost ${
       plural(length, "message")
-    } between nodes. Send each node's news again and again, as in lesson 8`;
+    } between nodes. Keep one count per node, and send all counts again and again, as lesson 8 does with news`;
 }
 
 /** Whether all nodes have answered their last reads at once, and with the same sum. */

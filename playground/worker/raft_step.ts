@@ -10,6 +10,9 @@ import type { TraceEvent } from "./trace_event.ts";
 /** A message with a real vote, or with a no. */
 const VOTE =
   /"src".*(?:"preVote":false,"voteGranted":true|"voteGranted":false).*/;
+/** The refusal of a leader whose term is over. */
+const OUTDATED =
+  /"src".*"success":false,"matchIndex":0,"prevLogIndex":0,"conflictIndex":0.*/;
 /** The number of trace lines within which the same answer is a repetition. */
 const RECENT = 1000;
 
@@ -225,14 +228,19 @@ function lastTermOf({ entries }: ReplicaSnapshot): number | undefined {
   return entries.at(-1)?.entry.term;
 }
 
-/** Whether a node has decided something between two states, or has answered a request for its vote for the first time. */
+/** Whether a node has decided something between two states, or has answered a request for its vote, or an outdated leader, for the first time. */
 export function hasDecided(
   from: Snapshot,
   to: Snapshot,
   trace: readonly string[],
 ): boolean {
   if (decisionsIn(from) !== decisionsIn(to)) return true;
+  const isFirst = (answer: string) =>
+    !trace.slice(Math.max(0, from.events - RECENT), from.events)
+      .some((one) => one.endsWith(answer));
   return trace.slice(from.events, to.events).some((line) => {
+    const refusal = OUTDATED.exec(line)?.[0];
+    if (refusal !== undefined) return isFirst(refusal);
     const vote = VOTE.exec(line)?.[0];
     if (vote === undefined) return false;
     const { dest, body } = JSON.parse(line);
@@ -241,8 +249,7 @@ export function hasDecided(
       | undefined;
     // The answer comes too late, or only tells of a later term.
     if (asker?.votes === undefined || body.term > asker.term) return false;
-    const earlier = trace.slice(Math.max(0, from.events - RECENT), from.events);
-    return !earlier.some((one) => one.endsWith(vote));
+    return isFirst(vote);
   });
 }
 

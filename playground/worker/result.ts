@@ -32,6 +32,8 @@ const MEANINGS: Readonly<Record<string, string>> = {
 const CYCLE = /^G(?:0|1c|-|2)/;
 /** The library's description of a node that lacks a handler for one of the first requests. */
 const UNHANDLED = /^(n\d+) replied to "(\w+)" with error 10:/;
+/** The library's description of a message to an unknown id. */
+const MISADDRESSED = /^(n\d+) wrote to ("(.*)"), which does not exist$/;
 /** What some texts mean, whatever the check. */
 const SPECIAL: readonly (readonly [RegExp, string])[] = [
   [/ is missing \d+ of \d+ /, "Lost values"],
@@ -107,6 +109,10 @@ export function saidOf(
           : "requests"
       }`;
   }
+  const [, sender, receiver] = MISADDRESSED.exec(text) ?? [];
+  if (sender !== undefined) {
+    return `${sender} sent a message to ${receiver}, which doesn’t exist`;
+  }
   const [, node, type] = UNHANDLED.exec(text) ?? [];
   if (node !== undefined) {
     return `${node} has no handler for "${type}": add node.on("${type}", () => ({}))`;
@@ -136,6 +142,12 @@ export function causeOf(
   history: readonly HistoryEntry[],
   trace: readonly string[] = [],
 ): string {
+  const receiver = MISADDRESSED.exec(text)?.[3];
+  if (receiver !== undefined) {
+    return /^\d+$/.test(receiver)
+      ? "The ids in node.nodeIds are n0, n1 and so on. “for…in” gives their indexes: use “for…of”."
+      : "The ids of the nodes are in node.nodeIds. The stores are lin-kv, seq-kv and lww-kv.";
+  }
   if (WRONG_CAS.test(text)) {
     return "A node must refuse such a cas: with error 22, or with error 20 if the key doesn’t exist.";
   }

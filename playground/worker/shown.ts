@@ -57,7 +57,7 @@ export function shownBy(
     const timers = election ? [timer(election)] : [];
     // It begins a term only if it can win the votes.
     const text = votes &&
-      `${role === "preCandidate" ? "would get " : ""}${plural(votes, "vote")}`;
+      (role === "preCandidate" ? `${votes} yes so far` : plural(votes, "vote"));
     return {
       ...{ ...NOTHING, role: ROLES[role], term, timers, replica },
       shown: text || undefined,

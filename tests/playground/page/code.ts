@@ -1266,3 +1266,23 @@ inPage(
     await page.locator(".clock strong").getByText("24.00 s").waitFor();
   },
 );
+
+inPage(
+  "a message to an index is explained, also at the end of the run",
+  async (playground) => {
+    const said = playground.page.locator(".story");
+    await playground.openEditor("echo");
+    await playground.write(`export function setUp(node) {
+  node.on("echo", ({ body }) => {
+    for (const id in node.nodeIds) node.send(id, { type: "echo" });
+    return { echo: body.echo };
+  });
+}`);
+    await said.getByText(/sent a message to "\d", which doesn’t exist/)
+      .waitFor();
+    await said.getByText("use “for…of”").waitFor();
+    await playground.button("Play").click();
+    await said.getByText(/^(This error ends the run|Finished)\./).waitFor();
+    await said.getByText("use “for…of”").waitFor();
+  },
+);

@@ -612,7 +612,7 @@ inPage(
 );
 
 inPage(
-  "the details of a replica have its vote and its log, and “Previous” returns to a decision",
+  "the details of a replica have its vote and its log, and a button returns to the previous decision",
   async (playground) => {
     const { page } = playground;
     await playground.goTo(800);
