@@ -43,6 +43,8 @@ export interface Waiting {
 export interface Timer {
   sinceMs: number;
   untilMs: number;
+  /** Whether it is the time limit of a request. */
+  isRequest?: boolean;
 }
 
 /** The result of an RPC. */

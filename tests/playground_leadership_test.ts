@@ -364,3 +364,15 @@ Deno.test("going from decision to decision stops where an outdated leader is ref
     `${said}`,
   );
 });
+
+Deno.test("a node that has missed entries refuses the leader's next message, and says where the logs differ", async () => {
+  const { session } = await changed(0, [cutOff("n1"), CONNECT]);
+  const said: string[] = [];
+  while (said.length < 40) said.push((await session.step()).decision!);
+  assert(
+    said.some((one) =>
+      /n1 refuses: its log doesn’t match the leader’s at entry \d/.test(one)
+    ),
+    `${said}`,
+  );
+});

@@ -84,6 +84,7 @@ const THEME = EditorView.theme({
     whiteSpace: "pre-wrap",
     padding: "0 6px",
   },
+  ".cm-diagnostic": { maxWidth: "32em" },
   ".cm-tooltip": {
     backgroundColor: "var(--panel)",
     color: "var(--ink)",

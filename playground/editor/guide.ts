@@ -13,7 +13,7 @@ const NODE = `<h1>Your node</h1>
 }</pre>
 <ul>
 <li><code>setUp</code> runs when a node starts. Handlers know its id, <code>node.nodeId</code>, and those of all nodes, <code>node.nodeIds</code>. In <code>setUp</code>, both are empty, and the node can't send yet.</li>
-<li><code>node.on</code> handles a type of request. The result is the reply; Gyre adds its type.</li>
+<li><code>node.on</code> handles a type of request. The handler gets its <code>body</code>, and its sender as <code>src</code>. The result is the reply; Gyre adds its type.</li>
 <li><code>show(fn)</code> displays the result of <code>fn</code> below the node: text, or an object with <code>text</code>, <code>role</code>, <code>term</code>, <code>alert</code> and <code>timers</code>.</li>
 <li><code>throw new RpcError(20, "no such key")</code> replies with an error. Import <code>RpcError</code> from <code>@gyre/node</code>.</li>
 </ul>`;

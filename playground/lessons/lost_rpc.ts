@@ -12,7 +12,7 @@ const GREETING = `import type { Node } from "@gyre/node";
 export function setUp(node: Node, { show }) {
   let timedOut = 0;
   show(() => ({
-    text: timedOut > 0 ? "timeouts: " + timedOut : "",
+    text: timedOut > 1 ? timedOut + " requests timed out" : timedOut ? "a request timed out" : "",
     alert: timedOut > 0,
   }));
 

@@ -20,6 +20,7 @@ export function setUp(node: Node, { show }) {
     timers: [...waiting].map(({ deadline }) => ({
       leftMs: deadline - now(),
       ofMs: WAIT,
+      isRequest: true,
     })),
     text: tooEarly ? "gave up too early" : "",
     alert: tooEarly,
@@ -47,7 +48,7 @@ export const wallClock: Lesson = {
   fromMs: 680,
   speed: 0.25,
   idea:
-    "These nodes wait 2 s for each reply, which comes after 1.4 s. Their timers, the orange rings, use the time of day: the wall clock.",
+    "These nodes wait 2 s for each reply, which comes after 1.4 s. Their time limits, the rings, use the time of day: the wall clock.",
   question: {
     text:
       "The clock of n0 jumps a minute ahead. What happens to its waiting requests?",

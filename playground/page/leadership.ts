@@ -32,8 +32,8 @@ export type Leadership =
     /** The nodes that have begun later terms, of which the leader can't hear. */
     ahead?: readonly string[];
   }
-  /** A node has come back with a later term, which has ended that of a leader who is well. */
-  | { step: "deposed"; leader: string }
+  /** A node has come back with a later term, which ends that of a leader who is well. */
+  | { step: "deposed"; leader: string; hasHeard: boolean }
   | {
     step: "election";
     /** The old leader, unless it is well. */
@@ -110,8 +110,10 @@ export function leadershipIn(
   const lost = lossOf(leader, at);
   const { term: itsTerm = 0 } = at.nodes.find(({ id }) => id === leader)!;
   const isBack = awaySince(changes) !== undefined && atMs < (last.atMs ?? 0);
-  if (lost === undefined && itsTerm > term && isBack) {
-    return { step: "deposed", leader };
+  const isAhead = (node: NodeView) =>
+    node.state === "up" && (node.term ?? 0) > term;
+  if (lost === undefined && isBack && there.nodes.some(isAhead)) {
+    return { step: "deposed", leader, hasHeard: itsTerm > term };
   }
   if (lost !== undefined || leaderIn(there)?.id !== leader) {
     const withRole = (wanted: string) =>
@@ -139,9 +141,7 @@ export function leadershipIn(
     ? lossOf(last.node, at)
     : undefined;
   if (follower !== undefined || at.cuts.length > 0) {
-    const ahead = at.nodes.filter((node) =>
-      node.state === "up" && (node.term ?? 0) > term
-    ).map(({ id }) => id);
+    const ahead = at.nodes.filter(isAhead).map(({ id }) => id);
     return {
       step: "majority",
       leader,

@@ -80,7 +80,9 @@ export async function watchAgain(): Promise<void> {
   const fromMs = atMs - BEFORE_MS * lesson.value!.speed;
   await seek({ atMs: Math.max(0, fromMs) });
   await togglePlay();
-  isReplaying.value = true;
+  const { source } = recipe.value;
+  const isBetter = source !== undefined && source === lesson.value?.better;
+  (isBetter ? isRepeating : isReplaying).value = true;
 }
 
 effect(() => {

@@ -14,6 +14,9 @@ const SIZE = {
   bottom: 18,
 };
 
+/** The distance between lines that are equal. */
+const SHIFT = 1.5;
+
 export function Chart(
   { chart: { curves, most }, at: { nowMs } }: {
     chart: ChartData;
@@ -32,7 +35,7 @@ export function Chart(
       i === 0 ? `M${x(atMs)} ${y(count)}` : `H${x(atMs)}V${y(count)}`
     ).join("");
   const textOf = ({ points, node = "all nodes" }: Curve) =>
-    `${points.at(-1)![1]} at ${node}`;
+    `${points.at(-1)![1]}\u00a0at\u00a0${node}`;
   // A node has the same colour in each run.
   const colourOf = ({ node = "n0" }: Curve) =>
     termColours(Number(node.slice(1)) + 1, theme.value === "dark").strong;
@@ -64,12 +67,11 @@ export function Chart(
             <text x={left - 5} y={y(count) + 4} text-anchor="end">{count}</text>
           </g>
         ))}
-        {/* Earlier lines are wider, so that equal ones remain visible. */}
         {curves.map((curve, i) => (
           <path
             key={i}
             class="curve"
-            stroke-width={0.25 + 1.25 * (curves.length - i)}
+            transform={`translate(0 ${-SHIFT * i})`}
             stroke={colourOf(curve)}
             d={lineOf(curve)}
           />

@@ -29,6 +29,9 @@ export function Legend() {
   const { nodeTypes = [], hasLosses = false } = panels.value ?? {};
   const hasTerms = nodes.some(({ term }) => term !== undefined);
   const hasTimers = nodes.some(({ timers }) => timers !== undefined);
+  const hasLimits = useSeen(
+    nodes.some(({ timers }) => timers?.some(({ isRequest }) => isRequest)),
+  );
   const hasCallbacks = !hasTimers &&
     nodes.some(({ counts }) => counts.pending + counts.replied > 0);
   const hasErrors = useSeen(flying.some(({ error }) => error !== undefined));
@@ -102,8 +105,12 @@ export function Legend() {
       )}
       {hasTimers && (
         <li>
-          {ring(palette.timer)}
-          {hasTerms ? "time until an election" : "timer"}
+          {ring(hasLimits ? palette.waiting : palette.timer)}
+          {hasLimits
+            ? "request waiting"
+            : hasTerms
+            ? "time until an election"
+            : "timer"}
         </li>
       )}
       {hasTrial && (

@@ -125,7 +125,7 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
             {unbroken(lesson.answer)}
           </p>
           <p class="row">
-            {recipe.value.source === lesson.run.source && (
+            {(recipe.value.source === lesson.run.source || isBetterShown) && (
               <button type="button" class="button" onClick={watchAgain}>
                 Watch again
               </button>

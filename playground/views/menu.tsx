@@ -139,7 +139,10 @@ const RAFT_DETAILS =
   /"(?:from|to)":"n\d+\/\w+",|"(?:preVote|transfer)":false,/g;
 
 /** Returns the possible changes of a node. */
-function forNode({ id, state, rate }: NodeView, { nodes }: Frame): Entry[] {
+function forNode(
+  { id, state, rate, role }: NodeView,
+  { nodes }: Frame,
+): Entry[] {
   const isDown = state === "down";
   const group = groups.value.find((group) => group.includes(id));
   const all = nodes.map((node) => node.id);
@@ -181,7 +184,9 @@ function forNode({ id, state, rate }: NodeView, { nodes }: Frame): Entry[] {
       ? { kind: "slow", node: id, messageMs: 0 }
       : { kind: "slow", node: id, messageMs: 200, callbackMs: 20 },
   });
-  if (!isReplicated(recipe.value)) return entries;
+  if (!isReplicated(recipe.value) || role === "leader" && rate === 1) {
+    return entries;
+  }
   // At twice the speed, its longest timeout is as short as the others' shortest.
   entries.push({
     name: rate === 1 ? "Make it time out first" : "Normal timeouts",

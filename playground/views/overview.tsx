@@ -11,6 +11,9 @@ import { NodeDetails } from "./node_details.tsx";
 import { RaftRules } from "./raft_rules.tsx";
 import { Result } from "./result.tsx";
 
+/** With fewer waiting requests, the chart says no more than the table. */
+const LEAST_CHARTED = 3;
+
 export function Overview({ at }: { at: Frame }) {
   const chosen = selected.value;
   const node = chosen?.kind === "node"
@@ -25,7 +28,9 @@ export function Overview({ at }: { at: Frame }) {
       <Changes />
       <RaftRules />
       {!node && isOpening.value && <About />}
-      {!node && chart && chart.most > 0 && <Chart chart={chart} at={at} />}
+      {!node && chart && chart.most >= LEAST_CHARTED && (
+        <Chart chart={chart} at={at} />
+      )}
     </div>
   );
 }

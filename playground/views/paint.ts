@@ -233,7 +233,7 @@ function paintTimers(
     ctx.beginPath();
     ctx.arc(x, y, radius, 0, 2 * Math.PI);
     ctx.stroke();
-    ctx.strokeStyle = palette.timer;
+    ctx.strokeStyle = timer.isRequest ? palette.waiting : palette.timer;
     ctx.beginPath();
     const turn = 2 * Math.PI * leftOf(timer, shownMs);
     ctx.arc(x, y, radius, -Math.PI / 2, turn - Math.PI / 2);

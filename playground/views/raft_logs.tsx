@@ -121,7 +121,7 @@ function Entry(
   );
 }
 
-/** Lists the entries, newest first. If logs differ, an index has several entries. */
+/** Lists the entries, newest first. If logs differ, an index has several entries, and these come before all others. */
 function Entries(
   { logs, first }: { logs: readonly NodeLog[]; first: number },
 ) {
@@ -141,13 +141,18 @@ function Entries(
       });
     }
   }
+  const differs = (entry: Pick<LogEntry, "index" | "term">) =>
+    [...all.values()].some(({ index, term }) =>
+      index === entry.index && term !== entry.term
+    );
   const inOrder = [...all.values()].sort((a, b) =>
-    b.index - a.index || b.term - a.term
+    Number(differs(b)) - Number(differs(a)) || b.index - a.index ||
+    b.term - a.term
   );
   return (
     <div class="table entries" tabIndex={0}>
       <table>
-        <caption class="hidden">What the entries say, the newest first</caption>
+        <caption class="hidden">What the entries say</caption>
         <thead>
           <tr>
             {["index", "term", "entry"].map((name) => (
@@ -164,9 +169,9 @@ function Entries(
               </td>
               <td class="body">
                 {text}
-                {inOrder.some((one) =>
-                  one.index === index && one.term !== term
-                ) && <small>in the log of {listed(nodes)}</small>}
+                {differs({ index, term }) && (
+                  <small>in the log of {listed(nodes)}</small>
+                )}
                 {isAgain && <small>sent again, and counts only once</small>}
               </td>
             </tr>

@@ -69,8 +69,9 @@ export function RaftStory({ at }: { at: Opening }) {
       return (
         <p>
           A node has come back with a later term, so {at.leader}{" "}
-          has stopped leading. A node whose log is too old can’t win the
-          election. <Play />
+          {at.hasHeard ? "has stopped leading" : "will stop leading"}. That node
+          wins if it has missed no entries that most nodes have. If not, another
+          one does. <Play />
         </p>
       );
     case "majority":
@@ -140,7 +141,7 @@ export function RaftStory({ at }: { at: Opening }) {
       return (
         <p>
           {at.old !== undefined
-            ? `${at.old} still believes that it leads, until it hears from ${at.leader}, the leader of term ${at.term}.`
+            ? `${at.old} still believes that it leads, until any message tells it of term ${at.term}, in which ${at.leader} leads.`
             : at.isNew && write?.isPassedOn
             ? `Gyre retries requests: ${write.node} has passed the write of ${write.client} on to ${at.leader}. So it happens after all${
               write.outcome === "answered" ? "" : ": no answer doesn’t mean no"
@@ -171,7 +172,7 @@ export function RaftStory({ at }: { at: Opening }) {
       return (
         <p>
           {at.leader} got {neededVotes()} of{" "}
-          {inWords(words.value!.nodes.length)} votes, and leads now, in term
+          {inWords(words.value!.nodes.length)} votes, enough to lead in term
           {" "}
           {at.term}. {at.lost === undefined
             ? <Next />

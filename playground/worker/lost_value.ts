@@ -49,7 +49,7 @@ export function lostValueIn(
       text:
         `${src} sent the value ${element} to ${node}, but that message was lost${where}. ${
           body!.msg_id === undefined
-            ? "node.send gets no answer. Repeat node.rpc until it gets one"
+            ? "node.send never tells you that. Use node.rpc instead, and repeat it until it gets an answer"
             : `Keep sending it until ${node} answers, however long that takes`
         }, but don't let the client wait for that`,
       lost: lost!,

@@ -22,6 +22,7 @@ interface Fields {
   term: number;
   preVote?: boolean;
   voteGranted?: boolean;
+  success?: boolean;
   lastLogIndex?: number;
   lastLogTerm?: number;
   prevLogIndex?: number;
@@ -192,6 +193,9 @@ function progressIn(
   if (got.term < term) {
     return `${node} refuses ${got.src}, as term ${got.term} is over.`;
   }
+  if (sent.some(({ success }) => success === false)) {
+    return `${node} refuses: its log doesn’t match the leader’s at entry ${got.prevLogIndex}.`;
+  }
   return got.entries!.length === 0
     ? `A heartbeat refills the ring of ${node}.`
     : undefined;
@@ -210,7 +214,7 @@ function logIn({ node, before, after, got }: Step): string | undefined {
   if (conflict !== undefined) {
     return `${node} drops ${
       entries(conflict.index, before.lastIndex)
-    }, and copies the leader’s log.`;
+    }: the leader has another term there. It copies the leader’s log.`;
   }
   const last = after.entries.at(-1);
   if (last === undefined || last.index <= before.lastIndex) return undefined;

@@ -2,7 +2,7 @@
 import type { NodeSnapshot } from "../../lib/sim/mod.ts";
 import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
 import { plural } from "../../lib/util/plural.ts";
-import type { NodeView, Timer } from "../frame.ts";
+import type { NodeView } from "../frame.ts";
 import { beginningOf } from "./text.ts";
 
 /** The maximum length of a text. */
@@ -17,6 +17,13 @@ interface Drawn {
   text?: unknown;
   alert?: unknown;
   timers?: unknown;
+}
+
+/** A timer that a node's code shows. */
+interface ShownTimer {
+  leftMs: number;
+  ofMs: number;
+  isRequest?: unknown;
 }
 
 type Shown = Pick<
@@ -46,7 +53,8 @@ export function shownBy(
 ): Shown {
   if (shownError !== undefined) return { ...NOTHING, shown: shownError };
   if (shown === undefined) return NOTHING;
-  const timer = ({ leftMs, ofMs }: { leftMs: number; ofMs: number }) => ({
+  const timer = ({ leftMs, ofMs, isRequest }: ShownTimer) => ({
+    ...isRequest === true && { isRequest },
     sinceMs: at(clockMs + leftMs - ofMs),
     untilMs: at(clockMs + leftMs),
   });
@@ -95,10 +103,8 @@ function isDrawn(shown: unknown): shown is Drawn {
     Object.keys(shown).every((name) => NAMES.includes(name));
 }
 
-function isTimer(timer: unknown): timer is { leftMs: number; ofMs: number } {
-  const { leftMs, ofMs } = (timer ?? {}) as Partial<
-    Timer & { leftMs: number; ofMs: number }
-  >;
+function isTimer(timer: unknown): timer is ShownTimer {
+  const { leftMs, ofMs } = (timer ?? {}) as Partial<ShownTimer>;
   return Number.isFinite(leftMs) && Number.isFinite(ofMs) && ofMs! > 0;
 }
 

@@ -520,3 +520,18 @@ inPage(
     await page.locator(".client.waits").getByText("c6 waits for n0").waitFor();
   },
 );
+
+inPage(
+  "the run of better code can be watched again, and lesson 3 calls its rings requests",
+  async (playground) => {
+    const { page } = playground;
+    const result = page.locator(".story.good").getByText("n0 has waited");
+    await runBetter(playground, "The time of day", "Set n0’s wall clock ahead");
+    await result.waitFor();
+    await page.locator(".network .legend").getByText("request waiting")
+      .waitFor();
+    await playground.button("Watch again").click();
+    await result.waitFor({ state: "detached" });
+    await result.waitFor();
+  },
+);

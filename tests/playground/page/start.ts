@@ -46,7 +46,7 @@ inPage(
     await playground.change("n0", "Crash");
     await playground.goTo(2000); // the client has asked n0
     await said.getByText(
-      "n4 got three of five votes, and leads now, in term 2.",
+      "n4 got three of five votes, enough to lead in term 2.",
     )
       .waitFor();
     await page.getByText("client c1 waits for n0").waitFor();
@@ -82,7 +82,9 @@ inPage(
     await playground.goTo(1000);
     await said.getByText("The leader is cut off. The orange rings").waitFor();
     await playground.goTo(2500);
-    await said.getByText(/^n[1-4] got three of five votes, and leads now/)
+    await said.getByText(
+      /^n[1-4] got three of five votes, enough to lead/,
+    )
       .waitFor();
     await said.getByRole("button", { name: "Connect all nodes" }).click();
     await playground.pause();
@@ -254,7 +256,9 @@ inPage(
     await page.getByText("is down. The orange rings").waitFor();
     const before = await topOf();
     await playground.goTo(2500);
-    await page.getByText("got three of five votes, and leads now, in term 2")
+    await page.getByText(
+      "got three of five votes, enough to lead in term 2",
+    )
       .waitFor();
     assertEquals(await topOf(), before);
   },
