@@ -84,7 +84,7 @@ export function Player() {
           <>
             <button
               type="button"
-              class="button decision"
+              class="button decision previous"
               title="Goes back to the last timeout, vote or change of a log (Shift+←)"
               disabled={atStart}
               onClick={backToDecision}

@@ -152,7 +152,9 @@ function Entries(
   return (
     <div class="table entries" tabIndex={0}>
       <table>
-        <caption class="hidden">What the entries say</caption>
+        <caption class={inOrder.some(differs) ? "soft" : "hidden"}>
+          What the entries say, conflicts first
+        </caption>
         <thead>
           <tr>
             {["index", "term", "entry"].map((name) => (

@@ -8,7 +8,12 @@ export function RaftRules() {
   const { isCalm, hasPlainElections = false } = recipe.value;
   if (!isReplicated(recipe.value) || !isCalm) return null;
   return (
-    <details class="rules" open={hasPlainElections || undefined}>
+    <details
+      class="rules"
+      open={hasPlainElections || undefined}
+      onToggle={({ currentTarget }) =>
+        hasPlainElections || currentTarget.scrollIntoView({ block: "nearest" })}
+    >
       <summary>For those who know Raft: the rules of elections</summary>
       <p class="soft">
         Gyre has two common additions. A node first holds a trial vote, as a
@@ -21,7 +26,7 @@ export function RaftRules() {
           checked={hasPlainElections}
           onChange={({ currentTarget }) => choose(currentTarget.checked)}
         />{" "}
-        Without them, as in Raft’s paper
+        Without them, as in Raft’s paper (repeats the run)
       </label>
     </details>
   );

@@ -236,7 +236,7 @@ function OldLeader({ node }: { node: string }) {
           <Do act={write}>
             What if {node} had got {hasWrite ? "another" : "a"} write?
           </Do>
-          {" (That goes back to the cut.) Or: "}
+          {" (That rewinds the run.) Or: "}
         </>
       )}
       <Connect />

@@ -36,7 +36,7 @@ export function counterHint(trace: readonly string[]): string | undefined {
     e === "send" && /^n\d/.test(src!) && /^n\d/.test(dest!);
   const sent = events.filter(isPeer);
   if (sent.length > 0 && agreeIn(events)) {
-    return "All nodes have the same wrong sum, so their messages got through. How do they merge them? With one count per node, no addition is lost or counted twice";
+    return "All nodes have the same wrong sum, so their messages got through. How do they merge them? Keep one count per node, and never replace it with a lower one";
   }
   const gone = new Set(events.flatMap(({ e, m }) => e === "lost" ? [m] : []));
   const { length } = sent.filter(({ m }) => gone.has(m));
@@ -44,7 +44,7 @@ export function counterHint(trace: readonly string[]): string | undefined {
     ? undefined
     : `The network lost ${
       plural(length, "message")
-    } between nodes. Keep one count per node, and send all counts again and again, as lesson 8 does with news`;
+    } between nodes. Keep one count per node, and send all counts again and again, like the gossip in lesson 8`;
 }
 
 /** Whether all nodes have answered their last reads at once, and with the same sum. */
