@@ -15,10 +15,19 @@ const TAKES_TEXT =
 const TAKES_ARROWS =
   `${TAKES_TEXT}, input:not([type=range]), select, [role=tab], [tabindex="0"]`;
 
-const KEYS: Readonly<Record<string, { does: () => void; except: string }>> = {
+/** A shortcut. */
+interface Key {
+  does: () => void;
+  /** What it does with Shift, if that is something else. */
+  withShift?: () => void;
+  /** The elements that need the key themselves. */
+  except: string;
+}
+
+const KEYS: Readonly<Record<string, Key>> = {
   " ": { does: togglePlay, except: `${TAKES_TEXT}, [type=checkbox]` },
-  ArrowRight: { does: step, except: TAKES_ARROWS },
-  ArrowLeft: { does: back, except: TAKES_ARROWS },
+  ArrowRight: { does: step, withShift: stepToDecision, except: TAKES_ARROWS },
+  ArrowLeft: { does: back, withShift: backToDecision, except: TAKES_ARROWS },
 };
 
 /**
@@ -41,8 +50,7 @@ export function listenToKeys(): void {
     const { target } = event;
     if (target instanceof Element && target.matches(key.except)) return;
     event.preventDefault();
-    if (event.key === "ArrowRight" && event.shiftKey) stepToDecision();
-    else if (event.key === "ArrowLeft" && event.shiftKey) backToDecision();
+    if (event.shiftKey && key.withShift) key.withShift();
     else if (event.key !== " " || !event.repeat) key.does();
   }, { capture: true });
   // Buttons are pressed when Space is released.

@@ -109,7 +109,8 @@ export function leadershipIn(
   const { node: leader, term, atMs } = latest;
   const lost = lossOf(leader, at);
   const { term: itsTerm = 0 } = at.nodes.find(({ id }) => id === leader)!;
-  const isBack = awaySince(changes) !== undefined && atMs < (last.atMs ?? 0);
+  const awayMs = awaySince(changes);
+  const isBack = awayMs !== undefined && atMs < (last.atMs ?? 0);
   const isAhead = (node: NodeView) =>
     node.state === "up" && (node.term ?? 0) > term;
   if (lost === undefined && isBack && there.nodes.some(isAhead)) {
@@ -149,7 +150,6 @@ export function leadershipIn(
       ...ahead.length > 0 && { ahead },
     };
   }
-  const awayMs = awaySince(changes);
   if (awayMs === undefined) return undefined;
   const old = at.nodes.find(({ id, role, state }) =>
     role === "leader" && id !== leader && state !== "paused"

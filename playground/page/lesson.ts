@@ -32,6 +32,11 @@ export const attempt = signal(0);
 export const repeated = signal(0);
 /** Whether the run with better code has yet to show the difference. */
 export const isRepeating = signal(false);
+/** Whether the better code of the current lesson is running. */
+export const runsBetter = computed((): boolean => {
+  const { source } = recipe.value;
+  return source !== undefined && source === lesson.value?.better;
+});
 /** The ids of the lessons that the user has completed. */
 export const lessonsDone = signal<ReadonlySet<string>>(
   new Set(stored<string[]>("lessons") ?? []),
@@ -80,9 +85,8 @@ export async function watchAgain(): Promise<void> {
   const fromMs = atMs - BEFORE_MS * lesson.value!.speed;
   await seek({ atMs: Math.max(0, fromMs) });
   await togglePlay();
-  const { source } = recipe.value;
-  const isBetter = source !== undefined && source === lesson.value?.better;
-  (isBetter ? isRepeating : isReplaying).value = true;
+  if (runsBetter.value) isRepeating.value = true;
+  else isReplaying.value = true;
 }
 
 effect(() => {

@@ -11,6 +11,7 @@ import {
   guess,
   isDone,
   repeated,
+  runsBetter,
   showLesson,
   watchAgain,
 } from "../page/lesson.ts";
@@ -46,8 +47,7 @@ export function LessonPanel({ lesson }: { lesson: Lesson }) {
     !actions.some(({ isAwaited, act }) =>
       isAwaited && words.value && act(words.value)
     );
-  const isBetterShown = tab.value === "code" &&
-    recipe.value.source === lesson.better;
+  const isBetterShown = tab.value === "code" && runsBetter.value;
   const section = useRef<HTMLElement>(null);
   useEffect(() => {
     // On a phone, the whole page may have been scrolled.

@@ -141,10 +141,9 @@ function Entries(
       });
     }
   }
-  const differs = (entry: Pick<LogEntry, "index" | "term">) =>
-    [...all.values()].some(({ index, term }) =>
-      index === entry.index && term !== entry.term
-    );
+  const byIndex = Map.groupBy(all.values(), ({ index }) => index);
+  const differs = ({ index }: { index: number }) =>
+    byIndex.get(index)!.length > 1;
   const inOrder = [...all.values()].sort((a, b) =>
     Number(differs(b)) - Number(differs(a)) || b.index - a.index ||
     b.term - a.term
@@ -171,7 +170,7 @@ function Entries(
               </td>
               <td class="body">
                 {text}
-                {differs({ index, term }) && (
+                {differs({ index }) && (
                   <small>in the log of {listed(nodes)}</small>
                 )}
                 {isAgain && <small>sent again, and counts only once</small>}

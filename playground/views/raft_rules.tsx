@@ -1,6 +1,6 @@
 /** The choice between Gyre's elections and those of Raft's paper. */
 import { frame, interventions, playing, recipe } from "../page/model.ts";
-import { addEntry } from "../page/links.ts";
+import { addEntry, withInterventions } from "../page/links.ts";
 import { begin, togglePlay } from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
 
@@ -34,14 +34,12 @@ export function RaftRules() {
 
 /** Repeats the run up to now with other rules. Single messages would be others, so changes to them are left out. */
 async function choose(isPlain: boolean): Promise<void> {
-  const { hasPlainElections: _, options, ...run } = recipe.value;
   const kept = interventions.value.filter((one) => !("message" in one));
+  const { hasPlainElections: _, ...run } = withInterventions(kept);
   const wasPlaying = playing.value;
   addEntry();
-  await begin({
-    ...run,
-    ...isPlain && { hasPlainElections: true },
-    options: kept.length > 0 ? { ...options, interventions: kept } : options,
-  }, { atMs: frame.value?.nowMs ?? 0 });
+  await begin(isPlain ? { ...run, hasPlainElections: true } : run, {
+    atMs: frame.value?.nowMs ?? 0,
+  });
   if (wasPlaying) await togglePlay();
 }

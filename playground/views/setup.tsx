@@ -18,8 +18,8 @@ import { kindsOf } from "./faults.ts";
 import { begin, togglePlay } from "../page/run.ts";
 import {
   baseOf,
+  isReplicated,
   OPENING,
-  REPLICATED,
   runOf,
   TEXTBOOK,
   titleOf,
@@ -94,13 +94,12 @@ export function SetupDrawer() {
     else openFor(node, next.workload);
     // The user has yet to write it.
     if (node !== undefined && !isStored(node.id)) tab.value = "code";
-    await begin({
+    const whole = {
       ...next,
       ...node === undefined ? TEXTBOOK : { source: node.code },
-      ...node === undefined && REPLICATED.includes(next.workload) &&
-        settings.value.hasPlainElections &&
-        { hasPlainElections: true },
-    });
+    };
+    const isPlain = isReplicated(whole) && settings.value.hasPlainElections;
+    await begin(isPlain ? { ...whole, hasPlainElections: true } : whole);
     togglePlay();
   };
   return (

@@ -214,8 +214,8 @@ function nodeView(
     id,
     state: incarnation !== 0 && !isOut
       ? state
-      : isReplicated && !hasDisks
-      ? stateBefore(incarnation)
+      : isReplicated
+      ? stateBefore(incarnation, hasDisks)
       : "starting",
     rate: clockRate,
     unread: node.unread,

@@ -31,9 +31,7 @@ export function logsOf(
   return nodes.map(
     ({ id: node, shown: live, incarnation, state }) => {
       const shown = live ?? disks?.get(node);
-      const unready = disks === undefined
-        ? stateBefore(incarnation)
-        : "starting";
+      const unready = stateBefore(incarnation, disks !== undefined);
       if (shown === undefined) {
         const role = state === "down" ? state : unready;
         return { node, role, ...UNKNOWN };

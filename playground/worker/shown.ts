@@ -92,9 +92,12 @@ export const ROLES: Readonly<Record<ReplicaSnapshot["role"], string>> = {
   candidate: "candidate",
 };
 
-/** Returns the state of a node that isn't ready yet: a restarted one has to join the others again. */
-export function stateBefore(incarnation: number): "starting" | "joining" {
-  return incarnation > 1 ? "joining" : "starting";
+/** Returns the state of a node that isn't ready yet: without a disk, a restarted one has to join the others again. */
+export function stateBefore(
+  incarnation: number,
+  hasDisk = false,
+): "starting" | "joining" {
+  return incarnation > 1 && !hasDisk ? "joining" : "starting";
 }
 
 function isDrawn(shown: unknown): shown is Drawn {

@@ -339,3 +339,33 @@ inPage(
     assertEquals(counts, [0, 0]);
   },
 );
+
+inPage(
+  "Shift and an arrow key go to the same steps as the buttons for decisions",
+  async (playground) => {
+    const { page } = playground;
+    const clock = page.locator(".clock .soft");
+    const stepAfter = async (act: () => Promise<void>) => {
+      const before = await clock.innerText();
+      await act();
+      await clock.getByText(before, { exact: true }).waitFor({
+        state: "detached",
+      });
+      return await clock.innerText();
+    };
+    const next = () => playground.button("Next decision").click();
+    await playground.goTo(800);
+    await playground.change("n0", "Crash");
+    await stepAfter(next);
+    const first = await stepAfter(next);
+    const second = await stepAfter(next);
+    assertEquals(
+      await stepAfter(() => page.keyboard.press("Shift+ArrowLeft")),
+      first,
+    );
+    assertEquals(
+      await stepAfter(() => page.keyboard.press("Shift+ArrowRight")),
+      second,
+    );
+  },
+);
