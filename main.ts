@@ -1,17 +1,19 @@
 /** The program `gyre`: runs the node of a workload on stdin and stdout. */
 import config from "./deno.json" with { type: "json" };
-import { run } from "./lib/cli/mod.ts";
-import { COMMANDS, SUBCOMMANDS } from "./lib/cli/subcommands.ts";
+import { run } from "./lib/stdio/mod.ts";
+import { COMMANDS, SUBCOMMANDS } from "./lib/commands/nodes.ts";
 
 if (Deno.args[0] === "test") {
-  const { test } = await import("./lib/gyre_test/mod.ts");
+  const { test } = await import("./lib/commands/test.ts");
   Deno.exit(await test(Deno.args.slice(1)));
 }
 
 if (Deno.args[0] === "up" || Deno.args[0] === "ask") {
   // Not a literal: Deno would download the NATS client for every node.
-  const module = ["./lib/nats", "mod.ts"].join("/");
-  const { ask, up }: typeof import("./lib/nats/mod.ts") = await import(module);
+  const module = ["./lib/commands", "up.ts"].join("/");
+  const { ask, up }: typeof import("./lib/commands/up.ts") = await import(
+    module
+  );
   const [command, ...args] = Deno.args;
   const self = {
     file: Deno.execPath(),

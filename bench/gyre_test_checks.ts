@@ -8,25 +8,25 @@
  */
 import process from "node:process";
 import { parseArgs } from "node:util";
-import { EventQueue } from "../lib/rpc/event_queue.ts";
+import { EventQueue } from "../lib/util/event_queue.ts";
 import type { Message } from "../lib/rpc/message.ts";
 import { maelstromServices } from "../lib/maelstrom/services.ts";
 import { Random } from "../lib/util/random.ts";
-import type { Finding } from "../lib/sim/checkers/history.ts";
+import type { Finding } from "../lib/checkers/history.ts";
 import type { Timeline } from "../lib/util/timeline.ts";
-import { readArguments } from "../lib/gyre_test/command_line.ts";
+import { readArguments } from "../lib/commands/test_options.ts";
 import {
   checkHistory,
   findHints,
   outcomeOf,
-} from "../lib/gyre_test/conclusion.ts";
-import { Load } from "../lib/gyre_test/load.ts";
-import { MessageLog } from "../lib/gyre_test/message_log.ts";
-import { TestNetwork } from "../lib/gyre_test/network.ts";
-import { reportPage } from "../lib/gyre_test/report.ts";
-import type { TestResult } from "../lib/gyre_test/result.ts";
-import { verdictLines } from "../lib/gyre_test/verdict.ts";
-import { createWorkload, WORKLOAD_NAMES } from "../lib/gyre_test/workloads.ts";
+} from "../lib/runner/conclusion.ts";
+import { Load } from "../lib/runner/load.ts";
+import { MessageLog } from "../lib/runner/message_log.ts";
+import { TestNetwork } from "../lib/runner/network.ts";
+import { reportPage } from "../lib/report/report.ts";
+import type { TestResult } from "../lib/runner/result.ts";
+import { verdictLines } from "../lib/report/verdict.ts";
+import { createWorkload, WORKLOAD_NAMES } from "../lib/runner/workloads.ts";
 
 const SEED = 1;
 /** The largest time that a node takes to reply, in µs. */

@@ -1,7 +1,7 @@
 // deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only the benchmarks download them
 /** Options, rounds and medians of the benchmark commands. */
 import { median, sum } from "npm:simple-statistics@7.12.1";
-import { parseOptions as parse, UsageError } from "../lib/cli/command_line.ts";
+import { parseOptions as parse, UsageError } from "../lib/util/command_line.ts";
 import { didYouMean } from "../lib/util/suggest.ts";
 
 const NEWLINE = 10;

@@ -20,7 +20,7 @@ export {
   RpcError,
   type RpcErrorOptions,
 } from "./util/errors.ts";
-export { rpcAll, rpcHedged, rpcQuorum } from "./client/fan_out.ts";
+export { rpcAll, rpcHedged, rpcQuorum } from "./peers/fan_out.ts";
 export type { Journal } from "./raft/journal.ts";
 export {
   type Body,
@@ -30,14 +30,14 @@ export {
   MAX_PARTS,
   type Message,
 } from "./rpc/message.ts";
-export { chunks, Gossip, type GossipOptions } from "./client/gossip.ts";
+export { chunks, Gossip, type GossipOptions } from "./peers/gossip.ts";
 export {
   type GossipPeers,
   type Neighbourhood,
   star,
   type StarOptions,
   type Topology,
-} from "./client/topology.ts";
+} from "./peers/topology.ts";
 export {
   type AnyNode,
   type AskingNode,

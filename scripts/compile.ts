@@ -123,10 +123,10 @@ if (entry === OWN_ENTRY) {
 }
 if (entry === OWN_ENTRY && isBundled) {
   // main.ts loads it by a computed name, which the bundler can't follow.
-  const nats = join(modules, "lib/nats");
+  const nats = join(modules, "lib/commands");
   try {
-    const bundle = await bundled(join(root, "lib/nats/mod.ts"), nats);
-    Deno.renameSync(bundle, join(nats, "mod.ts"));
+    const bundle = await bundled(join(root, "lib/commands/up.ts"), nats);
+    Deno.renameSync(bundle, join(nats, "up.ts"));
     assets.push(nats);
   } catch (error) {
     const [reason] = (error as Error).message.split("\n");

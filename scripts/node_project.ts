@@ -8,9 +8,9 @@ import config from "../deno.json" with { type: "json" };
 const root = fileURLToPath(new URL("../", import.meta.url));
 const dir = join(root, "dist/node");
 const PROGRAMS = [
-  "tests/faulty_node.ts",
-  "tests/journal_node.ts",
-  "tests/talkative_node.ts",
+  "tests/stdio/faulty_node.ts",
+  "tests/stdio/journal_node.ts",
+  "tests/stdio/talkative_node.ts",
 ];
 /** What the programs have of Deno, in Node.js. */
 const PRELUDE = `import process from "node:process";

@@ -5,7 +5,7 @@ import {
   type OptionValues,
   parseNumber,
   parseOptions,
-} from "../lib/cli/command_line.ts";
+} from "../lib/util/command_line.ts";
 import { didYouMean } from "../lib/util/suggest.ts";
 
 /** Maximum number of accepted words that an error message lists. */

@@ -82,22 +82,25 @@ const LAYERS = [
   "lib/util",
   "lib/rpc",
   "lib/node",
-  "lib/client",
+  "lib/peers",
   "lib/raft",
   "lib/workloads",
+  "lib/checkers",
   "lib/maelstrom",
   "lib/stdio",
-  "lib/cli",
   "lib/testing",
-  "lib/sim/checkers",
   "lib/sim/workloads",
   "lib/sim/trace",
   "lib/sim/cluster",
   "lib/sim",
-  "lib/sim/scenarios",
-  "lib/cluster",
+  "lib/process",
   "lib/nats",
-  "lib/gyre_test",
+  "lib/runner",
+  "lib/explain",
+  "lib/report",
+  "lib/sim/mod.ts",
+  "lib/sim/scenarios",
+  "lib/commands",
   "lib",
   "scripts",
   "playground",
@@ -105,10 +108,6 @@ const LAYERS = [
 
 /** Imports that break the rules and are still there. Remove the entry with the import. */
 const EXCEPTIONS = [
-  "lib/testing/mod.ts imports lib/sim/check_options.ts",
-  "lib/testing/mod.ts imports lib/sim/options.ts",
-  "lib/sim/checkers/invariants.ts imports lib/sim/cluster/listeners.ts",
-  "lib/sim/trace/diagram.ts imports lib/sim/cluster/fault.ts",
   "scripts/maelstrom/verdicts.ts imports tests/verdicts/variants.ts",
 ];
 
@@ -130,12 +129,11 @@ function importsByFile(...folders: string[]): Map<string, string[]> {
   }));
 }
 
-/** The index in {@linkcode LAYERS} of the innermost folder that has a file. */
-function layerOf(file: string): number {
-  const folder = file.slice(0, file.lastIndexOf("/"));
-  if (folder === "") return Infinity;
-  const layer = LAYERS.indexOf(folder);
-  return layer < 0 ? layerOf(folder) : layer;
+/** The index in {@linkcode LAYERS} of a path, or of its innermost folder. */
+function layerOf(path: string): number {
+  if (LAYERS.includes(path)) return LAYERS.indexOf(path);
+  const slash = path.lastIndexOf("/");
+  return slash < 0 ? Infinity : layerOf(path.slice(0, slash));
 }
 
 /** A cycle of imports, if there is one. */
@@ -223,6 +221,6 @@ Deno.test("only lib/stdio/deno.ts uses Deno, and only two files of the library u
       .filter((file) => globals.test(code(new URL(file, lib))));
   assertEquals(touching(/\bDeno\./), ["stdio/deno.ts"]);
   const others = touching(/\bfrom "node:(fs|tty|child_process)"|\bBun\b/)
-    .filter((file) => !/^(cluster|gyre_test|nats)\//.test(file)); // `gyre test` and `gyre up`
+    .filter((file) => !/^(commands|nats|process|report|runner)\//.test(file)); // `gyre test` and `gyre up`
   assertEquals(others, ["raft/file_journal.ts", "stdio/node.ts"]);
 });

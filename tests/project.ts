@@ -50,7 +50,7 @@ export class Project implements AsyncDisposable {
   addCounter(below: string): void {
     this.write(
       `${below}/counter.ts`,
-      documented("docs/other-nodes.md", "// counter.ts\n"),
+      documented("docs/peers-and-services.md", "// counter.ts\n"),
     );
     this.write(
       `${below}/main.ts`,

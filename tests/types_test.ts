@@ -26,7 +26,7 @@ import {
   type UniqueIdsProtocol,
 } from "../lib/mod.ts";
 import { Simulation } from "../lib/sim/mod.ts";
-import { serve } from "../lib/cli/mod.ts";
+import { serve } from "../lib/stdio/mod.ts";
 import { TestNode, type TestNodeOptions } from "../lib/testing/mod.ts";
 
 interface Read {

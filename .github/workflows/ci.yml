@@ -48,7 +48,7 @@ jobs:
         if: matrix.deno == '2.9.6'
         env:
           GYRE_BIN: ${{ github.workspace }}/dist/gyre${{ matrix.os == 'windows-latest' && '.exe' || '' }}
-        run: npx -y deno@${{ matrix.deno }} test --no-check -A tests/binary_test.ts tests/process_faults_test.ts
+        run: npx -y deno@${{ matrix.deno }} test --no-check -A tests/stdio/binary_test.ts tests/stdio/process_faults_test.ts
       - name: Nothing left behind
         run: test -z "$(git status --porcelain)"
   # The other runtimes: Node.js, Bun, Chromium, the npm package.

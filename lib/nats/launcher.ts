@@ -1,6 +1,6 @@
 /** Runs one node as a process, and connects its stdin and stdout to NATS. */
 import { devNull } from "node:os";
-import { LineProcess, type ProcessExit } from "../cluster/line_process.ts";
+import { LineProcess, type ProcessExit } from "../process/line_process.ts";
 import type { SendBody } from "../node/handler.ts";
 import { decode, type Message } from "../rpc/message.ts";
 import { ErrorCode, type RpcError } from "../util/errors.ts";

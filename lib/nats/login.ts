@@ -1,7 +1,7 @@
 /** The addresses of NATS servers, and how to log in. */
 import { readFileSync } from "node:fs";
 import type { TlsOptions } from "@nats-io/transport-node";
-import { UsageError } from "../cli/command_line.ts";
+import { UsageError } from "../util/command_line.ts";
 
 /** The server that is used, and started if necessary, by default. */
 export const DEFAULT_SERVER = "127.0.0.1:4222";

@@ -1,8 +1,8 @@
 /** Starts a NATS server for a cluster on this machine. */
 import { existsSync } from "node:fs";
 import { devNull } from "node:os";
-import { LineProcess } from "../cluster/line_process.ts";
-import { findProgram } from "../cluster/program_file.ts";
+import { LineProcess } from "../process/line_process.ts";
+import { findProgram } from "../process/program_file.ts";
 import { deferred } from "../util/deferred.ts";
 
 /** The program of Debian's package. Its directory is not in the PATH of all users. */

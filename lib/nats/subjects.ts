@@ -1,5 +1,5 @@
 /** The subjects of a cluster: `<cluster>.<receiver>.<sender>`. Permissions of the server can thus limit what a node sends. */
-import { UsageError } from "../cli/command_line.ts";
+import { UsageError } from "../util/command_line.ts";
 import type { SendBody } from "../node/handler.ts";
 import { ErrorCode } from "../util/errors.ts";
 

@@ -1,5 +1,5 @@
 /** The callbacks of RPCs that wait for a reply, and their deadlines. */
-import { DeadlineHeap } from "./deadline_heap.ts";
+import { DeadlineHeap } from "../util/deadline_heap.ts";
 import { ErrorCode, RpcError } from "../util/errors.ts";
 import { isThenable } from "../util/guard.ts";
 import type { Body, Message } from "./message.ts";

@@ -7,7 +7,7 @@ import {
   type Names,
   NODE_OPTIONS,
 } from "../testing/check_options.ts";
-import type { Finding } from "./checkers/history.ts";
+import type { Finding } from "../checkers/history.ts";
 import type { Workload } from "./workloads/workload.ts";
 import { SIMULATION_DEFAULTS, type SimulationOptions } from "./options.ts";
 import { type Fault, FAULT_KINDS, SHAPES } from "./trace/fault.ts";

@@ -21,7 +21,7 @@
  *
  * @module
  */
-export { EventQueue } from "../rpc/event_queue.ts";
+export { EventQueue } from "../util/event_queue.ts";
 export type { Body, Message } from "../rpc/message.ts";
 export type {
   AnyNode,
@@ -41,18 +41,18 @@ export type { ReapReport } from "../rpc/reaper.ts";
 export type { Clock } from "../util/clock.ts";
 export type { InvalidMessageError } from "../rpc/message.ts";
 export type { RpcError, RpcErrorOptions } from "../util/errors.ts";
-export { checkCounter } from "./checkers/counter.ts";
-export { checkEcho, type EchoOptions } from "./checkers/echo.ts";
-export type { ReadOptions } from "./checkers/reads.ts";
-export { checkSet } from "./checkers/set.ts";
-export { checkSucceeded } from "./checkers/succeeded.ts";
-export { checkUniqueIds } from "./checkers/unique_ids.ts";
+export { checkCounter } from "../checkers/counter.ts";
+export { checkEcho, type EchoOptions } from "../checkers/echo.ts";
+export type { ReadOptions } from "../checkers/reads.ts";
+export { checkSet } from "../checkers/set.ts";
+export { checkSucceeded } from "../checkers/succeeded.ts";
+export { checkUniqueIds } from "../checkers/unique_ids.ts";
 export {
   type Described,
   diagram,
   type DiagramOptions,
   diagrams,
-} from "./trace/diagram.ts";
+} from "../report/diagram.ts";
 export {
   type BusyFault,
   describeFault,
@@ -75,8 +75,8 @@ export type {
   HistoryEntry,
   Operation,
   OperationStatus,
-} from "./checkers/history.ts";
-export { type Invariant, INVARIANTS } from "./checkers/invariants.ts";
+} from "../checkers/history.ts";
+export { type Invariant, INVARIANTS } from "../checkers/invariants.ts";
 export type {
   AskIntervention,
   ClockIntervention,
@@ -114,12 +114,12 @@ export {
   registerModel,
   type RegistersOptions,
   type SequentialModel,
-} from "./checkers/linearizability.ts";
+} from "../checkers/linearizability.ts";
 export type {
   LatencySummary,
   MessageCounts,
   SimulationMetrics,
-} from "./checkers/metrics.ts";
+} from "../checkers/metrics.ts";
 export type { NetworkOptions } from "./cluster/network.ts";
 export type { BytesOptions } from "./cluster/bytes_options.ts";
 export {
@@ -162,7 +162,7 @@ export {
   type Shrunk,
   type ShrunkSoFar,
 } from "./shrink.ts";
-export type { Check } from "./checkers/check.ts";
+export type { Check } from "../checkers/check.ts";
 export type { SimulatedProcess } from "../testing/simulated_process.ts";
 export type { LogEntry, RunLimit, SimulationOptions } from "./options.ts";
 export type {
@@ -175,22 +175,22 @@ export {
   SOMETIMES,
   type Sometimes,
   type SometimesCounts,
-} from "./checkers/sometimes.ts";
-export { raftChecks } from "./checkers/raft.ts";
+} from "../checkers/sometimes.ts";
+export { raftChecks } from "../checkers/raft.ts";
 export { Simulation } from "./simulation.ts";
 export {
   CONSISTENCY_MODELS,
   type ConsistencyModel,
-} from "./checkers/consistency.ts";
-export { checkLogs } from "./checkers/logs.ts";
+} from "../checkers/consistency.ts";
+export { checkLogs } from "../checkers/kafka.ts";
 export {
   checkListAppend,
   type ListAppendOptions,
-} from "./checkers/list_append.ts";
+} from "../checkers/list_append.ts";
 export {
   checkTransactions,
   type TransactionsOptions,
-} from "./checkers/transactions.ts";
+} from "../checkers/transactions.ts";
 export type { Workload, WorkloadClient } from "./workloads/workload.ts";
 export type {
   ReplySchema,

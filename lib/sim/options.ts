@@ -4,7 +4,7 @@ import type { Service } from "../maelstrom/services.ts";
 import type { TopologyShape } from "../maelstrom/topology.ts";
 import type { SimulatedProcess } from "../testing/simulated_process.ts";
 import type { Random } from "../util/random.ts";
-import type { Check } from "./checkers/check.ts";
+import type { Check } from "../checkers/check.ts";
 import type { Intervention } from "./cluster/intervention.ts";
 import type { NetworkOptions } from "./cluster/network.ts";
 import type { BytesOptions } from "./cluster/bytes_options.ts";

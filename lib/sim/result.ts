@@ -1,7 +1,7 @@
 /** The result of a simulation. */
-import type { Finding, HistoryEntry } from "./checkers/history.ts";
-import type { SimulationMetrics } from "./checkers/metrics.ts";
-import type { SometimesCounts } from "./checkers/sometimes.ts";
+import type { Finding, HistoryEntry } from "../checkers/history.ts";
+import type { SimulationMetrics } from "../checkers/metrics.ts";
+import type { SometimesCounts } from "../checkers/sometimes.ts";
 import type { Fault } from "./trace/fault.ts";
 
 /** The outcome of a simulation. It is "undecided" if a checker could neither prove nor refute something. */

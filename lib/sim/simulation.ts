@@ -1,5 +1,5 @@
 /** Simulates a cluster of real nodes in virtual time. */
-import type { Finding, HistoryEntry } from "./checkers/history.ts";
+import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import type {
   Intervention,
   InterventionAction,

@@ -1,5 +1,5 @@
 /** The state of a simulation at a moment: plain data that can be cloned. */
-import type { HistoryEntry } from "./checkers/history.ts";
+import type { HistoryEntry } from "../checkers/history.ts";
 import type { MessageInFlight } from "./cluster/in_flight_messages.ts";
 import type { InterventionOutcome } from "./cluster/intervention.ts";
 import type { NodeSnapshot } from "./cluster/node_snapshot.ts";

@@ -1,6 +1,6 @@
 /** Maelstrom's `broadcast`: every message reaches all nodes. */
 import { ErrorCode, RpcError } from "../util/errors.ts";
-import { star } from "../client/topology.ts";
+import { star } from "../peers/topology.ts";
 import type { AnyNode } from "../node/node.ts";
 import { type GossipedSet, gossipedSet, type GossipSettings } from "./g_set.ts";
 

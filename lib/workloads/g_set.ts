@@ -1,7 +1,7 @@
 /** Maelstrom's `g-set`: a grow-only set. */
 import { canonical } from "../util/canonical.ts";
 import { ErrorCode, RpcError } from "../util/errors.ts";
-import { chunks, Gossip, type GossipOptions } from "../client/gossip.ts";
+import { chunks, Gossip, type GossipOptions } from "../peers/gossip.ts";
 import type { AnyNode } from "../node/node.ts";
 
 /** The topology of the gossip, and its delays. */

@@ -47,8 +47,8 @@
  * @module
  */
 import { ErrorCode, RpcError } from "../util/errors.ts";
-import { chunks, Gossip } from "../client/gossip.ts";
-import { star } from "../client/topology.ts";
+import { chunks, Gossip } from "../peers/gossip.ts";
+import { star } from "../peers/topology.ts";
 import { type Body, show } from "../rpc/message.ts";
 import type { AnyNode } from "../node/node.ts";
 

@@ -1,7 +1,7 @@
 /** Maelstrom's `pn-counter`: a counter that can be increased and decreased. */
 import { ErrorCode, RpcError } from "../util/errors.ts";
-import { Gossip } from "../client/gossip.ts";
-import { star } from "../client/topology.ts";
+import { Gossip } from "../peers/gossip.ts";
+import { star } from "../peers/topology.ts";
 import { show } from "../rpc/message.ts";
 import type { AnyNode } from "../node/node.ts";
 

@@ -1,6 +1,6 @@
 /** Maelstrom's `txn-rw-register`: transactions that read and write registers. */
 import { canonical } from "../util/canonical.ts";
-import { chunks, Gossip } from "../client/gossip.ts";
+import { chunks, Gossip } from "../peers/gossip.ts";
 import type { AnyNode } from "../node/node.ts";
 import { operationsOf } from "./operations.ts";
 

@@ -1,5 +1,5 @@
 /** The colours of the network, which are the same in all views. */
-import { baseType, COLOURS } from "../../lib/sim/trace/colours.ts";
+import { baseType, COLOURS } from "../../lib/report/colours.ts";
 import type { Flying, How, NodeState } from "../frame.ts";
 
 /** The colours of a theme. */

@@ -20,7 +20,7 @@ import {
 } from "../frame.ts";
 import type { FirstBreak } from "./first_break.ts";
 import { causeOf, outageIn, saidOf } from "./result.ts";
-import { isReply } from "../../lib/sim/trace/colours.ts";
+import { isReply } from "../../lib/report/colours.ts";
 import { errorOf } from "./error_of.ts";
 import { shownBy, stateBefore } from "./shown.ts";
 

@@ -3,9 +3,9 @@ import { Node, type NodeOptions, type SendBody } from "../../lib/mod.ts";
 import { ErrorCode, RpcError } from "../../lib/util/errors.ts";
 import type { Clock } from "../../lib/util/clock.ts";
 import type { Explorable, Message } from "../../lib/sim/mod.ts";
-import { RpcOracle } from "../../lib/sim/checkers/invariants.ts";
-import type { ObservedRpc } from "../../lib/sim/checkers/observed_rpc.ts";
-import { watching } from "../../lib/testing/abort_listeners.ts";
+import { RpcOracle } from "../../lib/checkers/invariants.ts";
+import type { ObservedRpc } from "../../lib/checkers/observed_rpc.ts";
+import { watching } from "../../lib/util/abort_listeners.ts";
 import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
 
 /** A class of nodes. */

@@ -2,17 +2,17 @@
 /** The npm package's command `gyre`: the command line of `main.ts`, on Node.js. */
 import process from "node:process";
 import config from "../../deno.json" with { type: "json" };
-import { run } from "../../lib/cli/mod.ts";
-import { COMMANDS, SUBCOMMANDS } from "../../lib/cli/subcommands.ts";
+import { run } from "../../lib/stdio/mod.ts";
+import { COMMANDS, SUBCOMMANDS } from "../../lib/commands/nodes.ts";
 
 if (process.argv[2] === "test") {
-  const { test } = await import("../../lib/gyre_test/mod.ts");
+  const { test } = await import("../../lib/commands/test.ts");
   process.exit(await test(process.argv.slice(3)));
 }
 
 const [command, ...args] = process.argv.slice(2);
 if (command === "up" || command === "ask") {
-  const { ask, up } = await import("../../lib/nats/mod.ts");
+  const { ask, up } = await import("../../lib/commands/up.ts");
   const self = { file: process.execPath, args: [process.argv[1]!] };
   process.exit(command === "ask" ? await ask(args) : await up(args, self));
 }

@@ -8,7 +8,9 @@ const root = new URL("../../", import.meta.url);
 export function documentation(): string {
   const read = (name: string) =>
     Deno.readTextFileSync(new URL(`docs/${name}`, root));
-  const [services] = /^## Services\n[^]*?(?=^#)/m.exec(read("other-nodes.md"))!;
+  const [services] = /^## Services\n[^]*?(?=^#)/m.exec(
+    read("peers-and-services.md"),
+  )!;
   // People come here to solve the challenges themselves.
   const solution = /This node solves challenge[^]*?```\n\n/;
   const markdown = `${read("node-api.md")}\n${

@@ -14,7 +14,7 @@ import {
   type TopologyShape,
   type Violation,
 } from "../../lib/sim/mod.ts";
-import { latenciesOf } from "../../lib/sim/checkers/metrics.ts";
+import { latenciesOf } from "../../lib/checkers/metrics.ts";
 import { workloadOf } from "../../lib/sim/workloads/workload.ts";
 import { byImportance } from "../../lib/sim/shrink.ts";
 import {

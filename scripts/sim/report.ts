@@ -18,7 +18,7 @@ import {
   type Sometimes,
   type Violation,
 } from "../../lib/sim/mod.ts";
-import { summarize } from "../../lib/sim/checkers/metrics.ts";
+import { summarize } from "../../lib/checkers/metrics.ts";
 import { byImportance } from "../../lib/sim/shrink.ts";
 import { framesOf } from "./load.ts";
 import type { Choices, SeedResult } from "./plan.ts";

@@ -9,10 +9,9 @@ import { filesLike } from "./files.ts";
 const GROUPS = {
   nodes: /\/(binary|console|journal_option|process_faults|sockets)_test/,
   programs:
-    /\/(compile|getting_started|gyre_test\/program|maelstrom|new|setup|tasks)_test/,
-  simulator: /\/(explore|sim|verdicts)/,
-  workloads:
-    /\/(consistency|fan_out|gossip|journals|kafka|lin_kv|raft|released|replica|services|txn|workloads)/,
+    /\/(compile|getting_started|runner\/program|maelstrom|new|setup|tasks)_test/,
+  simulator: /\/(explore|sim|verdicts|checkers|custom_workload)/,
+  workloads: /^tests\/(peers|raft|released|workloads)\//,
   library: /./,
 };
 

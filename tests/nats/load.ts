@@ -1,8 +1,8 @@
 /** Clients that read and write registers, and a check of their results. */
 import { assertEquals } from "@std/assert";
 import { ErrorCode, isDefinite, type RpcError } from "../../lib/mod.ts";
-import type { HistoryEntry } from "../../lib/sim/checkers/history.ts";
-import { checkRegisters } from "../../lib/sim/checkers/linearizability.ts";
+import type { HistoryEntry } from "../../lib/checkers/history.ts";
+import { checkRegisters } from "../../lib/checkers/linearizability.ts";
 import { Random } from "../../lib/util/random.ts";
 import { client } from "./support.ts";
 

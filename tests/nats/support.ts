@@ -3,8 +3,8 @@ import { TextLineStream } from "@std/streams/text-line-stream";
 import { assert } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { type AnyNode, Node } from "../../lib/mod.ts";
-import { LineProcess } from "../../lib/cluster/line_process.ts";
-import { findProgram } from "../../lib/cluster/program_file.ts";
+import { LineProcess } from "../../lib/process/line_process.ts";
+import { findProgram } from "../../lib/process/program_file.ts";
 import { type ClusterOptions, connect } from "../../lib/nats/node.ts";
 import { root } from "../process.ts";
 

@@ -2,7 +2,7 @@
  * Runs one of the nodes on stdin and stdout:
  * `deno run -A tests/verdicts/main.ts echo/extra-field`.
  */
-import { run } from "../../lib/cli/mod.ts";
+import { run } from "../../lib/stdio/mod.ts";
 import { BY_NAME } from "./variants.ts";
 
 const [name = "", ...args] = Deno.args;

@@ -2,7 +2,7 @@
 import { isDefinite } from "../../util/errors.ts";
 import type { Body, Message } from "../../rpc/message.ts";
 import { malformed } from "../../maelstrom/reply_schema.ts";
-import type { HistoryEntry, Operation } from "../checkers/history.ts";
+import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import type { Workload, WorkloadClient } from "../workloads/workload.ts";
 import { type HandledRequest, silenceOf } from "./observed_node.ts";
 import type { Timeline } from "../../util/timeline.ts";

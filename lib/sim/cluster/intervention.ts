@@ -1,6 +1,6 @@
 /** Interventions: changes to a running simulation. */
 import type { SendBody } from "../../node/node.ts";
-import type { Operation } from "../checkers/history.ts";
+import type { Operation } from "../../checkers/history.ts";
 
 /**
  * The time of an intervention. {@linkcode Simulation.intervene} returns both

@@ -1,6 +1,6 @@
 /** Applies interventions to a running simulation. */
 import type { Message } from "../../rpc/message.ts";
-import type { Operation } from "../checkers/history.ts";
+import type { Operation } from "../../checkers/history.ts";
 import type { Envelope } from "./envelope.ts";
 import type { Fault } from "../trace/fault.ts";
 import type {

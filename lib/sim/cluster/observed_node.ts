@@ -14,7 +14,7 @@ import type {
 } from "../../node/node.ts";
 import type { RpcCallback } from "../../rpc/pending_rpcs.ts";
 import type { BodyIds } from "../../node/protocol.ts";
-import { watching } from "../../testing/abort_listeners.ts";
+import { watching } from "../../util/abort_listeners.ts";
 
 /** Is notified of the actions of an observed node. */
 export interface NodeObserver {

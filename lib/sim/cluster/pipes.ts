@@ -3,7 +3,7 @@ import { deferred } from "../../util/deferred.ts";
 import type { FullServeOptions, Runtime } from "../../stdio/serve.ts";
 import type { BytesOptions, FullBytesOptions } from "./bytes_options.ts";
 import type { Envelope } from "./envelope.ts";
-import { mayAnswer, type ObservedRpc } from "../checkers/observed_rpc.ts";
+import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
 import type { Random } from "../../util/random.ts";
 import type { Timeline } from "../../util/timeline.ts";
 

@@ -4,9 +4,9 @@ import { NODE_DEFAULTS } from "../../node/options.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { isThenable } from "../../util/guard.ts";
 import type { Random } from "../../util/random.ts";
-import { type Invariant, RpcOracle } from "../checkers/invariants.ts";
-import type { ObservedRpc } from "../checkers/observed_rpc.ts";
-import type { Sometimes } from "../checkers/sometimes.ts";
+import { type Invariant, RpcOracle } from "../../checkers/invariants.ts";
+import type { ObservedRpc } from "../../checkers/observed_rpc.ts";
+import type { Sometimes } from "../../checkers/sometimes.ts";
 import { type Envelope, Opener } from "./envelope.ts";
 import {
   ENDED_KEPT,

@@ -1,5 +1,5 @@
 /** The timers of a simulated process. */
-import { EventQueue } from "../../rpc/event_queue.ts";
+import { EventQueue } from "../../util/event_queue.ts";
 
 /** The timers of one incarnation of a process. Times are in µs on its clock. */
 export class ProcessTimers {

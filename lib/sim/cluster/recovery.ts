@@ -1,7 +1,7 @@
 /** Checks that nodes make progress after the faults. */
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
-import type { HistoryEntry, Operation } from "../checkers/history.ts";
+import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import type { FaultWindow } from "../trace/fault.ts";
 
 /** The environment of a {@linkcode Recovery}. */

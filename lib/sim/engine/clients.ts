@@ -1,7 +1,7 @@
 /** The clients of a simulation, and the operations that they send. */
 import { Random } from "../../util/random.ts";
 import { CLIENT_TIMEOUT_MS } from "../../node/options.ts";
-import type { HistoryEntry, Operation } from "../checkers/history.ts";
+import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import { Client } from "../cluster/client.ts";
 import { type Envelope, seal } from "../cluster/envelope.ts";
 import { DEFAULT_LATENCY, type Network } from "../cluster/network.ts";

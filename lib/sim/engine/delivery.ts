@@ -4,7 +4,7 @@ import { malformed, type ReplySchemas } from "../../maelstrom/reply_schema.ts";
 import { type Service, STORED } from "../../maelstrom/services.ts";
 import type { Message } from "../../rpc/message.ts";
 import type { Random } from "../../util/random.ts";
-import type { MessageCounts } from "../checkers/metrics.ts";
+import type { MessageCounts } from "../../checkers/metrics.ts";
 import { type Envelope, messageOf, seal } from "../cluster/envelope.ts";
 import { InFlightMessages } from "../cluster/in_flight_messages.ts";
 import type { Network } from "../cluster/network.ts";

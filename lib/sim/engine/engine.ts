@@ -13,12 +13,12 @@ import {
   checkOptions,
   checkWorkload,
 } from "../check_options.ts";
-import type { Finding, HistoryEntry } from "../checkers/history.ts";
-import { latenciesOf, metricsOf } from "../checkers/metrics.ts";
+import type { Finding, HistoryEntry } from "../../checkers/history.ts";
+import { latenciesOf, metricsOf } from "../../checkers/metrics.ts";
 import {
   nothingHappened,
   type SometimesCounts,
-} from "../checkers/sometimes.ts";
+} from "../../checkers/sometimes.ts";
 import { messageOf, seal } from "../cluster/envelope.ts";
 import { planAllFaults } from "../cluster/fault_plan.ts";
 import type { InFlightMessages } from "../cluster/in_flight_messages.ts";

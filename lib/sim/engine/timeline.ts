@@ -1,5 +1,5 @@
 /** The virtual time of a simulation. */
-import { EventQueue } from "../../rpc/event_queue.ts";
+import { EventQueue } from "../../util/event_queue.ts";
 import type { Timeline } from "../../util/timeline.ts";
 
 /** The virtual time of a simulation, and the events to come. All times are in whole µs. */

@@ -1,7 +1,7 @@
 /** Runs the checks that a simulation's user has added. */
 import type { AnyNode } from "../../node/node.ts";
 import { checkProblem } from "../check_options.ts";
-import type { Check } from "../checkers/check.ts";
+import type { Check } from "../../checkers/check.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
 import type { Recorder } from "./recorder.ts";
 import type { VirtualTimeline } from "./timeline.ts";

@@ -1,6 +1,6 @@
 /** Judges a simulation by its history and its violations. */
-import { checkSucceeded } from "../checkers/succeeded.ts";
-import type { Finding, HistoryEntry } from "../checkers/history.ts";
+import { checkSucceeded } from "../../checkers/succeeded.ts";
+import type { Finding, HistoryEntry } from "../../checkers/history.ts";
 import { checkFindings } from "../check_options.ts";
 import type { Outcome, Violation } from "../result.ts";
 import type { Workload } from "../workloads/workload.ts";

@@ -2,7 +2,11 @@
 import type { Body } from "../../rpc/message.ts";
 import type { SendBody } from "../../node/node.ts";
 import type { ReplySchemas } from "../../maelstrom/reply_schema.ts";
-import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
+import type {
+  Finding,
+  HistoryEntry,
+  Operation,
+} from "../../checkers/history.ts";
 import type { Random } from "../../util/random.ts";
 import type { Topology } from "../../maelstrom/topology.ts";
 

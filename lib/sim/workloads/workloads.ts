@@ -1,15 +1,15 @@
 /** Maelstrom's workloads for simulated clients, and one for RPC callbacks. */
-import { checkCounter } from "../checkers/counter.ts";
-import { checkEcho } from "../checkers/echo.ts";
-import { checkLogs, pollsBehind } from "../checkers/logs.ts";
-import { checkListAppend } from "../checkers/list_append.ts";
-import { checkRegisters } from "../checkers/linearizability.ts";
-import { untilAllKnow } from "../checkers/metrics.ts";
-import { checkSet } from "../checkers/set.ts";
-import { checkTransactions } from "../checkers/transactions.ts";
-import { checkUniqueIds } from "../checkers/unique_ids.ts";
+import { checkCounter } from "../../checkers/counter.ts";
+import { checkEcho } from "../../checkers/echo.ts";
+import { checkLogs, pollsBehind } from "../../checkers/kafka.ts";
+import { checkListAppend } from "../../checkers/list_append.ts";
+import { checkRegisters } from "../../checkers/linearizability.ts";
+import { untilAllKnow } from "../../checkers/metrics.ts";
+import { checkSet } from "../../checkers/set.ts";
+import { checkTransactions } from "../../checkers/transactions.ts";
+import { checkUniqueIds } from "../../checkers/unique_ids.ts";
 import { canonical } from "../../util/canonical.ts";
-import type { HistoryEntry, Operation } from "../checkers/history.ts";
+import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import type { Workload, WorkloadClient } from "./workload.ts";
 import type { Random } from "../../util/random.ts";
 import {

@@ -1,5 +1,5 @@
 /** The workload `lin-kv`, which also returns the state of its Raft. */
-import { run } from "../../../lib/cli/mod.ts";
+import { run } from "../../../lib/stdio/mod.ts";
 import { type AnyNode, linKv } from "../../../lib/mod.ts";
 import { raftOf } from "../../../lib/raft/replica.ts";
 

@@ -1,0 +1,61 @@
+/** The history of a run: the operations of its clients, and their results. */
+import type { SendBody } from "../node/node.ts";
+
+/** An operation of a workload. */
+export interface Operation {
+  /** The kind of operation, such as "read". */
+  f: string;
+  /** The object that it concerns, such as the key of a register. */
+  key?: unknown;
+  /** Its argument, such as the value to write. */
+  value?: unknown;
+}
+
+/** The outcome of an operation: it happened (ok), it did not happen (fail), or unknown (info). */
+export type OperationStatus = "ok" | "fail" | "info";
+
+/** An operation that a client requested. */
+export interface HistoryEntry extends Operation {
+  /** The operation's number. Final operations come last. */
+  index: number;
+  /** The client and the number of its earlier operations with status "info". The operations of one process happen one after the other. */
+  process: string;
+  /** The node that got the request. */
+  node: string;
+  /** The body of the request, without `msg_id`. */
+  request?: SendBody;
+  /** The time of the request, in ms of simulated time. */
+  invokedAt: number;
+  /** The time of the reply, or `Infinity` if the outcome is unknown. */
+  completedAt: number;
+  /** The outcome. */
+  status: OperationStatus;
+  /** The result in the reply. */
+  result?: unknown;
+  /** The error's code and text. */
+  error?: string;
+  /** The error's code. */
+  code?: number;
+  /** The other fields of the error reply, such as the leader to ask instead. */
+  details?: Readonly<Record<string, unknown>>;
+  /** Whether it is a final operation, sent after the quiet period. */
+  final: boolean;
+  /** Whether it is a probe, repeated after the faults until it succeeds. */
+  probe?: boolean;
+  /** The number of the operation that it follows: see the workload's `followUp`. */
+  follows?: number;
+  /** The node's incarnation, if the node did not restart between request and reply. */
+  incarnation?: number | undefined;
+}
+
+/** A result of a checker. */
+export interface Finding {
+  /** The check's name. */
+  check: string;
+  /** "unknown" means that the checker reached a limit, or that there was nothing to check. */
+  outcome: "pass" | "fail" | "unknown";
+  /** The description. */
+  text: string;
+  /** If this stands for problems that are not listed: their number. */
+  unlisted?: number;
+}

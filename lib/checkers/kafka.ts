@@ -1,0 +1,496 @@
+/** The checker for logs. */
+import { canonical } from "../util/canonical.ts";
+import { finding } from "./finding.ts";
+import type { Finding, HistoryEntry } from "./history.ts";
+
+/** The message at an offset, and the operation that returned it. */
+interface Seen {
+  value: string;
+  entry: HistoryEntry;
+}
+type Offsets = Record<string, number>;
+type Messages = Record<string, [offset: number, msg: unknown][]>;
+
+/**
+ * Checks the logs of Maelstrom's workload `kafka`: one log for each key, with a
+ * message at each offset.
+ *
+ * - `shape`: replies have the right fields.
+ * - `unrequested`: replies have no keys that were not requested. Maelstrom doesn't
+ *   check this.
+ * - `offsets`: an offset always has the same message.
+ * - `duplicates`: a message that was sent once has one offset.
+ * - `unsent`: polls return only messages that were sent to that key before, and
+ *   whose send did not fail.
+ * - `order`: the offsets in a poll increase, and start at the requested one or
+ *   later. The offsets of successive sends to a node increase, too.
+ * - `skipped`: a poll omits no known message between the requested offset and its
+ *   last one, so that a client that continues from there misses none.
+ * - `lost`: the final polls of each node return all confirmed messages. They
+ *   continue until no more messages come.
+ * - `committed`: a node reports only offsets that a client has committed, or 0. Until
+ *   it restarts, it reports none below one that it has confirmed or reported before.
+ *   At the end, all nodes report the same offsets, none below a confirmed one.
+ *
+ * @param history Operations with these fields:
+ *   - `send`: the log is `key`, the message `value`, and the offset the result.
+ *   - `poll` and `commit`: the offsets are `value`, by log.
+ *   - `committed`: the logs are `value`, and their offsets the result.
+ */
+export function checkLogs(history: readonly HistoryEntry[]): Finding[] {
+  const problems: Record<string, string[]> = {
+    "shape": [],
+    "unrequested": [],
+    "offsets": [],
+    "duplicates": [],
+    "unsent": [],
+    "order": [],
+    "skipped": [],
+    "lost": [],
+    "committed": [],
+  };
+  const ok = history.filter((entry) => {
+    if (entry.status !== "ok") return false;
+    const isAnswer = hasShape(entry);
+    if (!isAnswer) {
+      problems["shape"]!.push(
+        `${operation(entry)} was answered by ${canonical(entry.result)}`,
+      );
+    }
+    return isAnswer;
+  });
+  checkRequested(ok, problems["unrequested"]!);
+  const polls = ok.filter(({ f }) => f === "poll");
+  const logs = logsOf(history, ok, problems);
+  checkSent(polls, history, problems["unsent"]!);
+  checkOrder(ok, problems["order"]!);
+  checkSkipped(polls, logs, problems["skipped"]!);
+  const isDecided = checkLost(history, ok, problems["lost"]!);
+  checkCommitted(ok, history, problems["committed"]!);
+  return Object.entries(problems).flatMap(([check, texts]) =>
+    check === "lost" && texts.length === 0 && !isDecided
+      ? [{
+        check,
+        outcome: "unknown" as const,
+        text: "no node answered its final polls until there was nothing more",
+      }]
+      : finding(check, texts, `${ok.length} operations`)
+  );
+}
+
+/**
+ * Returns the delay of each poll, in ms: the age of the oldest confirmed message
+ * that it should have returned after its last one, or 0.
+ *
+ * @param history A history for {@linkcode checkLogs}.
+ */
+export function pollsBehind(history: readonly HistoryEntry[]): number[] {
+  const ok = history.filter((entry) =>
+    entry.status === "ok" && hasShape(entry)
+  );
+  const sends = groupBy(
+    ok.filter(({ f }) => f === "send"),
+    ({ key }) => key as string,
+  );
+  return ok.filter(({ f, final, probe }) => f === "poll" && !final && !probe)
+    .map(({ value, result, invokedAt }) => {
+      let oldest = invokedAt;
+      for (const [key, from] of Object.entries(value as Offsets)) {
+        const last = (result as Messages)[key]?.at(-1)?.[0] ?? -1;
+        for (const { result: offset, completedAt } of sends.get(key) ?? []) {
+          if ((offset as number) < from || (offset as number) <= last) continue;
+          oldest = Math.min(oldest, completedAt);
+        }
+      }
+      return invokedAt - oldest;
+    });
+}
+
+/** Groups items by a text. Older engines lack `Map.groupBy`. */
+function groupBy<T>(
+  items: readonly T[],
+  textOf: (item: T) => string,
+): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) {
+    const text = textOf(item);
+    const group = groups.get(text);
+    if (group) group.push(item);
+    else groups.set(text, [item]);
+  }
+  return groups;
+}
+
+function operation({ index, f, node }: HistoryEntry): string {
+  return `operation ${index}, a ${f} at ${node},`;
+}
+
+function hasShape({ f, result }: HistoryEntry): boolean {
+  const isOffset = (offset: unknown) =>
+    Number.isSafeInteger(offset) && (offset as number) >= 0;
+  if (f === "send") return isOffset(result);
+  if (f === "commit") return true;
+  if (typeof result !== "object" || result === null || Array.isArray(result)) {
+    return false;
+  }
+  return Object.values(result).every((told) =>
+    f === "poll"
+      ? told === null ||
+        Array.isArray(told) &&
+          told.every((pair) =>
+            Array.isArray(pair) && pair.length === 2 && isOffset(pair[0])
+          )
+      : Number.isSafeInteger(told)
+  );
+}
+
+/** Returns the keys in the request of a `poll` or `committed`. */
+function requestedKeys({ f, value }: HistoryEntry): string[] {
+  return f === "poll" ? Object.keys(value as Offsets) : value as string[];
+}
+
+function checkRequested(ok: readonly HistoryEntry[], problems: string[]): void {
+  for (const entry of ok) {
+    const { f, index, node, request, result } = entry;
+    if (f !== "poll" && f !== "committed") continue;
+    const requested = requestedKeys(entry);
+    const key = Object.keys(result as Offsets)
+      .find((key) => !requested.includes(key));
+    if (key === undefined) continue;
+    const type = request?.type ?? f;
+    const keys = requested.map((key) => `"${key}"`).join(", ") || "none";
+    problems.push(
+      `${node}'s reply to operation ${index}, ${type}, has key "${key}", but the requested keys are: ${keys}`,
+    );
+  }
+}
+
+/** Returns the messages of a poll. Maelstrom accepts `null` for an empty list. */
+function messagesOf({ result }: HistoryEntry): Messages {
+  const messages = result as Record<string, Messages[""] | null>;
+  if (!Object.values(messages).includes(null)) return messages as Messages;
+  return Object.fromEntries(
+    Object.entries(messages).map(([key, pairs]) => [key, pairs ?? []]),
+  );
+}
+
+/** Identifies a message and its log. JSON has no spaces between values. */
+function messageId(key: unknown, message: unknown): string {
+  return `${canonical(message)} ${key}`;
+}
+
+/** Returns the known messages of each log, by offset. */
+function logsOf(
+  history: readonly HistoryEntry[],
+  ok: readonly HistoryEntry[],
+  problems: Record<string, string[]>,
+): Map<string, Map<number, Seen>> {
+  const logs = new Map<string, Map<number, Seen>>();
+  const places = new Map<string, Map<number, HistoryEntry>>();
+  const sends = new Map<string, number>();
+  for (const { f, status, key, value } of history) {
+    if (f !== "send" || status === "fail") continue;
+    const message = messageId(key, value);
+    sends.set(message, (sends.get(message) ?? 0) + 1);
+  }
+  const see = (
+    key: string,
+    offset: number,
+    msg: unknown,
+    entry: HistoryEntry,
+  ) => {
+    let log = logs.get(key);
+    if (log === undefined) logs.set(key, log = new Map());
+    const value = canonical(msg);
+    const seen = log.get(offset);
+    if (seen === undefined) log.set(offset, { value, entry });
+    else if (seen.value !== value) {
+      problems["offsets"]!.push(
+        seen.entry.f === "send" && entry.f === "send"
+          ? `messages ${seen.value} and ${value} of key "${key}" both got offset ${offset}, in operations ${seen.entry.index} and ${entry.index}`
+          : `offset ${offset} of key "${key}" has ${seen.value} in operation ${seen.entry.index}, but ${value} in operation ${entry.index}`,
+      );
+    }
+    const message = messageId(key, msg);
+    const known = places.get(message) ?? new Map<number, HistoryEntry>();
+    places.set(message, known);
+    if (known.has(offset)) return;
+    const [[other, before] = []] = known;
+    known.set(offset, entry);
+    if (before === undefined || known.size <= (sends.get(message) ?? 0)) return;
+    problems["duplicates"]!.push(
+      `${value} of key "${key}" has offset ${other} in operation ${before.index}, but ${offset} in operation ${entry.index}`,
+    );
+  };
+  for (const entry of ok) {
+    if (entry.f === "send") {
+      see(entry.key as string, entry.result as number, entry.value, entry);
+    }
+    if (entry.f !== "poll") continue;
+    for (const [key, pairs] of Object.entries(messagesOf(entry))) {
+      for (const [offset, msg] of pairs) see(key, offset, msg, entry);
+    }
+  }
+  return logs;
+}
+
+function checkSent(
+  polls: readonly HistoryEntry[],
+  history: readonly HistoryEntry[],
+  problems: string[],
+): void {
+  // Interventions may send a message more than once.
+  const sends = groupBy(
+    history.filter(({ f }) => f === "send"),
+    ({ key, value }) => messageId(key, value),
+  );
+  for (const poll of polls) {
+    for (const [key, pairs] of Object.entries(messagesOf(poll))) {
+      for (const [, msg] of pairs) {
+        const before = sends.get(messageId(key, msg)) ?? [];
+        const sent = before.filter(({ invokedAt }) =>
+          invokedAt <= poll.completedAt
+        );
+        const what = `${operation(poll)} has ${canonical(msg)} of key "${key}"`;
+        if (sent.length === 0) {
+          const when = before.length === 0 ? "" : " before";
+          problems.push(`${what}, which nobody sent${when}`);
+        } else if (sent.every(({ status }) => status === "fail")) {
+          problems.push(
+            `${what}, which operation ${sent[0]!.index} failed to send`,
+          );
+        }
+      }
+    }
+  }
+}
+
+function checkOrder(ok: readonly HistoryEntry[], problems: string[]): void {
+  for (const entry of ok) {
+    if (entry.f !== "poll") continue;
+    for (const [key, pairs] of Object.entries(messagesOf(entry))) {
+      let least = (entry.value as Offsets)[key] ?? 0;
+      for (const [offset] of pairs) {
+        if (offset < least) {
+          problems.push(
+            `${
+              operation(entry)
+            } has offset ${offset} of key "${key}" where it is to be ${least} or more`,
+          );
+        }
+        least = offset + 1;
+      }
+    }
+  }
+  const sends = ok.filter(({ f }) => f === "send");
+  eachWithEarlier(sends, ({ key }) => canonical(key), (send, before) => {
+    if ((send.result as number) > (before.result as number)) return false;
+    problems.push(
+      `${
+        operation(send)
+      } got offset ${send.result} of key "${send.key}", after operation ${before.index} had got ${before.result} there`,
+    );
+    return true;
+  });
+}
+
+/**
+ * Calls a function with each operation and the earlier ones that the same process
+ * had answered before, until it returns `true`.
+ */
+function eachWithEarlier(
+  entries: readonly HistoryEntry[],
+  keyOf: (entry: HistoryEntry) => string,
+  found: (entry: HistoryEntry, before: HistoryEntry) => boolean,
+): void {
+  const earlier = new Map<string, HistoryEntry[]>();
+  for (const entry of entries) {
+    if (entry.incarnation === undefined) continue;
+    const place = `${entry.node} ${entry.incarnation} ${keyOf(entry)}`;
+    const list = earlier.get(place) ?? [];
+    earlier.set(place, list);
+    list.find((before) =>
+      before.completedAt < entry.invokedAt && found(entry, before)
+    );
+    list.push(entry);
+  }
+}
+
+function checkSkipped(
+  polls: readonly HistoryEntry[],
+  logs: ReadonlyMap<string, ReadonlyMap<number, Seen>>,
+  problems: string[],
+): void {
+  for (const poll of polls) {
+    for (const [key, pairs] of Object.entries(messagesOf(poll))) {
+      const from = (poll.value as Offsets)[key];
+      if (from === undefined) continue; // it was not requested
+      const to = pairs.at(-1)?.[0] ?? -1;
+      const has = new Set(pairs.map(([offset]) => offset));
+      for (const [offset, { value, entry }] of logs.get(key) ?? []) {
+        if (offset < from || offset > to || has.has(offset)) continue;
+        problems.push(
+          `${
+            operation(poll)
+          } skips message ${value} of key "${key}", to which operation ${entry.index} gave offset ${offset}`,
+        );
+        break;
+      }
+    }
+  }
+}
+
+/**
+ * Checks the final polls of each node.
+ *
+ * @returns Whether at least one log with confirmed messages was polled to its end, or there is none.
+ */
+function checkLost(
+  history: readonly HistoryEntry[],
+  ok: readonly HistoryEntry[],
+  problems: string[],
+): boolean {
+  const sends = groupBy(
+    ok.filter(({ f, probe }) => f === "send" && !probe),
+    ({ key }) => key as string,
+  );
+  const polls = history.filter(({ f, final }) => f === "poll" && final);
+  const answered = new Set(ok);
+  let isDecided = sends.size === 0;
+  for (const [node, ofNode] of groupBy(polls, ({ node }) => node)) {
+    const byKey = groupBy(
+      ofNode.flatMap((poll) =>
+        Object.keys(poll.value as Offsets).map((key) => ({ key, poll }))
+      ),
+      ({ key }) => key,
+    );
+    for (const [key, confirmed] of sends) {
+      const ofKey = (byKey.get(key) ?? []).map(({ poll }) => poll);
+      const last = ofKey.at(-1);
+      if (last === undefined || !answered.has(last)) continue;
+      const messages = messagesOf(last);
+      if (requestedKeys(last).some((key) => messages[key]?.length)) {
+        continue; // there may be more
+      }
+      isDecided = true;
+      const from = (ofKey[0]!.value as Offsets)[key]!;
+      const polled = new Set(
+        ofKey.filter((poll) => answered.has(poll))
+          .flatMap((poll) => messagesOf(poll)[key] ?? [])
+          .map(([offset]) => offset),
+      );
+      for (const { value, result, index } of confirmed) {
+        if ((result as number) < from || polled.has(result as number)) continue;
+        problems.push(
+          `${node}'s final polls lack ${
+            canonical(value)
+          }, which operation ${index} sent to offset ${result} of key "${key}"`,
+        );
+      }
+    }
+  }
+  return isDecided;
+}
+
+function checkCommitted(
+  ok: readonly HistoryEntry[],
+  history: readonly HistoryEntry[],
+  problems: string[],
+): void {
+  /** The time of the first commit, by key and offset. */
+  const committedAt = new Map<string, number>();
+  for (const { f, status, value, invokedAt } of history) {
+    if (f !== "commit" || status === "fail") continue;
+    for (const [key, offset] of Object.entries(value as Offsets)) {
+      const place = `${offset} ${key}`;
+      const first = committedAt.get(place) ?? Infinity;
+      committedAt.set(place, Math.min(first, invokedAt));
+    }
+  }
+  for (const entry of ok.filter(({ f }) => f === "committed")) {
+    for (const [key, offset] of Object.entries(entry.result as Offsets)) {
+      if (offset <= 0) continue; // no offset is known
+      const tried = committedAt.get(`${offset} ${key}`) ?? Infinity;
+      if (tried <= entry.completedAt) continue;
+      problems.push(
+        `${
+          operation(entry)
+        } says ${offset} of key "${key}", which nobody committed`,
+      );
+    }
+  }
+  checkFinallyCommitted(ok, problems);
+  checkCommittedBefore(ok, problems);
+}
+
+/** Checks that a process never reports a lower offset than it has confirmed or reported before. */
+function checkCommittedBefore(
+  ok: readonly HistoryEntry[],
+  problems: string[],
+): void {
+  /** The offsets so far, by process and key. */
+  const before = new Map<string, { offset: number; entry: HistoryEntry }[]>();
+  for (const entry of ok) {
+    const { f, node, incarnation, invokedAt } = entry;
+    if (f !== "commit" && f !== "committed" || incarnation === undefined) {
+      continue;
+    }
+    const said = (f === "commit" ? entry.value : entry.result) as Offsets;
+    const place = (key: string) => `${node} ${incarnation} ${key}`;
+    for (const key of f === "committed" ? entry.value as string[] : []) {
+      const last = said[key];
+      const higher = before.get(place(key))?.find((earlier) =>
+        earlier.entry.completedAt < invokedAt && earlier.offset > (last ?? -1)
+      );
+      if (higher === undefined) continue;
+      problems.push(
+        `${operation(entry)} says ${
+          last ?? "nothing"
+        } of key "${key}", after operation ${higher.entry.index} had it at ${higher.offset}`,
+      );
+      break;
+    }
+    for (const [key, offset] of Object.entries(said)) {
+      const list = before.get(place(key));
+      if (list) list.push({ offset, entry });
+      else before.set(place(key), [{ offset, entry }]);
+    }
+  }
+}
+
+/** Checks that all nodes know all committed offsets at the end. */
+function checkFinallyCommitted(
+  ok: readonly HistoryEntry[],
+  problems: string[],
+): void {
+  const least = new Map<string, { offset: number; entry: HistoryEntry }>();
+  const raise = (key: string, offset: number, entry: HistoryEntry) => {
+    if (offset > (least.get(key)?.offset ?? -1)) {
+      least.set(key, { offset, entry });
+    }
+  };
+  const finals = ok.filter(({ f, final }) => f === "committed" && final);
+  for (const entry of ok) {
+    if (entry.f !== "commit" && !(entry.f === "committed" && entry.final)) {
+      continue;
+    }
+    const said = entry.f === "commit" ? entry.value : entry.result;
+    for (const [key, offset] of Object.entries(said as Offsets)) {
+      raise(key, offset, entry);
+    }
+  }
+  for (const final of finals) {
+    for (const key of final.value as string[]) {
+      const { offset, entry } = least.get(key) ?? {};
+      const said = (final.result as Offsets)[key];
+      if (offset === undefined || (said ?? -1) >= offset) continue;
+      problems.push(
+        `${final.node}'s committed offset of key "${key}" is ${
+          said ?? "missing"
+        } at the end, but ${entry!.node} confirmed ${offset} in operation ${
+          entry!.index
+        }`,
+      );
+    }
+  }
+}

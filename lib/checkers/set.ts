@@ -1,0 +1,195 @@
+/** The checker for sets. */
+import { canonical } from "../util/canonical.ts";
+import { plural } from "../util/plural.ts";
+import { finding, MAX_LISTED } from "./finding.ts";
+import type { Finding, HistoryEntry } from "./history.ts";
+import { Incarnations } from "./incarnations.ts";
+import {
+  addsOf,
+  finalReads,
+  noFinalRead,
+  previousReads,
+  type ReadOptions,
+  readsOf,
+  refusedAdds,
+} from "./reads.ts";
+import { ShownElementsByNode } from "./shown_elements.ts";
+
+/**
+ * Checks a grow-only set. A `read` may return only elements that clients have
+ * added before (`add`). It may repeat an element only if clients have added it
+ * several times. Every final read must return all confirmed elements.
+ *
+ * @param history Operations `add` and `read`.
+ * @param options Further requirements for reads.
+ */
+export function checkSet(
+  history: readonly HistoryEntry[],
+  options: ReadOptions = {},
+): Finding[] {
+  const adds = addsOf(history);
+  const refused = refusedAdds(history);
+  const triedAt = new Map<string, number>();
+  const times = new Map<string, number>();
+  const added = new Set<string>();
+  for (const { value, status, invokedAt } of adds) {
+    const element = canonical(value);
+    triedAt.set(element, Math.min(invokedAt, triedAt.get(element) ?? Infinity));
+    times.set(element, 1 + (times.get(element) ?? 0));
+    if (status === "ok") added.add(element);
+  }
+  if (options.inMemory) removeLost(added, adds, history);
+  const ownOf = confirmedAdds(adds, options);
+  const readBefore = previousReads(history, options);
+  const problems: string[] = [];
+  const shown = new ShownElementsByNode();
+  /** By node: the completion of its last read, if all elements were sent before. */
+  const soundAt = new Map<string, number>();
+  for (const { read, name } of readsOf(history)) {
+    const { result, final, node, completedAt } = read;
+    if (!Array.isArray(result)) {
+      problems.push(
+        `${name} returned ${canonical(result)}, which is not a list`,
+      );
+      continue;
+    }
+    const { counts: set, added: fresh } = shown.next(read);
+    const repeated = result.length > set.size
+      ? repeatedElement(result.map(canonical), times)
+      : undefined;
+    if (repeated !== undefined) {
+      problems.push(`${name} contains ${repeated} more than once`);
+    }
+    const isUnsent = (element: string) =>
+      !(triedAt.get(element)! <= completedAt);
+    const isSound = (soundAt.get(node) ?? Infinity) <= completedAt;
+    if ((isSound ? fresh : [...set.keys()]).some(isUnsent)) {
+      soundAt.delete(node);
+      for (const element of new Set(result.map(canonical))) {
+        if (!isUnsent(element)) continue;
+        const refusal = refused.find(({ value }) =>
+          canonical(value) === element
+        );
+        const why = triedAt.has(element)
+          ? "which no client sent before"
+          : refusal === undefined
+          ? "which no client sent"
+          : `which ${refusal.node} had refused with error ${refusal.error}`;
+        problems.push(`${name} contains ${element}, ${why}`);
+      }
+    } else soundAt.set(node, completedAt);
+    const lost = final ? [...added].filter((one) => !set.has(one)) : [];
+    if (lost.length > 0) {
+      problems.push(
+        `${name} is missing ${lost.length} of ${
+          plural(added.size, "element")
+        }: ${lost.slice(0, MAX_LISTED).join(", ")}${
+          lost.length > MAX_LISTED ? ", …" : ""
+        }`,
+      );
+      continue;
+    }
+    const own = ownOf(read).find(({ value }) => !set.has(canonical(value)));
+    if (own !== undefined) {
+      problems.push(
+        `${name} is missing ${
+          canonical(own.value)
+        }, which ${node} had confirmed in operation ${own.index}`,
+      );
+      continue;
+    }
+    const before = readBefore(read);
+    const had = before && Array.isArray(before.result) ? before.result : [];
+    const gone = had.map(canonical).find((one) => !set.has(one));
+    if (gone !== undefined) {
+      problems.push(
+        `${name} is missing ${gone}, which ${node} had returned in operation ${
+          before!.index
+        }`,
+      );
+    }
+  }
+  if (problems.length > 0) return finding("set", problems, "");
+  const finals = finalReads(history);
+  if (finals.length === 0) return noFinalRead("set");
+  const text = `every final read has all ${added.size} confirmed elements`;
+  return finding("set", options.inMemory ? differences(finals) : [], text);
+}
+
+/**
+ * Returns a function that lists the additions a read must include with
+ * `ownWrites`: those that the same process confirmed before.
+ */
+function confirmedAdds(
+  adds: readonly HistoryEntry[],
+  options: ReadOptions,
+): (read: HistoryEntry) => HistoryEntry[] {
+  const { ownWrites = false } = options;
+  const byNode = new Map<string, HistoryEntry[]>();
+  for (const add of ownWrites ? adds : []) {
+    if (add.status !== "ok" || add.incarnation === undefined) continue;
+    const key = `${add.node} ${add.incarnation}`;
+    const own = byNode.get(key);
+    if (own) own.push(add);
+    else byNode.set(key, [add]);
+  }
+  return (read: HistoryEntry): HistoryEntry[] =>
+    (byNode.get(`${read.node} ${read.incarnation}`) ?? [])
+      .filter(({ completedAt }) => completedAt < read.invokedAt);
+}
+
+/** Finds an element that occurs more often than clients have sent it. */
+function repeatedElement(
+  elements: readonly string[],
+  times: ReadonlyMap<string, number>,
+): string | undefined {
+  const counts = new Map<string, number>();
+  return elements.find((element) => {
+    const count = 1 + (counts.get(element) ?? 0);
+    counts.set(element, count);
+    return count > Math.max(1, times.get(element) ?? 0);
+  });
+}
+
+/** Describes how final reads differ from the first one. */
+function differences(finals: readonly HistoryEntry[]): string[] {
+  const [{ node: first, result: all }] = finals as [HistoryEntry];
+  return finals.flatMap(({ node, result }) =>
+    [[node, result, first, all], [first, all, node, result]].map((
+      [has, some, lacks, others],
+    ) => {
+      const element = difference(some, others);
+      return element === undefined
+        ? ""
+        : `${has}'s final read contains ${element}, but ${lacks}'s doesn't`;
+    })
+  ).filter(Boolean);
+}
+
+/** Finds an element of the first set that the second one lacks. */
+function difference(a: unknown, b: unknown): string | undefined {
+  const others = new Set((b as unknown[]).map(canonical));
+  return (a as unknown[]).map(canonical).find((one) => !others.has(one));
+}
+
+/** Removes the elements that no surviving process is known to have received. */
+function removeLost(
+  added: Set<string>,
+  adds: readonly HistoryEntry[],
+  history: readonly HistoryEntry[],
+): void {
+  const incarnations = new Incarnations(history);
+  const known = new Set<string>();
+  const shown = new ShownElementsByNode();
+  for (const entry of history) {
+    if (entry.status !== "ok" || !incarnations.isLast(entry)) continue;
+    if (entry.f === "add") known.add(canonical(entry.value));
+    else if (Array.isArray(entry.result)) {
+      for (const element of shown.next(entry).added) known.add(element);
+    }
+  }
+  for (const { value } of adds) {
+    const element = canonical(value);
+    if (!known.has(element)) added.delete(element);
+  }
+}

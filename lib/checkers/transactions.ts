@@ -1,0 +1,475 @@
+/** The checker for transactions over registers. */
+import type { RwRegisterOperation } from "../node/protocols.ts";
+import { canonical } from "../util/canonical.ts";
+import { finding } from "./finding.ts";
+import {
+  type Anomaly,
+  type ConsistencyModel,
+  prohibitedBy,
+} from "./consistency.ts";
+import { Dependencies, realTimeOrder } from "./dependencies.ts";
+import { Graph } from "./graph.ts";
+import type { Finding, HistoryEntry } from "./history.ts";
+import { lostUpdates, type Problems, transactionsOf } from "./txn.ts";
+
+/** Options of {@linkcode checkTransactions}. */
+export interface TransactionsOptions {
+  /**
+   * The consistency models that must hold, and nothing else. Without them,
+   * transactions must be read committed, nodes must not forget what they have
+   * confirmed or read, and all nodes must agree in the end.
+   */
+  consistencyModels?: readonly ConsistencyModel[];
+  /**
+   * Whether transactions must also be strict serializable, if there are no
+   * `consistencyModels`.
+   *
+   * @default {false}
+   */
+  strictSerializable?: boolean;
+}
+
+/** The order of a key's values: edges lead to later ones. */
+type Versions = Graph<string, undefined>;
+
+/** A written value. */
+interface Written {
+  /** Its transaction. */
+  by: HistoryEntry;
+  /** Whether it is the transaction's last write to that key. */
+  isLast: boolean;
+}
+
+/** A transaction's use of one key. */
+interface Access {
+  /** The value that it read before its first write. */
+  read?: unknown;
+  /** The last value that it wrote. */
+  written?: unknown;
+}
+
+/** The first value of a key that a transaction read or wrote, and the last one. */
+interface Seen {
+  entry: HistoryEntry;
+  first: string;
+  last: string;
+}
+
+/**
+ * Checks transactions (`txn`) whose operations are `["r", key, value]` and
+ * `["w", key, value]`. Keys to which a value is written twice are not checked.
+ *
+ * These checks apply to every consistency model:
+ * - `shape`: the reply has the requested operations, with values for the reads.
+ * - `internal`: a transaction reads its own earlier writes.
+ * - `unwritten`: a read returns `null` or a value that was written before.
+ *
+ * These depend on the consistency model. The names are Elle's:
+ * - `internal`: a transaction reads the same value of a key each time.
+ * - `G1a`: no read returns a value of a failed transaction.
+ * - `G1b`: no read returns a value that its own transaction has replaced.
+ * - `lost-update`: no two transactions overwrite the same value after reading it.
+ * - `G0`, `G1c`, `G-single-item`, `G-nonadjacent-item`, `G2-item`, and the same
+ *   with `-process` or `-realtime`: there is no such cycle of dependencies.
+ *
+ * These apply if there are no `consistencyModels`:
+ * - `own-writes`: until it restarts, a node reads the values that it has confirmed,
+ *   or later ones.
+ * - `monotonic`: until it restarts, a node doesn't return to an earlier value.
+ * - `agreement`: the final reads of all nodes are equal.
+ *
+ * The checker derives the order of a key's values from transactions that read one
+ * value and wrote another, and from the final reads. With `monotonic`, it also uses
+ * the order in which a node read them, and for strict serializability, real time.
+ *
+ * @param history Operations `txn`. The final ones must only read.
+ * @param options The guarantees to check.
+ * @throws {RangeError} A consistency model doesn't exist.
+ */
+export function checkTransactions(
+  history: readonly HistoryEntry[],
+  options: TransactionsOptions = {},
+): Finding[] {
+  const { strictSerializable = false, consistencyModels } = options;
+  const prohibited = prohibitedBy(
+    consistencyModels ??
+      [strictSerializable ? "strict-serializable" : "read-committed"],
+  );
+  const comparesNodes = consistencyModels === undefined;
+  const anomalies = [...prohibited]
+    .filter((name) => !UNUSED_ANOMALIES.includes(name));
+  const problems: Problems = Object.fromEntries(
+    [
+      ...["shape", "internal", "unwritten", ...anomalies],
+      ...comparesNodes ? ["own-writes", "monotonic", "agreement"] : [],
+    ].map((check) => [check, []]),
+  );
+  const { all, done, unchecked } = transactionsOf(
+    history,
+    (value) => value !== undefined,
+    problems,
+  );
+  const written = writtenBy(all);
+  for (const entry of done) checkReads(entry, written, prohibited, problems);
+  problems["lost-update"]?.push(...lostUpdates(done));
+
+  const finals = finalReads(done, problems["agreement"] ?? []);
+  const versions = versionOrders(done, finals);
+  if (comparesNodes) addSessions(done, versions, problems["monotonic"]!);
+  const dependencies = new Dependencies();
+  addWrites("ww", written, versions, dependencies);
+  if (prohibited.has("G1c")) addReads(done, written, dependencies);
+  if (prohibited.has("G-single-item")) {
+    addOverwrittenReads(done, written, versions, dependencies);
+  }
+  const possible = [...done, ...all.filter(({ status }) => status === "info")];
+  if (prohibited.has("G2-item-realtime")) {
+    const inTime = versionsInTime(possible);
+    addWrites("realtime", written, inTime, dependencies);
+    addOverwrittenReads(done, written, inTime, dependencies);
+  }
+  dependencies.addOrders(possible, prohibited);
+  for (const { check, text } of dependencies.cycles(prohibited)) {
+    problems[check]!.push(text);
+  }
+  if (comparesNodes) checkOwnWrites(done, versions, problems["own-writes"]!);
+
+  const asksFinally = done.some(({ final }) => final);
+  const findings = Object.entries(problems).flatMap(([check, texts]) =>
+    check === "agreement" && !asksFinally
+      ? [{
+        check,
+        outcome: "unknown" as const,
+        text: "no final read was answered",
+      }]
+      : finding(check, texts, `${done.length} transactions`)
+  );
+  return [...findings, ...unchecked];
+}
+
+/** Anomalies that registers don't have, or that are reported under another name. */
+const UNUSED_ANOMALIES: readonly Anomaly[] = [
+  "incompatible-order",
+  "non-repeatable-read",
+];
+
+function operationsOf(txn: unknown): RwRegisterOperation[] {
+  return txn as RwRegisterOperation[];
+}
+
+/** Returns a name for a value of a key. */
+function version(key: unknown, value: unknown): string {
+  return canonical([key, value]);
+}
+
+/** Returns the writes by key and value. */
+function writtenBy(history: readonly HistoryEntry[]): Map<string, Written> {
+  const written = new Map<string, Written>();
+  for (const entry of history) {
+    const last = new Map<string, Written>();
+    for (const [f, key, value] of operationsOf(entry.value)) {
+      if (f !== "w") continue;
+      const before = last.get(canonical(key));
+      if (before) before.isLast = false;
+      const write = { by: entry, isLast: true };
+      last.set(canonical(key), write);
+      written.set(version(key, value), write);
+    }
+  }
+  return written;
+}
+
+function checkReads(
+  entry: HistoryEntry,
+  written: ReadonlyMap<string, Written>,
+  prohibited: ReadonlySet<Anomaly>,
+  problems: Problems,
+): void {
+  const known = new Map<string, { value: unknown; isOwn: boolean }>();
+  for (const [f, key, value] of operationsOf(entry.result)) {
+    const name = canonical(key);
+    const expected = known.get(name);
+    known.set(name, { value, isOwn: f === "w" || expected?.isOwn === true });
+    if (f === "w") continue;
+    const what = `operation ${entry.index} (${entry.node}) read ${
+      canonical(value)
+    } of key ${name}`;
+    if (canonical(value) === canonical(expected?.value) && expected) continue;
+    if (
+      expected?.isOwn || (expected && prohibited.has("non-repeatable-read"))
+    ) {
+      const how = expected.isOwn ? "written" : "read";
+      problems["internal"]!.push(
+        `${what}, after it had ${how} ${canonical(expected.value)} itself`,
+      );
+      continue;
+    }
+    if (value === null) continue;
+    const write = written.get(version(key, value));
+    if (write === undefined || write.by.invokedAt > entry.completedAt) {
+      const when = write === undefined ? "" : " before";
+      problems["unwritten"]!.push(`${what}, which nobody wrote${when}`);
+    } else if (write.by === entry) {
+      problems["internal"]!.push(`${what}, which it wrote only after that`);
+    } else if (write.by.status === "fail") {
+      problems["G1a"]?.push(
+        `${what}, which operation ${write.by.index} wrote, and that failed`,
+      );
+    } else if (!write.isLast) {
+      problems["G1b"]?.push(
+        `${what}, which operation ${write.by.index} replaced itself`,
+      );
+    }
+  }
+}
+
+/** Returns the first read and the last write of each key. A transaction without a result has only writes. */
+function accesses(
+  { status, value: asked, result }: HistoryEntry,
+): Map<string, Access> {
+  const isDone = status === "ok";
+  const accesses = new Map<string, Access>();
+  for (const [f, key, value] of operationsOf(isDone ? result : asked)) {
+    if (f === "r" && !isDone) continue;
+    const name = canonical(key);
+    const access = accesses.get(name);
+    if (f === "w") accesses.set(name, { ...access, written: value });
+    else if (access === undefined) accesses.set(name, { read: value });
+  }
+  return accesses;
+}
+
+/** Returns the final value of each key, if all final reads agree on it. */
+function finalReads(
+  done: readonly HistoryEntry[],
+  problems: string[],
+): Map<string, unknown> {
+  const values = new Map<string, { value: unknown; node: string }>();
+  const differs = new Set<string>();
+  for (const entry of done.filter(({ final }) => final)) {
+    for (const [name, { read }] of accesses(entry)) {
+      const first = values.get(name);
+      if (first === undefined) {
+        values.set(name, { value: read, node: entry.node });
+      } else if (canonical(first.value) !== canonical(read)) {
+        differs.add(name);
+        problems.push(
+          `of key ${name}, ${first.node} finally reads ${
+            canonical(first.value)
+          }, but ${entry.node} ${canonical(read)}`,
+        );
+      }
+    }
+  }
+  return new Map(
+    [...values].filter(([name]) => !differs.has(name))
+      .map(([name, { value }]) => [name, value]),
+  );
+}
+
+/** Returns the known order of each key's values. */
+function versionOrders(
+  done: readonly HistoryEntry[],
+  finals: ReadonlyMap<string, unknown>,
+): Map<string, Versions> {
+  const orders = new Map<string, Versions>();
+  const order = (name: string) => {
+    let graph = orders.get(name);
+    if (graph === undefined) orders.set(name, graph = new Graph());
+    return graph;
+  };
+  for (const entry of done) {
+    for (const [name, { read, written: value }] of accesses(entry)) {
+      if (value === undefined) continue;
+      const graph = order(name);
+      const to = canonical(value);
+      graph.add("null", to, undefined);
+      if (read !== undefined) graph.add(canonical(read), to, undefined);
+      const last = canonical(finals.get(name));
+      if (last !== "null" && last !== to) graph.add(to, last, undefined);
+    }
+  }
+  return orders;
+}
+
+/** Adds the order in which each incarnation of a node had a key's values, unless it returned to an earlier one. */
+function addSessions(
+  done: readonly HistoryEntry[],
+  versions: ReadonlyMap<string, Versions>,
+  problems: string[],
+): void {
+  const sessions = new Map<string, { name: string; seen: Seen[] }>();
+  for (const entry of done) {
+    if (entry.incarnation === undefined) continue;
+    for (const [name, { read, written }] of accesses(entry)) {
+      const key = `${entry.node} ${entry.incarnation} ${name}`;
+      const session = sessions.get(key) ?? { name, seen: [] };
+      sessions.set(key, session);
+      const first = canonical(read === undefined ? written : read);
+      const last = written === undefined ? first : canonical(written);
+      session.seen.push({ entry, first, last });
+    }
+  }
+  for (const { name, seen } of sessions.values()) {
+    const order = versions.get(name);
+    const changes: [from: string, to: string][] = [];
+    let goesBack = false;
+    for (const [i, { entry, first }] of seen.entries()) {
+      const before = seen.slice(0, i).findLast((one) => isBefore(one, entry));
+      if (before === undefined || before.last === first) continue;
+      changes.push([before.last, first]);
+      const hadIt = first === "null" ||
+        seen.some((one) =>
+          isBefore(one, before.entry) &&
+          (one.first === first || one.last === first)
+        );
+      if (!hadIt) continue;
+      goesBack = true;
+      problems.push(
+        `operation ${entry.index} read ${first} of key ${name} again, after ${entry.node} had ${before.last} in operation ${before.entry.index}`,
+      );
+    }
+    if (goesBack) continue;
+    for (const [from, to] of changes) order?.add(from, to, undefined);
+  }
+}
+
+function isBefore(one: Seen, { invokedAt }: HistoryEntry): boolean {
+  return one.entry.completedAt < invokedAt;
+}
+
+/**
+ * Returns the order of each key's values in real time, assuming that each
+ * transaction happened between its request and its reply.
+ */
+function versionsInTime(
+  possible: readonly HistoryEntry[],
+): Map<string, Versions> {
+  const users = new Map<string, HistoryEntry[]>();
+  for (const entry of possible) {
+    for (const name of accesses(entry).keys()) {
+      const known = users.get(name);
+      if (known) known.push(entry);
+      else users.set(name, [entry]);
+    }
+  }
+  const orders = new Map<string, Versions>();
+  for (const [name, entries] of users) {
+    const graph: Versions = new Graph();
+    orders.set(name, graph);
+    for (const [before, after] of realTimeOrder(entries)) {
+      const left = accesses(before).get(name)!;
+      const found = accesses(after).get(name)!;
+      const from = canonical(left.written ?? left.read);
+      for (const value of [found.read, found.written]) {
+        const to = canonical(value);
+        if (value === undefined || to === from) continue;
+        // If the opposite order is known as well, other dependencies form a cycle already.
+        if (!graph.reaches(to, from)) graph.add(from, to, undefined);
+      }
+    }
+  }
+  return orders;
+}
+
+/** Adds a dependency for each overwritten value. The order comes from data (`ww`) or from real time. */
+function addWrites(
+  kind: "ww" | "realtime",
+  written: ReadonlyMap<string, Written>,
+  versions: ReadonlyMap<string, Versions>,
+  dependencies: Dependencies,
+): void {
+  for (const [name, order] of versions) {
+    for (const [from, to] of order.edges()) {
+      const [before, after] = [from, to].map((value) =>
+        written.get(`[${name},${value}]`)?.by
+      );
+      if (before === undefined || after === undefined) continue;
+      const label =
+        `whose ${from} of key ${name} was overwritten by the ${to} of`;
+      dependencies.add(kind, before, after, label);
+    }
+  }
+}
+
+/** Adds a dependency for each value that another transaction has read. */
+function addReads(
+  done: readonly HistoryEntry[],
+  written: ReadonlyMap<string, Written>,
+  dependencies: Dependencies,
+): void {
+  for (const entry of done) {
+    for (const [name, { read }] of accesses(entry)) {
+      if (read === undefined) continue;
+      const writer = written.get(`[${name},${canonical(read)}]`)?.by;
+      if (writer === undefined) continue;
+      const label = `whose ${canonical(read)} of key ${name} was read by`;
+      dependencies.add("wr", writer, entry, label);
+    }
+  }
+}
+
+/** Adds a dependency for each value that was overwritten after another transaction had read it. */
+function addOverwrittenReads(
+  done: readonly HistoryEntry[],
+  written: ReadonlyMap<string, Written>,
+  versions: ReadonlyMap<string, Versions>,
+  dependencies: Dependencies,
+): void {
+  const readers = new Map<string, HistoryEntry[]>();
+  for (const entry of done) {
+    for (const [name, { read }] of accesses(entry)) {
+      if (read === undefined) continue;
+      const key = `[${name},${canonical(read)}]`;
+      const known = readers.get(key);
+      if (known) known.push(entry);
+      else readers.set(key, [entry]);
+    }
+  }
+  for (const [name, order] of versions) {
+    for (const [from, to] of order.edges()) {
+      const writer = written.get(`[${name},${to}]`)?.by;
+      if (writer === undefined) continue;
+      const label =
+        `whose read ${from} of key ${name} was overwritten by the ${to} of`;
+      for (const reader of readers.get(`[${name},${from}]`) ?? []) {
+        dependencies.add("rw", reader, writer, label);
+      }
+    }
+  }
+}
+
+/** Checks that no node reads a value older than one that it has confirmed. */
+function checkOwnWrites(
+  done: readonly HistoryEntry[],
+  versions: ReadonlyMap<string, Versions>,
+  problems: string[],
+): void {
+  const writes = new Map<string, { value: unknown; entry: HistoryEntry }[]>();
+  const place = ({ node, incarnation }: HistoryEntry, name: string) =>
+    `${node} ${incarnation} ${name}`;
+  const sessions = done.filter(({ incarnation }) => incarnation !== undefined);
+  for (const entry of sessions) {
+    for (const [name, { written: value }] of accesses(entry)) {
+      if (value === undefined) continue;
+      const key = place(entry, name);
+      const known = writes.get(key);
+      if (known) known.push({ value, entry });
+      else writes.set(key, [{ value, entry }]);
+    }
+  }
+  for (const entry of sessions) {
+    for (const [name, { read }] of accesses(entry)) {
+      if (read === undefined) continue;
+      for (const own of writes.get(place(entry, name)) ?? []) {
+        if (own.entry.completedAt >= entry.invokedAt) continue;
+        const [is, was] = [canonical(read), canonical(own.value)];
+        if (is === was || !versions.get(name)!.reaches(is, was)) continue;
+        problems.push(
+          `operation ${entry.index} read ${is} of key ${name}, after ${entry.node} had confirmed the later ${was} in operation ${own.entry.index}`,
+        );
+        break;
+      }
+    }
+  }
+}

@@ -1,0 +1,148 @@
+/** The common part of the checkers for transactions over registers and lists. */
+import { canonical } from "../util/canonical.ts";
+import type { Finding, HistoryEntry } from "./history.ts";
+
+/** An operation of a transaction; the value of a requested read is `null`. */
+type TxnOperation = readonly [f: string, key: unknown, value: unknown];
+
+/** Problems by check. */
+export type Problems = Record<string, string[]>;
+
+/** The transactions of a history that can be checked. */
+export interface Transactions {
+  /** All of them. */
+  all: readonly HistoryEntry[];
+  /** The transactions with a valid reply. */
+  done: readonly HistoryEntry[];
+  /** Keys that can't be checked. */
+  unchecked: Finding[];
+}
+
+/**
+ * Selects the transactions that can be checked. A reply must have the requested
+ * operations, with values for the reads. Otherwise it is a problem of `shape`.
+ * Keys to which a value was written twice are omitted, because a read doesn't show
+ * which of the writes it returned.
+ *
+ * @param history Operations `txn`.
+ * @param isRead Whether a read may return a value.
+ * @param problems Problems are added here.
+ */
+export function transactionsOf(
+  history: readonly HistoryEntry[],
+  isRead: (value: unknown) => boolean,
+  problems: Problems,
+): Transactions {
+  const done = history.filter((entry) => {
+    if (entry.status !== "ok") return false;
+    const isAnswer = hasShape(entry, isRead);
+    if (!isAnswer) {
+      problems["shape"]!.push(
+        `operation ${entry.index}: ${canonical(entry.value)} was answered by ${
+          canonical(entry.result)
+        }`,
+      );
+    }
+    return isAnswer;
+  });
+  const repeated = repeatedWrites(history);
+  if (repeated.size === 0) return { all: history, done, unchecked: [] };
+  const isChecked = ([, key]: TxnOperation) => !repeated.has(canonical(key));
+  const isDone = new Set(done);
+  const all = history.map((entry) => ({
+    ...entry,
+    value: (entry.value as TxnOperation[]).filter(isChecked),
+    ...isDone.has(entry)
+      ? { result: (entry.result as TxnOperation[]).filter(isChecked) }
+      : {},
+  }));
+  return {
+    all,
+    done: all.filter((_, i) => isDone.has(history[i]!)),
+    unchecked: [...repeated.values()].map((text) => ({
+      check: "unique-writes",
+      outcome: "unknown",
+      text,
+    })),
+  };
+}
+
+function hasShape(
+  { value, result }: HistoryEntry,
+  isRead: (value: unknown) => boolean,
+): boolean {
+  const asked = value as TxnOperation[];
+  return Array.isArray(result) && result.length === asked.length &&
+    asked.every(([f, key, written], i) => {
+      const told = result[i];
+      return Array.isArray(told) && told.length === 3 && told[0] === f &&
+        canonical(told[1]) === canonical(key) &&
+        (f === "r"
+          ? isRead(told[2])
+          : canonical(told[2]) === canonical(written));
+    });
+}
+
+/** Returns the keys to which a value was written more than once, with descriptions. */
+function repeatedWrites(
+  history: readonly HistoryEntry[],
+): ReadonlyMap<string, string> {
+  const writers = new Map<string, HistoryEntry>();
+  const repeated = new Map<string, string>();
+  for (const entry of history) {
+    for (const [f, key, value] of entry.value as TxnOperation[]) {
+      if (f === "r") continue;
+      const version = canonical([key, value]);
+      const writer = writers.get(version);
+      if (writer === undefined) writers.set(version, entry);
+      const name = canonical(key);
+      if (writer === undefined || repeated.has(name)) continue;
+      const who = writer === entry
+        ? `operation ${entry.index} wrote ${canonical(value)} twice`
+        : `operations ${writer.index} and ${entry.index} both wrote ${
+          canonical(value)
+        }`;
+      repeated.set(
+        name,
+        `key ${name} was not checked, as ${who}: write each value only once`,
+      );
+    }
+  }
+  return repeated;
+}
+
+/**
+ * Finds lost updates: transactions that read the same value of a key and then
+ * wrote the key.
+ *
+ * @param done The transactions with a valid reply.
+ */
+export function lostUpdates(done: readonly HistoryEntry[]): string[] {
+  const updates = new Map<string, HistoryEntry[]>();
+  for (const entry of done) {
+    const reads = new Map<string, unknown>();
+    const written = new Set<string>();
+    for (const [f, key, value] of entry.result as TxnOperation[]) {
+      const name = canonical(key);
+      if (f === "r") {
+        if (!reads.has(name)) reads.set(name, value);
+        continue;
+      }
+      if (written.has(name) || !reads.has(name)) continue;
+      written.add(name);
+      const read = reads.get(name);
+      const isEmpty = Array.isArray(read) && read.length === 0;
+      const version = `${canonical(isEmpty ? null : read)} of key ${name}`;
+      const known = updates.get(version);
+      if (known) known.push(entry);
+      else updates.set(version, [entry]);
+    }
+  }
+  return [...updates].filter(([, entries]) => entries.length > 1).map((
+    [version, entries],
+  ) =>
+    `operations ${
+      entries.map(({ index }) => index).join(" and ")
+    } each read ${version} and then overwrote it`
+  );
+}

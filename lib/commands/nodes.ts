@@ -1,0 +1,220 @@
+/** The subcommands of the binary, one for each workload. A workload is loaded only when it runs. */
+import type { FileJournal } from "../raft/file_journal.ts";
+import type { AnyNode } from "../node/node.ts";
+import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
+import { REPLICA_DEFAULTS, type ReplicaOptions } from "../raft/options.ts";
+import { UsageError, wrap } from "../util/usage.ts";
+import type { SetUp, Subcommand, SubcommandOption } from "../stdio/program.ts";
+
+const { electionTimeoutMs, heartbeatMs, requestTimeoutMs } = REPLICA_DEFAULTS;
+
+/**
+ * The options of workloads that use Raft.
+ *
+ * @param condition The option that selects Raft, if it is not the only choice.
+ */
+function raftOptions(
+  condition?: string,
+): Readonly<Record<string, SubcommandOption>> {
+  const help = (text: string) =>
+    wrap(condition === undefined ? text : `with ${condition}: ${text}`);
+  return {
+    journal: {
+      text: "DIR",
+      help: help(
+        "store the node's state in DIR, so that it survives a restart. Without a journal, a majority of the nodes must keep running. Use an absolute path, because Maelstrom starts nodes in the system's temporary directory",
+      ),
+    },
+    "election-timeout": {
+      ms: electionTimeoutMs,
+      help: help(
+        `elect a new leader after MS to 2 × MS ms without a heartbeat (default ${electionTimeoutMs}, for network latencies up to 100 ms)`,
+      ),
+    },
+    heartbeat: {
+      ms: heartbeatMs,
+      help: help(
+        `time between the leader's heartbeats, at most half the election timeout (default ${heartbeatMs})`,
+      ),
+    },
+    "request-timeout": {
+      ms: requestTimeoutMs,
+      help: help(
+        `reply with an error after MS ms (default ${requestTimeoutMs}). Maelstrom's clients time out after ${CLIENT_TIMEOUT_MS} ms`,
+      ),
+    },
+  };
+}
+
+/**
+ * Sets up a workload that uses Raft.
+ *
+ * @param setUp The workload's function.
+ * @param values The values of the options.
+ */
+async function withRaft(
+  setUp: (node: AnyNode, options: ReplicaOptions) => void,
+  { journal: directory, ...values }: Readonly<Record<string, string>>,
+): Promise<SetUp> {
+  const timeouts: ReplicaOptions = {
+    electionTimeoutMs: Number(values["election-timeout"]),
+    heartbeatMs: Number(values["heartbeat"]),
+    requestTimeoutMs: Number(values["request-timeout"]),
+  };
+  if (directory === undefined) return (node) => setUp(node, timeouts);
+  const journal = await openJournals(directory);
+  return (node) => {
+    setUp(node, { ...timeouts, journal });
+    node.on("init", ({ id }) => {
+      // Maelstrom numbers the messages of each run. `init` of a new run has a low
+      // number, so that an existing journal is that of an earlier run.
+      const isNewRun = id !== undefined && !node.isRestarted;
+      if (isNewRun || node.isJournalOutdated) {
+        journal(node.nodeId).setAside();
+      }
+    });
+  };
+}
+
+async function openJournals(
+  directory: string,
+): Promise<(nodeId: string) => FileJournal> {
+  const { journalsIn } = await import("../raft/file_journal.ts");
+  try {
+    return journalsIn(directory);
+  } catch (error) {
+    throw new UsageError(
+      `--journal can't use ${directory}: ${(error as Error).message}`,
+    );
+  }
+}
+
+/** Refuses `--journal` for nodes that use gossip. */
+function refuseJournal(journal: string | undefined, option: string): void {
+  if (journal === undefined) return;
+  throw new UsageError(
+    `--journal needs ${option}: with gossip, nodes store no state`,
+  );
+}
+
+/** The other commands of the binary and the npm package, for their help. */
+export const COMMANDS: Readonly<Record<string, string>> = {
+  test: "tests nodes in any language with Maelstrom's exercises",
+  up: "runs a cluster over NATS, on one or several machines",
+  ask: "sends a request to a node of gyre up",
+};
+
+/** The subcommands by name. The first one runs if none is named. */
+export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
+  callbacks: {
+    does: "counts pending RPC callbacks; the default",
+    requests: ["echo", "pending_count", "send_fire_forget", "stats"],
+    firstMsgId: 0,
+    load: async () => (await import("../workloads/callbacks.ts")).callbacks,
+  },
+  echo: {
+    does: "echoes requests",
+    requests: ["echo"],
+    load: async () => (await import("../workloads/echo.ts")).echo,
+  },
+  "unique-ids": {
+    does: "generates unique ids",
+    requests: ["generate"],
+    load: async () => (await import("../workloads/unique_ids.ts")).uniqueIds,
+  },
+  broadcast: {
+    does: "broadcasts messages to all nodes",
+    requests: ["topology", "broadcast", "read"],
+    options: {
+      aim: {
+        values: ["speed", "thrift"],
+        help: wrap(
+          "speed: every node has a message as soon as possible (default). thrift: half as many messages between nodes. With 25 nodes and 100 ms between them, a message takes at most 0.4 s with speed, and 1.2 s with thrift",
+        ),
+      },
+    },
+    async load({ aim }) {
+      const { broadcast } = await import("../workloads/broadcast.ts");
+      return (node) => broadcast(node, { aim: aim as "speed" | "thrift" });
+    },
+  },
+  "g-set": {
+    does: "keeps a grow-only set",
+    requests: ["add", "read"],
+    load: async () => (await import("../workloads/g_set.ts")).gSet,
+  },
+  "g-counter": {
+    does: "keeps a grow-only counter",
+    requests: ["add", "read"],
+    load: async () => (await import("../workloads/g_counter.ts")).gCounter,
+  },
+  "pn-counter": {
+    does: "keeps a counter that goes up and down",
+    requests: ["add", "read"],
+    load: async () => (await import("../workloads/pn_counter.ts")).pnCounter,
+  },
+  "lin-kv": {
+    does: "keeps a linearizable key-value store, with Raft",
+    requests: ["read", "write", "cas"],
+    options: raftOptions(),
+    async load(values) {
+      const { linKv } = await import("../workloads/lin_kv.ts");
+      return withRaft(linKv, values);
+    },
+  },
+  kafka: {
+    does: "keeps append-only logs of messages, read by offset",
+    requests: ["send", "poll", "commit_offsets", "list_committed_offsets"],
+    options: {
+      log: {
+        values: ["gossip", "raft"],
+        help: wrap(
+          "gossip: always available (default). raft: linearizable, and offsets without gaps",
+        ),
+      },
+      ...raftOptions("--log raft"),
+    },
+    async load({ log, ...values }) {
+      if (log === "gossip") {
+        refuseJournal(values["journal"], "--log raft");
+        return (await import("../workloads/kafka.ts")).kafka;
+      }
+      const { replicatedKafka } = await import(
+        "../workloads/replicated_kafka.ts"
+      );
+      return withRaft(replicatedKafka, values);
+    },
+  },
+  "txn-rw-register": {
+    does: "runs transactions on registers",
+    requests: ["txn"],
+    options: {
+      on: {
+        values: ["gossip", "raft"],
+        help: wrap(
+          "gossip: always available, read committed (default). raft: strict serializable",
+        ),
+      },
+      ...raftOptions("--on raft"),
+    },
+    async load({ on, ...values }) {
+      if (on === "gossip") {
+        refuseJournal(values["journal"], "--on raft");
+        return (await import("../workloads/txn_rw_register.ts")).txnRwRegister;
+      }
+      const { replicatedTxnRwRegister } = await import(
+        "../workloads/transactions.ts"
+      );
+      return withRaft(replicatedTxnRwRegister, values);
+    },
+  },
+  "txn-list-append": {
+    does: "runs strict-serializable transactions on lists, with Raft",
+    requests: ["txn"],
+    options: raftOptions(),
+    async load(values) {
+      const { txnListAppend } = await import("../workloads/transactions.ts");
+      return withRaft(txnListAppend, values);
+    },
+  },
+};

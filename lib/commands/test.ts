@@ -1,0 +1,115 @@
+/** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import process from "node:process";
+import { UsageError } from "../util/command_line.ts";
+import { HELP, readArguments, type TestCommand } from "./test_options.ts";
+import { reportPage } from "../report/report.ts";
+import { showProgress } from "../report/progress.ts";
+import type { TestResult } from "../runner/result.ts";
+import { TestRun } from "../runner/run.ts";
+import { createStore, StoreError } from "../report/store.ts";
+import { verdictLines } from "../report/verdict.ts";
+
+/** Exit codes, as in Maelstrom. */
+const EXIT_CODES: Readonly<Record<TestResult["outcome"], number>> = {
+  valid: 0,
+  invalid: 1,
+  unknown: 2,
+  failed: 255,
+};
+const WRONG_ARGUMENTS = 254;
+/** Signals that end a test, and its nodes. */
+const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+const MAX_SEED = 1e6;
+/** How much of a node's log the report contains, in characters. */
+const MAX_LOG = 100_000;
+
+/**
+ * Runs the command.
+ *
+ * @param args Its arguments.
+ * @returns The exit code.
+ */
+export async function test(args: readonly string[]): Promise<number> {
+  let command: TestCommand | "help";
+  try {
+    command = readArguments(args);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    console.error(`gyre test: ${error.message}`);
+    return WRONG_ARGUMENTS;
+  }
+  if (command === "help") {
+    console.log(HELP);
+    return 0;
+  }
+  for (const name of command.ignored) {
+    console.error(`gyre test: --${name} has no effect`);
+  }
+  try {
+    for (let i = 0; i < command.testCount; i++) {
+      const outcome = await testOnce(command, args);
+      if (outcome !== "valid") return EXIT_CODES[outcome];
+    }
+    return EXIT_CODES.valid;
+  } catch (error) {
+    const isKnown = error instanceof StoreError;
+    console.error("gyre test:", isKnown ? error.message : error);
+    return EXIT_CODES.failed;
+  }
+}
+
+async function testOnce(
+  { options }: TestCommand,
+  args: readonly string[],
+): Promise<TestResult["outcome"]> {
+  const start = performance.now();
+  const all = {
+    ...options,
+    seed: options.seed ?? Math.floor(Math.random() * MAX_SEED),
+  };
+  const { directory, shown } = createStore(options.workload);
+  const run = new TestRun(all, {
+    logDirectory: join(process.cwd(), directory, "node-logs"),
+    print: (line) => console.error(line),
+  });
+  const removeProgress = showProgress(all.timeLimitMs, () => run.progress);
+  const interrupt = () => run.cancel("interrupted");
+  for (const signal of SIGNALS) process.once(signal, interrupt);
+  try {
+    const result = await run.run();
+    removeProgress();
+    const totalMs = performance.now() - start;
+    const verdict = verdictLines(result, all, totalMs);
+    for (const line of verdict) console.log(line);
+    const report = join(directory, "index.html");
+    writeFileSync(
+      report,
+      reportPage(result, {
+        args,
+        nodeIds: options.nodeIds,
+        verdict,
+        logs: logsOf(directory),
+      }),
+    );
+    console.log(
+      `Details: ${join(shown, "index.html")}    Repeat: add --seed ${all.seed}`,
+    );
+    return result.outcome;
+  } finally {
+    removeProgress();
+    for (const signal of SIGNALS) process.off(signal, interrupt);
+  }
+}
+
+/** The end of each node's log. */
+function logsOf(directory: string): Record<string, string> {
+  const logs = join(directory, "node-logs");
+  return Object.fromEntries(
+    readdirSync(logs).map((file) => {
+      const text = readFileSync(join(logs, file), "utf8");
+      return [basename(file, ".log"), text.slice(-MAX_LOG)];
+    }),
+  );
+}

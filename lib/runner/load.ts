@@ -1,0 +1,253 @@
+/** The clients of a test, and the rate at which they send requests. */
+import type { Timeline } from "../util/timeline.ts";
+import type { Random } from "../util/random.ts";
+import { Client, type ClientWorld } from "../sim/cluster/client.ts";
+import type { HistoryEntry, Operation } from "../checkers/history.ts";
+import type { Workload } from "../sim/workloads/workload.ts";
+import type { TestNetwork } from "./network.ts";
+import type { TestOptions } from "./options.ts";
+import type { TestWorkload } from "./workloads.ts";
+
+/** The time that clients wait for a reply by default, in ms, as in Maelstrom. */
+const TIMEOUT_MS = 5000;
+
+/** The number of elements that are kept of all reads together, except for the last ones. */
+const MAX_ELEMENTS = 20_000_000;
+/** The result of a read whose elements were too many to keep. */
+const NOT_KEPT: readonly unknown[] = [];
+
+/**
+ * Whether a history has the results of all operations.
+ *
+ * @param history The history.
+ */
+export function isComplete(history: readonly HistoryEntry[]): boolean {
+  return history.every(({ result }) => result !== NOT_KEPT);
+}
+
+/** A client, and the node that it sends all requests to. */
+interface Worker {
+  client: Client;
+  readonly node: string;
+}
+
+/** What the clients work with. */
+export interface LoadContext {
+  /** Real time. */
+  time: Timeline;
+  /** Chooses requests and clients. */
+  random: Random;
+  /** Delivers requests and replies. */
+  network: TestNetwork;
+  /** Generates the requests. */
+  workload: TestWorkload;
+  /** How often a node has been started. */
+  incarnation(node: string): number;
+  /** Whether a node runs and has been set up. Otherwise it gets no requests. */
+  isReady(node: string): boolean;
+  /** A node broke the protocol. */
+  violated(check: string, text: string, node: string): void;
+}
+
+/** Clients that send requests. Each waits for the reply before it sends the next one. */
+export class Load {
+  /** All operations, in the order in which they were sent. */
+  readonly history: HistoryEntry[] = [];
+  readonly #context: LoadContext;
+  readonly #options: TestOptions;
+  readonly #timeoutMs: number;
+  readonly #workers: Worker[];
+  #clients = 0;
+  #elements = 0;
+  #operations = 0;
+  /** When to send no more of the last requests; `Infinity` before them. */
+  #finalUntilUs = Infinity;
+  /** By client: its last requests that are still to be sent. */
+  readonly #final: Map<string, Operation[]> = new Map();
+  /** When the next request is due; `undefined` if none is to come. */
+  #dueUs: number | undefined;
+  #whenIdle: (() => void) | undefined;
+
+  /**
+   * Creates the clients.
+   *
+   * @param options The test's options.
+   * @param context What they work with.
+   */
+  constructor(options: TestOptions, context: LoadContext) {
+    this.#options = options;
+    this.#context = context;
+    const { concurrency, nodeIds, latency } = options;
+    this.#timeoutMs = context.workload.timeoutMs?.(latency.meanMs) ??
+      TIMEOUT_MS;
+    this.#workers = Array.from({ length: concurrency }, (_, i) => ({
+      client: this.#connect(),
+      node: nodeIds[i % nodeIds.length]!,
+    }));
+  }
+
+  /** The number of clients that wait for a reply. */
+  get busy(): number {
+    return this.#workers.filter(({ client }) => client.busy).length;
+  }
+
+  /** Sends requests until {@linkcode Load.stop} is called. */
+  start(): void {
+    if (this.#options.rate === 0) return;
+    this.#dueUs = this.#context.time.nowUs();
+    this.#sendDue();
+  }
+
+  /**
+   * Ends the requests to a node that was killed, as no reply can come.
+   *
+   * @param node The node's id.
+   */
+  killed(node: string): void {
+    for (const { client, node: asked } of this.#workers) {
+      if (asked === node && client.busy) client.timeoutEvent();
+    }
+  }
+
+  /** Sends the requests that had to wait until a node was ready. */
+  resume(): void {
+    this.#sendDue();
+  }
+
+  /** Sends no more requests, and waits until all clients are idle. */
+  async stop(): Promise<void> {
+    this.#dueUs = undefined;
+    await this.#idle();
+  }
+
+  /**
+   * Sends each node the workload's last requests, and waits for the replies.
+   *
+   * @param untilUs When to send no more of them.
+   */
+  async finish(untilUs: number): Promise<void> {
+    this.#finalUntilUs = untilUs;
+    const { nodeIds } = this.#options;
+    const operations = this.#context.workload.final?.(this.history) ?? [];
+    for (const node of nodeIds) {
+      const worker = this.#workers.find((worker) => worker.node === node);
+      if (worker === undefined) continue; // there are fewer clients than nodes
+      this.#final.set(worker.client.id, [...operations]);
+      this.#sendFinal(worker);
+    }
+    await this.#idle();
+  }
+
+  /** Sends the next one of the last requests. */
+  #sendFinal({ client, node }: Worker): void {
+    if (client.busy || this.#isLate()) return;
+    const operation = this.#final.get(client.id)?.shift();
+    if (operation === undefined) return;
+    const index = this.#operations++;
+    client.ask({ index, operation, node, final: true });
+  }
+
+  /** Whether the time for the last requests is over. */
+  #isLate(): boolean {
+    return this.#context.time.nowUs() > this.#finalUntilUs;
+  }
+
+  #idle(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#whenIdle = () => {
+        if (this.busy === 0) resolve();
+      };
+      this.#whenIdle();
+    });
+  }
+
+  #sendDue(): void {
+    const { time, random, workload, isReady } = this.#context;
+    const { rate, nodeIds } = this.#options;
+    while (this.#dueUs !== undefined) {
+      const now = time.nowUs();
+      if (this.#dueUs > now) {
+        time.schedule(this.#dueUs, () => this.#sendDue());
+        return;
+      }
+      const idle = this.#workers.filter(({ client, node }) =>
+        !client.busy && isReady(node)
+      );
+      if (idle.length === 0) { // the first one that is idle goes on
+        this.#dueUs = now;
+        return;
+      }
+      const { client, node } = random.pick(idle);
+      const index = this.#operations++;
+      client.ask({
+        index,
+        operation: (view) => workload.generate(random, index, nodeIds, view),
+        node,
+        final: false,
+      });
+      this.#dueUs += Math.round(random.fraction() * 2e6 / rate);
+    }
+  }
+
+  #connect(): Client {
+    const { time, network, workload, incarnation, violated } = this.#context;
+    const id = `c${++this.#clients}`;
+    const world: ClientWorld = {
+      nowUs: () => time.nowUs(),
+      schedule: (us, fn) => time.schedule(us, fn),
+      request: (message) => network.send(message),
+      incarnation,
+      numberFollowUp: () => this.#operations++,
+      recorded: (entry) => this.#recorded(entry),
+      violated,
+      mayRepeat: false,
+    };
+    const limited: Workload = {
+      ...workload,
+      followUp: (entry, view) =>
+        this.#isLate() ? [] : workload.followUp?.(entry, view) ?? [],
+    };
+    const client = new Client(id, world, limited, {
+      requestMs: this.#timeoutMs,
+      replyMs: Infinity, // the network rejects late replies
+    });
+    network.clients.set(id, (message) => client.receive(message));
+    client.start();
+    return client;
+  }
+
+  #recorded(entry: HistoryEntry): void {
+    const isNew = entry.completedAt === Infinity && entry.error === undefined;
+    if (isNew) return void this.history.push(entry);
+    if (entry.status === "info") this.#replace(entry);
+    if (Array.isArray(entry.result) && !entry.final) {
+      this.#elements += entry.result.length;
+      if (entry.f === "read" && this.#elements > MAX_ELEMENTS) {
+        entry.result = NOT_KEPT;
+      }
+    }
+    queueMicrotask(() => {
+      for (const worker of this.#final.size > 0 ? this.#workers : []) {
+        this.#sendFinal(worker);
+      }
+      this.#whenIdle?.();
+      this.#sendDue();
+    });
+  }
+
+  /** Replaces a client whose request has an unknown result, as Maelstrom does. */
+  #replace(entry: HistoryEntry): void {
+    const { network, workload } = this.#context;
+    if (entry.final || workload.keepsClient(entry)) return;
+    const [id] = entry.process.split(".") as [string];
+    const worker = this.#workers.find(({ client }) => client.id === id)!;
+    network.clients.delete(id);
+    network.goneClients.set(
+      id,
+      `it waited ${this.#timeoutMs / 1000} s for the reply to "${
+        entry.request!.type
+      }"`,
+    );
+    worker.client = this.#connect();
+  }
+}

@@ -1,0 +1,113 @@
+/** `deno task sim --node` with a module that defines its workload: the example of docs/simulation.md. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { root } from "../process.ts";
+import { runScript } from "../script.ts";
+
+const directory = Deno.makeTempDirSync();
+globalThis.addEventListener("unload", () => {
+  Deno.removeSync(directory, { recursive: true });
+});
+
+const docs = Deno.readTextFileSync(new URL("docs/simulation.md", root));
+const LOCKS = /^```ts\n(\/\/ locks\.ts\n.*?)^```$/ms.exec(docs)![1]!;
+
+function sim(name: string, text: string, ...args: string[]) {
+  const file = `${directory}/${name}.ts`;
+  Deno.writeTextFileSync(file, text);
+  return runScript(new URL("scripts/sim.ts", root), "--node", file, ...args);
+}
+
+Deno.test("custom workload: the documented lock service passes with --seeds and --twice", async () => {
+  const { code, stdout, stderr } = await sim(
+    "locks",
+    LOCKS,
+    // In about one run of 400, a lost reply leaves all locks taken: undecided.
+    ...["--seed", "1", "--seeds", "4", "--ops", "200", "--twice"],
+  );
+  assertEquals(code, 0, stdout + stderr);
+  assert(/^workload custom +4 /m.test(stdout), stdout);
+  assert(/^custom acquire +[1-9]/m.test(stdout), stdout);
+  assert(/^custom release +[1-9]/m.test(stdout), stdout);
+});
+
+Deno.test("custom workload: a lock service without mutual exclusion fails, also after shrinking", async () => {
+  const wrong = LOCKS.replace("if (holder === free) ", "");
+  assert(wrong !== LOCKS);
+  const { code, stdout } = await sim(
+    "open",
+    wrong.replace("throw new RpcError", "new RpcError"),
+    ...["--seed", "1", "--faults", "none"],
+  );
+  assertEquals(code, 1, stdout);
+  assert(
+    /^Seed 1: workload custom, .*\n\nexclusive: lock \d was held by /
+      .test(stdout),
+    stdout,
+  );
+  const [, shrunk] = stdout.split("\nSmallest failing run found, ");
+  assert(/c\d asks n\d: acquire "lock \d" → "c\d \d+"/.test(shrunk!), shrunk);
+  const [, again] = /^Run it: deno task sim --seed 1 --node \S+ (.*)$/m
+    .exec(shrunk!)!;
+  const second = await sim(
+    "open again",
+    wrong.replace("throw new RpcError", "new RpcError"),
+    ...["--seed", "1", ...again!.split(" "), "--shrink-seconds", "0"],
+  );
+  assertEquals(second.code, 1, second.stdout);
+  assertStringIncludes(second.stdout, "\nexclusive: lock ");
+});
+
+/** A module whose check fails if its operations don't start at 0 in each run. */
+const counting = (workload: string) => `
+export const setUp = (node) => node.on("count", ({ body }) => ({ value: body.count }));
+const create = () => {
+  let count = 0;
+  return {
+    generate: () => ({ f: "count", value: count++ }),
+    request: ({ value }) => ({ type: "count", count: value }),
+    check(history) {
+      const first = Math.min(...history.map(({ value }) => value));
+      const outcome = first === 0 ? "pass" : "fail";
+      return [{ check: "first", outcome, text: "began at " + first }];
+    },
+  };
+};
+export const workload = ${workload};`;
+
+Deno.test("custom workload: a function as `workload` creates new state for each run", async () => {
+  const options = [
+    "--seeds",
+    "4",
+    "--ops",
+    "50",
+    "--faults",
+    "none",
+    "--shrink-seconds",
+    "0",
+  ];
+  const [own, shared] = await Promise.all([
+    sim("own state", counting("create"), ...options),
+    sim("shared state", counting("create()"), ...options),
+  ]);
+  assertEquals(own.code, 0, own.stdout + own.stderr);
+  assertEquals(shared.code, 1);
+  assertStringIncludes(shared.stdout, "first: began at ");
+});
+
+Deno.test("custom workload: an incomplete workload is refused, and --workload has precedence", async () => {
+  const [incomplete, none, other] = await Promise.all([
+    sim("incomplete", LOCKS.replace("  check(history) {", "  chek(history) {")),
+    sim("none", LOCKS.replace("export const workload", "const workload")),
+    sim("other", LOCKS, "--workload", "echo", "--ops", "10", "--seed", "1"),
+  ]);
+  assertEquals([incomplete.code, none.code, other.code], [2, 2, 1]);
+  assertStringIncludes(
+    incomplete.stderr,
+    "its export 'workload': 'workload.check' must be a function",
+  );
+  assertStringIncludes(
+    none.stderr,
+    "it exports no 'workload': use --workload NAME",
+  );
+  assertStringIncludes(other.stdout, "Seed 1: workload echo, ");
+});

@@ -1,0 +1,70 @@
+/** The output of the user's code in the playground. */
+import { assert, assertEquals } from "@std/assert";
+import { OwnConsole } from "../../playground/worker/own_console.ts";
+import { textOf } from "../../playground/worker/own_values.ts";
+
+Deno.test('the console names a node after "init", also if its start was repeated before', () => {
+  const output = new OwnConsole();
+  output.now = () => ({ step: 1, atMs: 25 });
+  const nodes = () => output.until(1).map(({ node }) => node);
+  output.of(() => undefined).log("hello");
+  output.finished(1);
+  assertEquals(nodes(), [undefined]);
+  const ids: string[] = [];
+  output.of(() => ids[0]).log("hello");
+  ids.push("n0");
+  output.finished(2);
+  assertEquals(nodes(), ["n0"]);
+});
+
+Deno.test("the console shows values like code, also those that JSON lacks", () => {
+  const cycle: Record<string, unknown> = {};
+  cycle["self"] = cycle;
+  const shared = {};
+  class Log {
+    at = 1;
+  }
+  for (
+    const [value, text] of [
+      ["it's", "it's"],
+      [
+        { total: NaN, next: undefined, "a-b": -Infinity },
+        '{ total: NaN, next: undefined, "a-b": -Infinity }',
+      ],
+      [[1n, null, "x", [], {}], '[1n, null, "x", [], {}]'],
+      [new Map([["a", { b: 1 }]]), 'Map { "a" => { b: 1 } }'],
+      [new Set([new Set()]), "Set { Set {} }"],
+      [
+        [function setUp() {}, () => 1],
+        "[[Function: setUp], [Function: anonymous]]",
+      ],
+      [new Error("oh"), "Error: oh"],
+      [{ at: new Date(0) }, `{ at: ${new Date(0)} }`],
+      [/a/g, "/a/g"],
+      [new Log(), "Log { at: 1 }"],
+      [new Uint8Array(2), "Uint8Array { 0, 0 }"],
+      [Object.create(null), "{}"],
+      [cycle, "{ self: [Circular] }"],
+      [[shared, shared], "[{}, {}]"],
+      [Symbol("s"), "Symbol(s)"],
+      [{
+        get a() {
+          throw 1;
+        },
+      }, "[object Object]"],
+    ]
+  ) assertEquals(textOf(value, 2000), text);
+});
+
+Deno.test("the console leaves out the rest of a long value", () => {
+  assertEquals(textOf([1, 2, 3, 4, 5], 10), "[1, 2, 3, …]");
+  assertEquals(
+    textOf({ one: 1, two: 2, three: 3 }, 12),
+    "{ one: 1, two: 2, … }",
+  );
+  assert(textOf(["x".repeat(10_000)], 100).length < 110);
+  const output = new OwnConsole();
+  output.now = () => ({ step: 1, atMs: 25 });
+  output.of(() => "n0").log("x".repeat(10_000), "y");
+  assertEquals(output.until(1)[0]!.text.length, 2000);
+});

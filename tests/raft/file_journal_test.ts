@@ -1,0 +1,31 @@
+import { assertEquals, assertThrows } from "@std/assert";
+import { FileJournal } from "../../lib/raft/file_journal.ts";
+
+Deno.test("file journal: `read` returns all complete lines", () => {
+  const dir = Deno.makeTempDirSync();
+  const path = `${dir}/n1`;
+  const read = () => new FileJournal(path).read();
+  assertEquals(read(), []);
+  const journal = new FileJournal(path);
+  journal.replace("ä");
+  journal.append("b");
+  assertEquals(read(), ["ä", "b"]);
+  Deno.writeTextFileSync(path, '{"c', { append: true });
+  assertEquals(read(), ["ä", "b"]);
+  journal.replace("d");
+  assertEquals(read(), ["d"]);
+  assertEquals([...Deno.readDirSync(dir)].map(({ name }) => name), ["n1"]);
+  Deno.removeSync(dir, { recursive: true });
+  assertThrows(() => journal.replace("e"), Error, `${path}.new`);
+  assertThrows(() => journal.append("e"), Error, path);
+});
+
+Deno.test({
+  name: "file journal: an unreadable journal is an error, not an empty journal",
+  ignore: Deno.build.os === "windows", // which reports a missing file
+  fn: () => {
+    const file = Deno.makeTempFileSync();
+    assertThrows(() => new FileJournal(`${file}/n1`).read(), Error, "ENOTDIR");
+    Deno.removeSync(file);
+  },
+});

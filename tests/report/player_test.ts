@@ -1,0 +1,92 @@
+/** The player of reports, without a browser. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import type { CausedFault } from "../../lib/runner/nemesis.ts";
+import type { SentMessage } from "../../lib/runner/network.ts";
+import { traceOf } from "../../lib/runner/trace.ts";
+import { RecordedSession } from "../../playground/replay/session.ts";
+
+function message(
+  sentMs: number,
+  src: string,
+  dest: string,
+  end: Pick<SentMessage, "arrivedUs" | "lost">,
+): SentMessage {
+  const line = JSON.stringify({ src, dest, body: { type: "tell", msg_id: 1 } });
+  return { sentUs: sentMs * 1000, src, dest, line, ...end };
+}
+
+const messages = [
+  message(100, "c1", "n0", { arrivedUs: 100_000 }),
+  message(200, "n0", "n1", { arrivedUs: 500_000 }),
+  message(300, "n0", "n2", { lost: "partition" }),
+  message(900, "n1", "seq-kv", { arrivedUs: 900_000 }),
+];
+const faults: CausedFault[] = [
+  {
+    kind: "partition",
+    fromUs: 250_000,
+    untilUs: 600_000,
+    nodes: [],
+    drops: { n2: ["n0"] },
+  },
+  {
+    kind: "kill",
+    fromUs: 600_000,
+    untilUs: 700_000,
+    nodes: ["n1", "n2"],
+    drops: {},
+  },
+];
+const session = new RecordedSession({
+  nodes: ["n0", "n1", "n2"],
+  trace: traceOf(messages, faults),
+  startMs: 0,
+});
+
+Deno.test("player: shows the messages in flight, cut links and stopped nodes at a time", async () => {
+  const at = async (atMs: number) => {
+    const { flying, cuts, nodes } = await session.seek({ atMs });
+    return [
+      flying.map(({ dest }) => dest),
+      cuts,
+      nodes.filter(({ state }) => state === "down").map(({ id }) => id),
+    ];
+  };
+  const cut = [{ src: "n0", dest: "n2" }];
+  assertEquals(await at(110), [["n0"], [], []]); // shown longer than it took
+  assertEquals(await at(310), [["n2", "n1"], cut, []]);
+  assertEquals(await at(400), [["n1"], cut, []]); // the lost one is gone
+  assertEquals(await at(650), [[], [], ["n1", "n2"]]);
+});
+
+Deno.test("player: `step` goes to the next event, until the last message has arrived", async () => {
+  const { clients, services, endMs } = await session.seek({ step: 0 });
+  assertEquals([clients, services, endMs], [["c1"], ["seq-kv"], 940]);
+  assertEquals((await session.step()).nowMs, 100);
+  assertEquals((await session.advance(5000)).ended, true);
+});
+
+Deno.test("player: the table and the diagram contain the messages sent so far", async () => {
+  await session.seek({ atMs: 400 });
+  const drawing = { most: 100, width: 500, clients: true };
+  const panels = await session.panels({ messages: "", drawing });
+  assertEquals(panels.messages!.rows.map(({ dest, fate }) => [dest, fate]), [
+    ["n2", "lost"],
+    ["n1", "on its way"],
+    ["n0", "arrived"],
+  ]);
+  const lanes = [...panels.diagram!.matchAll(/data-lane="(.*?)"/g)];
+  assertEquals(lanes.map(([, lane]) => lane), ["c1", "n0", "n1", "n2"]);
+});
+
+Deno.test("player: the diagram shows clients if there are no messages between nodes", async () => {
+  const session = new RecordedSession({
+    nodes: ["n0"],
+    trace: traceOf(messages.slice(0, 1), []),
+    startMs: 0,
+  });
+  await session.seek({ atMs: 400 });
+  const drawing = { most: 100, width: 500, clients: false };
+  const { diagram } = await session.panels({ drawing });
+  assertStringIncludes(diagram!, 'data-lane="c1"');
+});

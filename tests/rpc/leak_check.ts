@@ -1,0 +1,117 @@
+/**
+ * Registers callbacks with different destinations, settles, cancels and reaps them,
+ * and prints the remaining memory, and whether an awaited RPC keeps its body. A test
+ * runs it in a separate process, because it needs
+ * `--v8-flags=--expose-gc`.
+ */
+import { DeadlineHeap } from "../../lib/util/deadline_heap.ts";
+import { RpcError } from "../../lib/util/errors.ts";
+import { Node } from "../../lib/node/node.ts";
+import { PendingRpcs, type RpcCallback } from "../../lib/rpc/pending_rpcs.ts";
+
+const { gc } = globalThis as unknown as { gc: () => void };
+const pending = new PendingRpcs(Infinity, () => {});
+const reaped = { count: 0, oldestAgeMs: 0 };
+const callbacks: WeakRef<RpcCallback>[] = [];
+const nameOf = (id: number) => `a destination of its own: ${id}`.padEnd(200);
+
+/** Returns the bytes of the heap, and of typed arrays outside of it. */
+function memory(): [heap: number, external: number] {
+  gc();
+  gc(); // typed arrays whose owners the first one collected
+  const { heapUsed, external } = Deno.memoryUsage();
+  return [heapUsed, external];
+}
+
+function register(first: number): void {
+  for (let id = first; id < first + 30_000; id++) {
+    const callback = () => id;
+    if (id % 100 === 0) callbacks.push(new WeakRef(callback));
+    pending.register(id, nameOf(id), 0, 100, callback);
+  }
+}
+
+/** A WeakRef keeps its target alive until the end of the turn that created it. */
+const turn = () => new Promise((resolve) => setTimeout(resolve, 0));
+
+/** Returns how many of the observed callbacks, one in 100, are still alive. */
+function alive(): number {
+  return callbacks.filter((callback) => callback.deref()).length;
+}
+
+function settle(id: number, src = nameOf(id)): void {
+  const body = { type: "ok", in_reply_to: id };
+  pending.settle({ src, dest: "n1", body });
+}
+
+/** Whether a node keeps the body of an RPC while it waits for the reply. */
+async function keepsBody(): Promise<boolean> {
+  const node = new Node();
+  node.connect({ send: () => {} });
+  node.receive(
+    '{"src":"c0","dest":"n1","body":{"type":"init","node_id":"n1","node_ids":["n1"]}}',
+  );
+  const send = () => {
+    const body = { type: "x" };
+    node.rpc("n2", body, { signal: new AbortController().signal })
+      .catch(() => {});
+    return new WeakRef(body);
+  };
+  const body = send();
+  await turn();
+  gc();
+  const kept = body.deref() !== undefined;
+  await node.close();
+  return kept;
+}
+
+const keptBody = await keepsBody();
+const [, externalAtFirst] = memory();
+for (const first of [0, 30_000]) { // memory that grows only once
+  register(first);
+  while (pending.reapFirst(100, 100, reaped));
+  await turn();
+}
+const [heapBefore] = memory();
+register(60_000);
+for (let id = 60_000; id < 70_000; id++) {
+  settle(id);
+  pending.cancel(id + 10_000, new RpcError(13, "cancelled"));
+}
+for (let id = 80_000; id < 90_000; id++) if (id % 4 !== 0) settle(id); // so that segments merge
+for (let id = 80_000; id < 90_000; id += 4) if (id % 1000 !== 0) settle(id);
+for (let id = 90_000; id < 490_000; id++) { // one after the other
+  pending.register(id, "n1", 0, 100, () => {});
+  settle(id, "n1");
+}
+await turn();
+const [heapLeft] = memory();
+const leftPending = pending.size;
+const leftAlive = alive();
+for (let i = 1; i <= 3000; i++) { // so sparse that each needs its own segment
+  for (const id of [i * 2 ** 34, i * 2 ** 34 + 2 ** 33]) {
+    pending.register(id, "n1", 0, 100, () => {});
+  }
+  while (pending.reapFirst(100, 100, reaped));
+}
+const positions: number[] = [];
+const emptied = new DeadlineHeap({
+  moved: (item, position) => positions[item] = position,
+  precedes: () => false,
+});
+for (let i = 0; i < 100_000; i++) emptied.push(i, i);
+while (emptied.size > 0) emptied.removeAt(positions[emptied.firstItem]!);
+positions.length = 0;
+await turn();
+const [heap, external] = memory();
+console.log(JSON.stringify({
+  keptBody,
+  leftPending,
+  leftAlive,
+  leftHeap: heapLeft - heapBefore,
+  pending: pending.size,
+  emptied: emptied.size,
+  alive: alive(),
+  heap: heap - heapBefore,
+  external: external - externalAtFirst,
+}));

@@ -1,0 +1,68 @@
+/** Tests the parts of `@std` that Gyre uses, for the real packages and the stand-ins. */
+import {
+  assert,
+  assertEquals,
+  AssertionError,
+  assertRejects,
+  assertStrictEquals,
+  assertStringIncludes,
+  assertThrows,
+} from "@std/assert";
+import { TextLineStream } from "@std/streams/text-line-stream";
+import { TextLineStream as Own } from "../../lib/stdio/text_line_stream.ts";
+
+for (
+  const [name, Lines] of Object.entries({
+    TextLineStream,
+    "the TextLineStream of lib/": Own,
+  })
+) {
+  const lines = (...chunks: string[]) =>
+    Array.fromAsync(ReadableStream.from(chunks).pipeThrough(new Lines()));
+
+  Deno.test(`${name} splits on LF and CRLF and keeps empty lines`, async () => {
+    assertEquals(await lines("a\nb\r\n\n\r\nc\n"), ["a", "b", "", "", "c"]);
+  });
+
+  Deno.test(`${name} joins lines and CRLFs that are split between chunks`, async () => {
+    assertEquals(await lines("a", "b\r", "\nc", "", "\n"), ["ab", "c"]);
+  });
+
+  Deno.test(`${name} returns a last line without newline and keeps a lone CR`, async () => {
+    assertEquals(await lines("a\nb\rc"), ["a", "b\rc"]);
+    assertEquals(await lines("a\n"), ["a"]);
+    assertEquals(await lines(), []);
+  });
+}
+
+Deno.test("@std/assert: each assertion passes and fails correctly", async () => {
+  assert(1);
+  assertThrows(() => assert(0), AssertionError);
+  assertEquals({ a: [1] }, { a: [1] });
+  assertThrows(
+    () => assertEquals<unknown>({ a: 1 }, { a: "1" }),
+    AssertionError,
+  );
+  assertStrictEquals(NaN, NaN);
+  assertThrows(() => assertStrictEquals({}, {}), AssertionError);
+  assertStringIncludes("abc", "b");
+  assertThrows(() => assertStringIncludes("abc", "x"), AssertionError);
+  assertThrows(() => assertThrows(() => {}), AssertionError);
+  const error = assertThrows(
+    () => {
+      throw new RangeError("too big");
+    },
+    RangeError,
+    "big",
+  );
+  assertEquals(error.message, "too big");
+  await assertRejects(
+    () => Promise.reject(new TypeError("no")),
+    TypeError,
+    "no",
+  );
+  await assertRejects(
+    () => assertRejects(() => Promise.resolve()),
+    AssertionError,
+  );
+});

@@ -1,0 +1,45 @@
+/** Compares the simulator's verdicts on the nodes in `tests/verdicts/` with those of Maelstrom. */
+import { assert, assertEquals } from "@std/assert";
+import { report, type Table } from "../../scripts/maelstrom/verdicts.ts";
+import { simulate } from "./simulate.ts";
+import table from "./table.json" with { type: "json" };
+import { BY_NAME, VARIANTS } from "./variants.ts";
+
+const JUDGED = table as Table;
+
+/** Some faults show only with some seeds. */
+const SEEDS = 3;
+
+Deno.test("table.json has a current verdict for each node, and each workload has at least six nodes", () => {
+  for (const [workload, variants] of Object.entries(VARIANTS)) {
+    assert(variants.length >= 6, workload);
+  }
+  assertEquals(Object.keys(JUDGED), [...BY_NAME.keys()]);
+  for (const [name, { options, runs }] of Object.entries(JUDGED)) {
+    const isCurrent = options === BY_NAME.get(name)!.maelstrom && runs >= 2;
+    assert(isCurrent, `${name}: run deno task maelstrom --verdicts`);
+  }
+});
+
+Deno.test("verdicts/README.md is up to date (update it with deno task maelstrom --verdicts)", () => {
+  const url = new URL("README.md", import.meta.url);
+  const text = Deno.readTextFileSync(url).replaceAll("\r\n", "\n");
+  assertEquals(text, report(JUDGED));
+});
+
+for (const [name, variant] of BY_NAME) {
+  const { maelstrom, stricter } = JUDGED[name] ?? {};
+  if (maelstrom === undefined) continue;
+  const expected = maelstrom === "valid" && stricter === undefined;
+  const how = stricter === undefined
+    ? `${maelstrom} for Maelstrom and the simulator`
+    : `valid for Maelstrom, but not for the simulator`;
+  Deno.test(`${name}: ${how}`, async () => {
+    assert(
+      stricter === undefined || maelstrom === "valid",
+      "the table explains a difference that there is not",
+    );
+    const { outcome, reason } = await simulate(variant, SEEDS);
+    assertEquals(outcome === "pass", expected, `${variant.why} ${reason}`);
+  });
+}
