@@ -119,7 +119,7 @@ async function compile(): Promise<void> {
       if (file.endsWith(".js")) moveMap(file);
       else if (!file.endsWith(".d.ts")) Deno.removeSync(file);
     }
-    const player = join(compiled, "lib/runner/player.txt");
+    const player = join(compiled, "lib/report/player.txt");
     Deno.writeTextFileSync(player, await buildPlayer());
     // npm sets this only at `npm install`, not when a linked checkout is built again.
     chmodSync(join(compiled, "gyre.js"), 0o755);
