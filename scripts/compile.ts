@@ -1,6 +1,7 @@
 /** Builds a standalone binary: Gyre's own, or that of another node. */
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { COMMANDS } from "../lib/commands/commands.ts";
 import { bundled } from "./bundle.ts";
 import { DENO_VERSION, denortFromNpm } from "./denort.ts";
 import { Task } from "./options.ts";
@@ -110,7 +111,8 @@ if (entry === OWN_ENTRY) {
     const player = await buildPlayer();
     const dist = join(root, "dist");
     Deno.mkdirSync(dist, { recursive: true });
-    const places = (isBundled ? [dist, modules] : [dist])
+    Deno.mkdirSync(join(modules, "lib/commands"), { recursive: true });
+    const places = (isBundled ? [dist, join(modules, "lib/commands")] : [dist])
       .map((dir) => join(dir, "player.txt"));
     for (const place of places) Deno.writeTextFileSync(place, player);
     assets.push(places.at(-1)!);
@@ -122,16 +124,12 @@ if (entry === OWN_ENTRY) {
   }
 }
 if (entry === OWN_ENTRY && isBundled) {
-  // main.ts loads it by a computed name, which the bundler can't follow.
-  const nats = join(modules, "lib/commands");
-  try {
-    const bundle = await bundled(join(root, "lib/commands/up.ts"), nats);
-    Deno.renameSync(bundle, join(nats, "up.ts"));
-    assets.push(nats);
-  } catch (error) {
-    const [reason] = (error as Error).message.split("\n");
-    console.error(`compile: the binary will lack gyre up and ask: ${reason}`);
+  // The dispatcher loads them by computed names, which the bundler can't follow.
+  const commands = join(modules, "lib/commands");
+  for (const name of Object.keys(COMMANDS)) {
+    await bundled(join(root, `lib/commands/${name}.ts`), commands);
   }
+  assets.push(commands);
 }
 const [program, ...args] = deno;
 const { success, stderr } = await new Deno.Command(program!, {

@@ -8,6 +8,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import manifest from "../package.json" with { type: "json" };
+import { COMMANDS } from "../lib/commands/commands.ts";
 import { Task } from "./options.ts";
 import { buildPlayer } from "./playground/player.ts";
 
@@ -70,6 +71,9 @@ function writeSources(dir: string): void {
       ),
   );
   const exports: Record<string, string> = { "./gyre": "./gyre.ts" };
+  for (const name of Object.keys(COMMANDS)) {
+    exports[`./commands/${name}`] = `./lib/commands/${name}.ts`;
+  }
   for (const [name, path] of Object.entries(manifest.exports)) {
     const source = config.exports[name as keyof typeof config.exports];
     const module = `./${basename(path, ".js")}.ts`;

@@ -46,12 +46,7 @@ function raftOptions(
   };
 }
 
-/**
- * Sets up a workload that uses Raft.
- *
- * @param setUp The workload's function.
- * @param values The values of the options.
- */
+/** Sets up a workload that uses Raft. */
 async function withRaft(
   setUp: (node: AnyNode, options: ReplicaOptions) => void,
   { journal: directory, ...values }: Readonly<Record<string, string>>,
@@ -96,13 +91,6 @@ function refuseJournal(journal: string | undefined, option: string): void {
     `--journal needs ${option}: with gossip, nodes store no state`,
   );
 }
-
-/** The other commands of the binary and the npm package, for their help. */
-export const COMMANDS: Readonly<Record<string, string>> = {
-  test: "tests nodes in any language with Maelstrom's exercises",
-  up: "runs a cluster over NATS, on one or several machines",
-  ask: "sends a request to a node of gyre up",
-};
 
 /** The subcommands by name. The first one runs if none is named. */
 export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
@@ -209,7 +197,7 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     },
   },
   "txn-list-append": {
-    does: "runs strict-serializable transactions on lists, with Raft",
+    does: "runs strict-serializable list transactions, with Raft",
     requests: ["txn"],
     options: raftOptions(),
     async load(values) {

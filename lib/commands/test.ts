@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import process from "node:process";
-import { UsageError } from "../util/command_line.ts";
-import { HELP, readArguments, type TestCommand } from "./test_options.ts";
+import { runCommand } from "../util/command_line.ts";
+import { TEST, type TestCommand, testCommandOf } from "./test_options.ts";
 import { reportPage } from "../report/report.ts";
 import { showProgress } from "../report/progress.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -18,32 +18,21 @@ const EXIT_CODES: Readonly<Record<TestResult["outcome"], number>> = {
   unknown: 2,
   failed: 255,
 };
-const WRONG_ARGUMENTS = 254;
 /** Signals that end a test, and its nodes. */
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const MAX_SEED = 1e6;
-/** How much of a node's log the report contains, in characters. */
+/** Maximum length of a node's log in the report, in characters. */
 const MAX_LOG = 100_000;
 
-/**
- * Runs the command.
- *
- * @param args Its arguments.
- * @returns The exit code.
- */
-export async function test(args: readonly string[]): Promise<number> {
-  let command: TestCommand | "help";
-  try {
-    command = readArguments(args);
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    console.error(`gyre test: ${error.message}`);
-    return WRONG_ARGUMENTS;
-  }
-  if (command === "help") {
-    console.log(HELP);
-    return 0;
-  }
+/** Runs `gyre test`, and returns its exit code. */
+export function main(args: readonly string[]): Promise<number> {
+  return runCommand(TEST, args, (parsed) => test(testCommandOf(parsed), args));
+}
+
+async function test(
+  command: TestCommand,
+  args: readonly string[],
+): Promise<number> {
   for (const name of command.ignored) {
     console.error(`gyre test: --${name} has no effect`);
   }

@@ -2,204 +2,244 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { findProgram, problemWithProgram } from "../process/program_file.ts";
-import {
-  CONSISTENCY_MODELS,
-  type ConsistencyModel,
-} from "../checkers/consistency.ts";
+import { CONSISTENCY_MODELS } from "../checkers/consistency.ts";
 import { DISTRIBUTIONS } from "../maelstrom/latency.ts";
 import { TOPOLOGY_SHAPES } from "../maelstrom/topology.ts";
 import {
-  type OptionsConfig,
-  type OptionValues,
-  parseNumber,
-  parseOptions,
-  parseWord,
+  type Arguments,
+  type CommandLine,
+  type Flags,
+  type FlagValues,
+  listOf,
+  numberIn,
+  oneOf,
+  parseFlags,
   UsageError,
 } from "../util/command_line.ts";
-import { didYouMean } from "../util/suggest.ts";
+import { COMMANDS } from "./commands.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
 import { WORKLOAD_NAMES } from "../runner/workloads.ts";
 
-const TEXT = { type: "string" } as const;
-const FLAG = { type: "boolean" } as const;
+const COUNT = numberIn({ min: 1 });
+const AMOUNT = numberIn({ min: 0, whole: false });
+const SECONDS = numberIn({ min: 0.001, whole: false });
 
-function text(byDefault: string) {
-  return { ...TEXT, default: byDefault } as const;
-}
-
-/** Maelstrom's default. */
-const DEFAULT_WORKLOAD = "lin-kv";
-
-/** Options of Maelstrom that have no meaning here. */
+/** Maelstrom's flags that have no meaning here. */
 const IGNORED = {
-  username: TEXT,
-  password: TEXT,
-  "strict-host-key-checking": FLAG,
-  "no-ssh": FLAG,
-  "ssh-private-key": TEXT,
-  "leave-db-running": FLAG,
-  "logging-json": FLAG,
-} as const satisfies OptionsConfig;
+  username: { value: "NAME" },
+  password: { value: "TEXT" },
+  "strict-host-key-checking": {},
+  "no-ssh": {},
+  "ssh-private-key": { value: "FILE" },
+  "leave-db-running": {},
+  "logging-json": {},
+} as const satisfies Flags;
 
-const OPTIONS = {
-  workload: { ...TEXT, short: "w" },
-  bin: TEXT,
-  "node-count": TEXT,
-  node: { ...TEXT, short: "n", multiple: true },
-  nodes: TEXT,
-  "nodes-file": TEXT,
-  "time-limit": text("60"),
-  rate: text("5"),
-  concurrency: text("1n"),
-  latency: text("0"),
-  "latency-dist": text("constant"),
-  nemesis: text(""),
-  "nemesis-interval": text("10"),
-  topology: text("grid"),
-  availability: TEXT,
-  "consistency-models": text("strict-serializable"),
-  "key-count": text("10"),
-  "max-txn-length": text("4"),
-  "max-writes-per-key": text("16"),
-  "log-stderr": FLAG,
-  "log-net-send": FLAG,
-  "log-net-recv": FLAG,
-  "test-count": text("1"),
-  seed: TEXT,
-  help: { ...FLAG, short: "h" },
+const FLAGS = {
+  workload: {
+    short: "w",
+    value: "NAME",
+    help: WORKLOAD_NAMES.join(", "),
+    default: "lin-kv",
+    parse: oneOf(WORKLOAD_NAMES),
+  },
+  bin: {
+    value: "PROGRAM",
+    help: "the program that runs a node; it gets ARGUMENTS",
+  },
+  "node-count": {
+    value: "N",
+    help: "number of nodes, n0, n1, … (default: n1 to n5)",
+    parse: numberIn({ min: 1, max: 1000 }),
+  },
+  nodes: {
+    value: "LIST",
+    help: "ids of the nodes instead, separated by commas",
+  },
+  node: { short: "n", value: "ID", repeat: "all" },
+  "nodes-file": { value: "FILE" },
+  "time-limit": {
+    value: "S",
+    help: "how long clients send requests, in seconds",
+    default: 60,
+    parse: SECONDS,
+  },
+  rate: {
+    value: "N",
+    help: "requests per second, all clients together",
+    default: 5,
+    parse: AMOUNT,
+  },
+  concurrency: {
+    value: "N",
+    help: "number of clients; 2n for two per node",
+    default: "1n",
+  },
+  latency: {
+    value: "MS",
+    help: "mean latency between nodes",
+    default: 0,
+    parse: AMOUNT,
+  },
+  "latency-dist": {
+    value: "NAME",
+    help: DISTRIBUTIONS.join(", "),
+    default: "constant",
+    parse: oneOf(DISTRIBUTIONS),
+  },
+  nemesis: {
+    value: "LIST",
+    help: `faults: ${NEMESIS_FAULTS.join(", ")}`,
+    default: "",
+    parse: listOf(oneOf(NEMESIS_FAULTS)),
+  },
+  "nemesis-interval": {
+    value: "S",
+    help:
+      "mean time between the start and the end of a fault, and until the next one, in seconds",
+    default: 10,
+    parse: SECONDS,
+  },
+  topology: {
+    value: "NAME",
+    help: TOPOLOGY_SHAPES.join(", "),
+    default: "grid",
+    parse: oneOf(TOPOLOGY_SHAPES),
+  },
+  availability: {
+    value: "N",
+    help: "fraction of the requests that must succeed, from 0 to 1, or total",
+    parse: numberIn({ min: 0, max: 1, whole: false }, { total: 1 }),
+  },
+  "consistency-models": {
+    value: "LIST",
+    help: "the models that transactions must satisfy",
+    default: "strict-serializable",
+    parse: listOf(oneOf(CONSISTENCY_MODELS)),
+  },
+  "key-count": {
+    value: "N",
+    help: "keys that transactions use at a time",
+    default: 10,
+    parse: COUNT,
+  },
+  "max-txn-length": {
+    value: "N",
+    help: "largest number of operations in a transaction",
+    default: 4,
+    parse: COUNT,
+  },
+  "max-writes-per-key": {
+    value: "N",
+    help: "writes after which a new key is used",
+    default: 16,
+    parse: COUNT,
+  },
+  "log-stderr": { help: "print what nodes write to stderr" },
+  "log-net-send": { help: "print messages when they are sent" },
+  "log-net-recv": { help: "print messages when they arrive" },
+  "test-count": {
+    value: "N",
+    help: "repeat the test, until one is not valid",
+    default: 1,
+    parse: COUNT,
+  },
+  seed: {
+    value: "N",
+    help: "repeat the requests and faults of an earlier test",
+    parse: numberIn({ min: 0 }),
+  },
   ...IGNORED,
-} as const satisfies OptionsConfig;
+} as const satisfies Flags;
 
-type Values = OptionValues<typeof OPTIONS>;
+type Values = FlagValues<typeof FLAGS>;
 
-/** The help of `gyre test`. */
-export const HELP =
-  `gyre test: runs Maelstrom's exercises for nodes in any language
+/** The syntax and help of `gyre test`. */
+export const TEST: CommandLine<typeof FLAGS> = {
+  name: "gyre test",
+  does: COMMANDS.test,
+  about:
+    "Starts several processes of a program, sends them requests, and checks their replies. The options and exit codes are those of maelstrom test.",
+  usage: ["-w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS]"],
+  flags: FLAGS,
+  notes: [
+    "Exit code: 0 valid, 1 invalid, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
+  ],
+  positionals: true,
+  repeats: true,
+  usageExitCode: 254,
+};
 
-Starts several processes of a program, sends them requests, and checks their
-replies. The options and exit codes are those of maelstrom test.
-
-Usage: gyre test -w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS]
-
-  -w, --workload NAME   ${wrap(WORKLOAD_NAMES)}
-                        (default ${DEFAULT_WORKLOAD})
-  --bin PROGRAM         the program that runs a node; it gets ARGUMENTS
-  --node-count N        number of nodes, n0, n1, … (default: n1 to n5)
-  --nodes LIST          ids of the nodes instead, separated by commas
-  --time-limit S        how long clients send requests, in seconds (default 60)
-  --rate N              requests per second, all clients together (default 5)
-  --concurrency N       number of clients; 2n for two per node (default 1n)
-  --latency MS          mean latency between nodes (default 0)
-  --latency-dist NAME   constant, uniform or exponential (default constant)
-  --nemesis LIST        faults: ${NEMESIS_FAULTS.join(", ")}
-  --nemesis-interval S  mean time between the start and the end of a fault, and
-                        until the next one, in seconds (default 10)
-  --topology NAME       ${TOPOLOGY_SHAPES.join(", ")} (default grid)
-  --availability N      part of the requests that must succeed, from 0 to 1, or
-                        total
-  --consistency-models LIST
-                        what transactions must keep to (default
-                        strict-serializable)
-  --key-count N         keys that transactions use at a time (default 10)
-  --max-txn-length N    largest number of operations in a transaction (default 4)
-  --max-writes-per-key N
-                        writes after which a new key is used (default 16)
-  --log-stderr          print what nodes write to stderr
-  --log-net-send        print messages when they are sent
-  --log-net-recv        print messages when they arrive
-  --test-count N        repeat the test, until one is not valid (default 1)
-  --seed N              repeat the requests and faults of an earlier test
-  -h, --help            show this
-
-Exit code: 0 valid, 1 invalid, 2 unknown, 254 wrong arguments, 255 the test could
-not go on, for example because a node crashed.`;
-
-function wrap(names: readonly string[]): string {
-  const half = Math.ceil(names.length / 2);
-  return `${names.slice(0, half).join(", ")},
-                        ${names.slice(half).join(", ")}`;
-}
-
-/** What a command line asks for. */
+/** The tests that a command line asks for. */
 export interface TestCommand {
   /** The test; its seed is missing if none was given. */
   options: Omit<TestOptions, "seed"> & { seed: number | undefined };
-  /** How often it is repeated. */
   testCount: number;
-  /** Options that were given and have no effect. */
+  /** Flags that were given and have no effect. */
   ignored: readonly string[];
 }
 
 /**
  * Reads the arguments of `gyre test`.
  *
- * @param args The arguments.
- * @returns What is asked for; "help" for `--help`.
  * @throws {UsageError} An argument is wrong.
  */
 export function readArguments(args: readonly string[]): TestCommand | "help" {
-  const names = Object.keys(OPTIONS);
-  const { values, positionals } = parseOptions(args, OPTIONS, true, names);
-  if (values.help) return "help";
-  checkProgramArguments(values, positionals);
+  const parsed = parseFlags(TEST, args);
+  return parsed === "help" ? parsed : testCommandOf(parsed);
+}
+
+/**
+ * Checks the flags that depend on each other or on files.
+ *
+ * @throws {UsageError} An argument is wrong.
+ */
+export function testCommandOf(parsed: Arguments<typeof FLAGS>): TestCommand {
+  const { values, given, positionals, rest } = parsed;
+  checkProgramArguments(parsed);
   const nodeIds = nodeIdsOf(values);
-  const number = (name: keyof Values, min: number, whole = true) =>
-    parseNumber(name, values[name] as string, { min, whole });
   return {
-    testCount: number("test-count", 1),
-    ignored: names.filter((name) => name in IGNORED && name in values),
+    testCount: values["test-count"],
+    ignored: given.filter((name) => name in IGNORED),
     options: {
-      workload: oneOf(
-        "workload",
-        values.workload ?? DEFAULT_WORKLOAD,
-        WORKLOAD_NAMES,
-      ),
+      workload: values.workload,
       bin: programOf(values.bin),
-      args: positionals,
+      args: [...positionals, ...rest],
       nodeIds,
       concurrency: concurrencyOf(values.concurrency, nodeIds.length),
-      timeLimitMs: number("time-limit", 0.001, false) * 1000,
-      rate: number("rate", 0, false),
-      latency: {
-        distribution: parseWord(
-          "latency-dist",
-          values["latency-dist"],
-          DISTRIBUTIONS,
-        ),
-        meanMs: number("latency", 0, false),
-      },
-      nemesis: listOf("nemesis", values.nemesis, NEMESIS_FAULTS),
-      nemesisIntervalMs: number("nemesis-interval", 0.001, false) * 1000,
-      topology: oneOf("topology", values.topology, TOPOLOGY_SHAPES),
-      availability: availabilityOf(values.availability),
-      consistencyModels: listOf<ConsistencyModel>(
-        "consistency-models",
-        values["consistency-models"],
-        CONSISTENCY_MODELS,
-      ),
-      keyCount: number("key-count", 1),
-      maxTxnLength: number("max-txn-length", 1),
-      maxWritesPerKey: number("max-writes-per-key", 1),
-      logStderr: values["log-stderr"] ?? false,
-      logNetSend: values["log-net-send"] ?? false,
-      logNetRecv: values["log-net-recv"] ?? false,
-      seed: values.seed === undefined ? undefined : number("seed", 0),
+      timeLimitMs: values["time-limit"] * 1000,
+      rate: values.rate,
+      latency: { distribution: values["latency-dist"], meanMs: values.latency },
+      nemesis: values.nemesis,
+      nemesisIntervalMs: values["nemesis-interval"] * 1000,
+      topology: values.topology,
+      availability: values.availability,
+      consistencyModels: values["consistency-models"],
+      keyCount: values["key-count"],
+      maxTxnLength: values["max-txn-length"],
+      maxWritesPerKey: values["max-writes-per-key"],
+      logStderr: values["log-stderr"],
+      logNetSend: values["log-net-send"],
+      logNetRecv: values["log-net-recv"],
+      seed: values.seed,
     },
   };
 }
 
 /** Refuses arguments that look like the value of an option, and would go to the program. */
 function checkProgramArguments(
-  { workload, nemesis }: Values,
-  [first]: readonly string[],
+  { values: { workload, nemesis }, given, positionals, rest }: Arguments<
+    typeof FLAGS
+  >,
 ): void {
+  const [first] = [...positionals, ...rest];
   if (
-    workload === undefined && first !== DEFAULT_WORKLOAD &&
+    !given.includes("workload") && first !== workload &&
     isOneOf(first, WORKLOAD_NAMES)
   ) {
     throw new UsageError(`-w is missing: did you mean -w ${first}?`);
   }
-  if (nemesis !== "" && isOneOf(first, NEMESIS_FAULTS)) {
+  if (nemesis.length > 0 && isOneOf(first, NEMESIS_FAULTS)) {
     throw new UsageError(
       `separate faults by commas, without spaces: --nemesis ${nemesis},${first}`,
     );
@@ -229,14 +269,8 @@ function programOf(bin: string | undefined): string {
 }
 
 function nodeIdsOf(values: Values): string[] {
-  const { node = [], nodes, "nodes-file": file } = values;
-  if (values["node-count"] !== undefined) {
-    const length = parseNumber("node-count", values["node-count"], {
-      min: 1,
-      max: 1000,
-    });
-    return Array.from({ length }, (_, i) => `n${i}`);
-  }
+  const { node, nodes, "nodes-file": file, "node-count": length } = values;
+  if (length !== undefined) return Array.from({ length }, (_, i) => `n${i}`);
   const ids = [
     ...file === undefined ? [] : readLines(file),
     ...nodes?.split(",") ?? [],
@@ -265,29 +299,4 @@ function concurrencyOf(text: string, nodes: number): number {
   throw new UsageError(
     `--concurrency must be a number of clients, such as 10, or 2n for two per node, not '${text}'`,
   );
-}
-
-function availabilityOf(text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  if (text === "total") return 1;
-  const range = { min: 0, max: 1, whole: false };
-  return parseNumber("availability", text, range, "total, or ");
-}
-
-function oneOf<T extends string>(
-  name: string,
-  word: string,
-  words: readonly T[],
-): T {
-  return parseWord(name, word, words, didYouMean);
-}
-
-function listOf<T extends string>(
-  name: string,
-  text: string,
-  words: readonly T[],
-): T[] {
-  const items = text.split(",").map((item) => item.trim())
-    .filter((item) => item !== "");
-  return items.map((item) => oneOf(name, item, words));
 }

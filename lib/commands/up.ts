@@ -230,3 +230,5 @@ class Cluster {
     await this.#server?.stop();
   }
 }
+
+export { up as main };

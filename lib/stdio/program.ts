@@ -13,14 +13,19 @@ import {
 import { MAX_PENDING } from "../rpc/pending_rpcs.ts";
 import { SERVE_DEFAULTS } from "./serve.ts";
 import { closestName, didYouMean } from "../util/suggest.ts";
-import type { OptionsConfig, OptionValues } from "../util/command_line.ts";
 import {
+  type Flag,
+  type Flags,
+  flagsHelp,
+  type FlagValues,
+  HELP_FLAG,
+  helpEntry,
   isOption,
-  type NumberRange,
-  parseNumber,
-  parseWord,
+  nonEmpty,
+  numberIn,
+  oneOf,
   UsageError,
-  wrap,
+  valuesOf,
 } from "../util/usage.ts";
 
 /** Sets up a node: registers its handlers and periodic work. */
@@ -107,10 +112,9 @@ export type ParsedCommand =
     /** Sets up a node. `log` gets warnings about requests of other workloads. */
     setUp: (node: AnyNode, log?: Log) => void;
     nodeOptions: NodeOptions;
-    serveOptions: { maxLineBytes: number | undefined; logLevel: LogLevel };
+    serveOptions: { maxLineBytes: number; logLevel: LogLevel };
   };
 
-/** Takes log lines. */
 type Log = (level: LogLevel, text: string) => unknown;
 
 /** A program and its selected workload. */
@@ -120,32 +124,71 @@ interface Program extends ProgramOptions {
   workloads: Readonly<Record<string, Subcommand>> | undefined;
   /** The name of the workload in the command line, if there is one. */
   named: string | undefined;
-  /** The options of the selected workload. */
-  own: Readonly<Record<string, SubcommandOption>>;
+  /** The selected workload. */
+  workload: Subcommand;
 }
 
-const OPTIONS = {
-  "rpc-timeout": { type: "string" },
-  "reap-interval": { type: "string" },
-  "max-pending": { type: "string" },
-  "max-running": { type: "string" },
-  "max-line-bytes": { type: "string" },
-  "first-msg-id": { type: "string" },
-  "log-level": { type: "string", default: SERVE_DEFAULTS.logLevel },
-  help: { type: "boolean", short: "h" },
-} as const;
-const VERSION = { version: { type: "boolean" } } as const;
-
-const DURATION: NumberRange = { min: 1, max: MAX_DELAY_MS, whole: false };
+const DURATION = numberIn({ min: 1, max: MAX_DELAY_MS, whole: false });
 /** The highest `--max-line-bytes`: the longest string of V8. */
 const MAX_LINE_BYTES = 512 * 1024 * 1024;
+
+/** The flags of every node. */
+const NODE_FLAGS = {
+  "rpc-timeout": {
+    value: "MS",
+    help: "timeout of RPCs, in ms",
+    default: NODE_DEFAULTS.rpcTimeoutMs,
+    parse: DURATION,
+  },
+  "reap-interval": {
+    value: "MS",
+    help:
+      "time between checks for expired RPCs, in ms (default: check exactly when an RPC expires)",
+    parse: DURATION,
+  },
+  "max-pending": {
+    value: "N",
+    help: "maximum number of pending RPCs; further RPCs fail at once",
+    default: NODE_DEFAULTS.maxPending,
+    parse: numberIn({ min: 0, max: MAX_PENDING }),
+  },
+  "max-running": {
+    value: "N",
+    help:
+      "maximum number of async handlers running at the same time; further requests get an error",
+    default: NODE_DEFAULTS.maxRunning,
+    parse: numberIn({ min: 1, max: MAX_RUNNING }),
+  },
+  "max-line-bytes": {
+    value: "N",
+    help: "maximum length of an input line; longer lines are skipped",
+    default: SERVE_DEFAULTS.maxLineBytes,
+    parse: numberIn({ min: 1, max: MAX_LINE_BYTES }),
+  },
+  "first-msg-id": {
+    value: "N",
+    help:
+      "msg_id of the first message, a number or 'random'. A random one keeps a restarted node from accepting replies to its previous process",
+    default: "random",
+    parse: (text, name) =>
+      numberIn({ min: 0, max: MAX_FIRST_MSG_ID }, {
+        random: Math.floor(Math.random() * MAX_FIRST_MSG_ID),
+      })(text, name),
+  },
+  "log-level": {
+    value: "LEVEL",
+    help: `least important level to log: ${
+      LOG_LEVELS.join(", ")
+    }. debug logs every message`,
+    default: SERVE_DEFAULTS.logLevel,
+    parse: oneOf(LOG_LEVELS),
+  },
+} as const satisfies Flags;
 
 /**
  * Reads a command line.
  *
  * @param node The function that sets up the node, or workloads by name. The first argument selects one of them.
- * @param args The arguments.
- * @param about The program's name, description and version.
  * @throws {UsageError} The command line is invalid.
  */
 export async function readCommandLine(
@@ -164,8 +207,6 @@ export async function readCommandLine(
   const workload = typeof node === "function"
     ? { does: "", load: () => node }
     : Object.entries(node).find(([key]) => key === (named ?? key))?.[1];
-  const own = workload?.options ?? {};
-  const program: Program = { ...about, workloads, named, own };
   if (workload === undefined) {
     const known = Object.keys({ ...about.commands, ...workloads });
     throw misused(
@@ -179,26 +220,24 @@ export async function readCommandLine(
       `the workload must be the first argument: ${about.name} ${late} …`,
     );
   }
+  const program: Program = { ...about, workloads, named, workload };
   const values = await parse(program, args.slice(named === undefined ? 0 : 1));
-  if (values.help) return { text: help(program) };
-  if (values.version) return { text: `${about.name} ${about.version}` };
-  const number = (option: NumberOption, range: NumberRange) => {
-    const text = values[option];
-    return text === undefined ? undefined : parseNumber(option, text, range);
-  };
-  const firstMsgId = values["first-msg-id"] ?? workload.firstMsgId ?? "random";
-  const setUp = await workload.load(ownValues(own, values));
+  if (values === "help") return { text: help(program) };
+  if (about.version !== undefined && values.version) {
+    return { text: `${about.name} ${about.version}` };
+  }
+  const setUp = await workload.load(ownValues(workload, values));
   return {
     nodeOptions: {
-      rpcTimeoutMs: number("rpc-timeout", DURATION),
-      reapIntervalMs: number("reap-interval", DURATION),
-      maxPending: number("max-pending", { min: 0, max: MAX_PENDING }),
-      maxRunning: number("max-running", { min: 1, max: MAX_RUNNING }),
-      firstMsgId: parseFirstMsgId(String(firstMsgId)),
+      rpcTimeoutMs: values["rpc-timeout"],
+      reapIntervalMs: values["reap-interval"],
+      maxPending: values["max-pending"],
+      maxRunning: values["max-running"],
+      firstMsgId: values["first-msg-id"],
     },
     serveOptions: {
-      maxLineBytes: number("max-line-bytes", { min: 1, max: MAX_LINE_BYTES }),
-      logLevel: parseWord("log-level", values["log-level"], LOG_LEVELS),
+      maxLineBytes: values["max-line-bytes"],
+      logLevel: values["log-level"],
     },
     setUp(node, log = () => {}) {
       setUp(node);
@@ -252,42 +291,61 @@ function refuseOthers(
   }
 }
 
-type NumberOption = Exclude<keyof typeof OPTIONS, "log-level" | "help">;
+/** Converts a workload's option. Its help already names its default. */
+function flagOf(option: SubcommandOption): Flag {
+  const help = option.help.join("\n");
+  if ("text" in option) return { value: option.text, help, parse: nonEmpty };
+  return "ms" in option
+    ? { value: "MS", help, parse: DURATION }
+    : { value: option.values.join("|"), help, parse: oneOf(option.values) };
+}
 
-/** The options of a program, as `parseOptions` takes them. */
-function optionsOf({ version, own }: Program) {
-  const owned = Object.entries(own).map(([name, option]) => {
-    if ("text" in option) return [name, { type: "string" }] as const;
-    const byDefault = "ms" in option ? String(option.ms) : option.values[0]!;
-    return [name, { type: "string", default: byDefault }] as const;
+/** Returns the texts of a workload's own options, with their defaults. */
+function ownValues(
+  { options = {} }: Subcommand,
+  given: Readonly<Record<string, unknown>>,
+): Record<string, string> {
+  const values = Object.entries(options).flatMap(([name, option]) => {
+    const value = given[name] ??
+      ("ms" in option ? option.ms : "values" in option ? option.values[0] : "");
+    return value === "" ? [] : [[name, String(value)]];
   });
+  return Object.fromEntries(values);
+}
+
+/** Returns the flags of the selected workload. */
+function flagsOf(
+  { version, workload: { options = {}, firstMsgId } }: Program,
+  shownFirstMsgId?: string,
+): typeof NODE_FLAGS & { version: Flag } {
+  const own = Object.entries(options)
+    .map(([name, option]) => [name, flagOf(option)]);
+  const flag = NODE_FLAGS["first-msg-id"];
+  const byDefault = shownFirstMsgId ?? firstMsgId ?? flag.default;
   return {
-    ...Object.fromEntries(owned),
-    ...OPTIONS,
-    ...version === undefined ? {} : VERSION,
+    ...Object.fromEntries(own),
+    ...NODE_FLAGS,
+    "first-msg-id": { ...flag, default: byDefault },
+    ...HELP_FLAG,
+    ...version !== undefined && { version: { help: "show the version" } },
   };
 }
 
-/** Parses the options. */
-async function parse(program: Program, args: readonly string[]) {
-  const options = optionsOf(program);
+async function parse(
+  program: Program,
+  args: readonly string[],
+): Promise<FlagValues<ReturnType<typeof flagsOf>> | "help"> {
+  const flags = flagsOf(program);
   // Deno takes 10 ms to load `node:util`, which the parser needs.
-  if (args.length === 0) return defaultsOf(options);
-  const { parseOptions } = await import("../util/command_line.ts");
+  if (args.length === 0) return valuesOf(flags, new Map());
+  const { parseFlags } = await import("../util/command_line.ts");
   try {
-    return parseOptions(args, options, false).values;
+    const parsed = parseFlags({ flags }, args);
+    return parsed === "help" ? parsed : parsed.values;
   } catch (error) {
     const { message, unknownOption } = error as UsageError;
     throw misused(message + suggestWorkload(program, unknownOption));
   }
-}
-
-/** Returns the values of the options if there are no arguments. */
-function defaultsOf<T extends OptionsConfig>(options: T): OptionValues<T> {
-  const defaults = Object.entries(options)
-    .filter(([, option]) => option.default !== undefined)
-    .map(([name, option]) => [name, option.default]);
-  return Object.fromEntries(defaults);
 }
 
 /** Suggests the workload that has an unknown option: `: did you mean gyre broadcast --aim?`. */
@@ -306,126 +364,42 @@ function suggestWorkload(
   return option === undefined ? "" : `: did you mean ${calls.get(option)}?`;
 }
 
-function parseFirstMsgId(text: string): number {
-  if (text === "random") return Math.floor(Math.random() * MAX_FIRST_MSG_ID);
-  const range = { min: 0, max: MAX_FIRST_MSG_ID };
-  return parseNumber("first-msg-id", text, range, "'random' or ");
-}
-
-/** Checks the values of a workload's own options. */
-function ownValues(
-  own: Program["own"],
-  given: Readonly<Record<string, unknown>>,
-): Record<string, string> {
-  const values: Record<string, string> = {};
-  for (const [name, option] of Object.entries(own)) {
-    const text = given[name];
-    if (typeof text !== "string") continue;
-    if ("ms" in option) {
-      values[name] = String(parseNumber(name, text, DURATION));
-    } else if ("values" in option) {
-      values[name] = parseWord(name, text, option.values);
-    } else if (text !== "") values[name] = text;
-    else throw misused(`Option '--${name}' has an empty value`);
-  }
-  return values;
-}
-
-/** The syntax of the command. */
-function usage({ name, workloads, named }: Program): string {
-  const workload = workloads === undefined ? [] : [named ?? "[WORKLOAD]"];
-  return [name, ...workload, "[options]"].join(" ");
-}
-
 /** An error that refers to the help. */
 function misused(reason: string): UsageError {
   return new UsageError(`${reason} (try --help)`);
 }
 
-/** Formats a name and its description as lines of the help. */
-function entry(name: string, help: readonly string[]): string {
-  // A long name gets its own line.
-  const [first = "", ...more] = name.length > 20 ? ["", ...help] : help;
-  const lines = more.map((line) => `${" ".repeat(24)}${line}\n`);
-  return `${`  ${name.padEnd(20)}  ${first}`.trimEnd()}\n${lines.join("")}`;
-}
-
-/** An option's value, as the help shows it. */
-function valueOf(option: SubcommandOption): string {
-  if ("text" in option) return option.text;
-  return "ms" in option ? "MS" : option.values.join("|");
-}
-
 /** The text of `--help`. */
 function help(program: Program): string {
-  const { name, does, version, workloads, named, own, commands = {} } = program;
+  const { name, does, version, workloads, named, workload } = program;
   const title = named === undefined
     ? [version === undefined ? name : `${name} ${version}`, does]
-    : [`${name} ${named}`, workloads?.[named]?.does];
-  const list = Object.entries(workloads ?? {}).map(([name, { does }]) =>
-    entry(name, [does])
-  );
-  const others = Object.entries(commands).map(([name, does]) =>
-    entry(name, [does])
-  );
-  const options = Object.entries(own).map(([name, option]) =>
-    entry(
-      `--${name} ${valueOf(option)}`,
-      option.help,
-    )
-  );
-  return `${title.filter((part) => part !== undefined).join(": ")}
-
-Reads messages from stdin and writes messages to stdout, one JSON object per
-line. Logs to stderr.
-
-Usage: ${usage(program)}
-
-${
-    workloads === undefined || named !== undefined
-      ? ""
-      : `${
-        others.length === 0 ? "" : `Commands:\n\n${others.join("")}\n`
-      }Workloads:
-
-${list.join("")}
-Run '${name} WORKLOAD --help' to see the workload's own options. All workloads
-have these options:
-
-`
-  }${options.join("")}${commonHelp(program)}`;
+    : [`${name} ${named}`, workload.does];
+  const selector = workloads === undefined ? "" : ` ${named ?? "[WORKLOAD]"}`;
+  return [
+    title.filter((part) => part !== undefined).join(": "),
+    "Reads messages from stdin and writes messages to stdout, one JSON object per\nline. Logs to stderr.",
+    `Usage: ${name}${selector} [options]`,
+    ...workloads === undefined || named !== undefined
+      ? [flagsHelp(flagsOf(program))]
+      : overview(program),
+  ].join("\n\n");
 }
 
-/** The help for the options of every node. */
-function commonHelp(
-  { version, workloads = {}, named }: Program,
-): string {
-  const { rpcTimeoutMs, maxPending, maxRunning } = NODE_DEFAULTS;
-  const { maxLineBytes, logLevel } = SERVE_DEFAULTS;
-  const firstMsgId = workloads[named ?? ""]?.firstMsgId ?? "random";
-  const exceptions = named === undefined
-    ? Object.entries(workloads).flatMap(([name, { firstMsgId }]) =>
-      firstMsgId === undefined ? [] : `; ${name}: ${firstMsgId}`
-    ).join("")
-    : "";
-  const options = {
-    "--rpc-timeout MS": `timeout of RPCs, in ms (default ${rpcTimeoutMs})`,
-    "--reap-interval MS":
-      "time between checks for expired RPCs, in ms (default: check exactly when an RPC expires)",
-    "--max-pending N":
-      `maximum number of pending RPCs; further RPCs fail at once (default ${maxPending})`,
-    "--max-running N":
-      `maximum number of async handlers running at the same time; further requests get an error (default ${maxRunning})`,
-    "--max-line-bytes N":
-      `maximum length of an input line; longer lines are skipped (default ${maxLineBytes})`,
-    "--first-msg-id N":
-      `msg_id of the first message, a number or 'random'. A random one keeps a restarted node from accepting replies to its previous process (default ${firstMsgId}${exceptions})`,
-    "--log-level LEVEL": `least important level to log: ${
-      LOG_LEVELS.join(", ")
-    }. debug logs every message (default ${logLevel})`,
-    "-h, --help": "show this help",
-    ...version === undefined ? {} : { "--version": "show the version" },
-  };
-  return Object.entries(options)
-    .map(([name, text]) => entry(name, wrap(text))).join("");
+/** The paragraphs of the help if no workload is named. */
+function overview(program: Program): string[] {
+  const { name, commands = {}, workloads = {} } = program;
+  const all = Object.entries(workloads);
+  const others = Object.entries(commands)
+    .map(([name, does]) => helpEntry(name, does));
+  const exceptions = all.flatMap(([name, { firstMsgId }]) =>
+    firstMsgId === undefined ? [] : `${name}: ${firstMsgId}`
+  );
+  return [
+    ...others.length === 0 ? [] : ["Commands:", others.join("\n")],
+    "Workloads:",
+    all.map(([name, { does }]) => helpEntry(name, does)).join("\n"),
+    `Run '${name} WORKLOAD --help' to see the workload's own options. All workloads\nhave these options:`,
+    flagsHelp(flagsOf(program, ["random", ...exceptions].join("; "))),
+  ];
 }

@@ -1,9 +1,155 @@
-/** Parses command lines, with helpful errors. */
+/**
+ * Reads command lines by tables of flags, with helpful errors. A flag's name,
+ * help, default and validation are one entry: see `lib/commands/test_options.ts`.
+ */
 import { parseArgs, type ParseArgsConfig } from "node:util";
 import { didYouMean } from "./suggest.ts";
-import { isOption, UsageError } from "./usage.ts";
+import {
+  type Flags,
+  flagsHelp,
+  type FlagValues,
+  HELP_FLAG,
+  isOption,
+  UsageError,
+  valuesOf,
+  wrap,
+} from "./usage.ts";
 
 export * from "./usage.ts";
+
+/** The syntax and the help of a command. */
+export interface CommandLine<T extends Flags = Flags> {
+  /** The name in the help and in errors, such as "gyre test". */
+  name: string;
+  /** The rest of the help's first line, such as "runs a cluster". */
+  does: string;
+  /** A paragraph below the first line. */
+  about?: string;
+  /** The forms of the command, each without `name`. The default is "[options]". */
+  usage?: readonly string[];
+  /** The flags, without `--help`. */
+  flags: T;
+  /** Paragraphs below the flags. */
+  notes?: readonly string[];
+  /** Whether it takes arguments that are not flags. */
+  positionals?: boolean;
+  /** Whether every flag may be repeated. The last value counts. */
+  repeats?: boolean;
+  /** Returns advice to append to the message of an error. */
+  hint?(error: UsageError, args: readonly string[]): string;
+  /** The exit code for a wrong command line. The default is 2. */
+  usageExitCode?: number;
+}
+
+/** The arguments of a command. */
+export interface Arguments<T extends Flags> {
+  values: FlagValues<T>;
+  /** The names of the flags that were given. */
+  given: (keyof T & string)[];
+  /** The other arguments before `--`. */
+  positionals: string[];
+  /** The arguments after `--`. */
+  rest: string[];
+}
+
+type Syntax<T extends Flags> = Pick<
+  CommandLine<T>,
+  "flags" | "positionals" | "repeats"
+>;
+
+/**
+ * Reads a command line and runs the command. It prints the help for `--help`, and
+ * one line for a {@linkcode UsageError}, even if `run` throws it.
+ *
+ * @returns The exit code.
+ */
+export async function runCommand<T extends Flags>(
+  line: CommandLine<T>,
+  args: readonly string[],
+  run: (parsed: Arguments<T>) => number | Promise<number>,
+): Promise<number> {
+  try {
+    const parsed = parseFlags(line, args);
+    if (parsed !== "help") return await run(parsed);
+    console.log(helpOf(line));
+    return 0;
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const hint = line.hint?.(error, args) ?? "";
+    console.error(`${line.name}: ${error.message}${hint} (try --help)`);
+    return line.usageExitCode ?? 2;
+  }
+}
+
+/** Returns the text of `--help`. */
+export function helpOf(line: CommandLine): string {
+  const { name, does, about, usage = ["[options]"], flags, notes = [] } = line;
+  const paragraph = (text: string) => wrap(text, 80).join("\n");
+  return [
+    paragraph(`${name}: ${does}`),
+    ...about === undefined ? [] : [paragraph(about)],
+    `Usage: ${usage.map((form) => `${name} ${form}`).join("\n       ")}`,
+    flagsHelp({ ...flags, ...HELP_FLAG }),
+    ...notes.map(paragraph),
+  ].join("\n\n");
+}
+
+/**
+ * Reads a command line. Unlike in `parseArgs`, errors are one line and suggest a
+ * similar flag, and `-5` is a value in `--limit -5`.
+ *
+ * @returns The arguments, or "help" for `--help`.
+ * @throws {UsageError} A flag is unknown or repeated, or a value is missing or invalid.
+ */
+export function parseFlags<T extends Flags>(
+  syntax: Syntax<T>,
+  args: readonly string[],
+): Arguments<T> | "help" {
+  const flags: Flags = { ...syntax.flags, ...HELP_FLAG };
+  const options = configOf(flags);
+  const { tokens } = parseArgs({
+    args: [...args],
+    options,
+    strict: false,
+    tokens: true,
+  });
+  const texts = new Map<string, string[]>();
+  const positionals: string[] = [];
+  let rest: string[] | undefined;
+  for (const token of tokens) {
+    if (token.kind === "option-terminator") rest = [];
+    else if (token.kind === "positional") {
+      const { value } = token;
+      if (!rest && isOption(value)) throw unknownOption(value, options);
+      if (!syntax.positionals) {
+        const hint = suggest(value, options);
+        throw new UsageError(`Unexpected argument '${value}'${hint}`);
+      }
+      (rest ?? positionals).push(value);
+    } else {
+      const { name, value = "", index } = token;
+      if (!Object.hasOwn(flags, name)) {
+        throw unknownOption(args[index]!, options);
+      }
+      checkValue(token, options[name]!);
+      if (texts.has(name) && !syntax.repeats && !flags[name]!.repeat) {
+        throw new UsageError(`Option '--${name}' is given twice`);
+      }
+      texts.set(name, [...texts.get(name) ?? [], value]);
+    }
+  }
+  if (texts.has("help")) return "help";
+  const values = valuesOf(syntax.flags, texts);
+  return { values, given: [...texts.keys()], positionals, rest: rest ?? [] };
+}
+
+function configOf(flags: Flags): OptionsConfig {
+  const entries = Object.entries(flags).map(([name, { value, short }]) => [
+    name,
+    { type: value === undefined ? "boolean" : "string", ...short && { short } },
+  ]);
+  return Object.fromEntries(entries);
+}
 
 /** Known options by name, as `parseArgs` of `node:util` takes them. */
 export type OptionsConfig = NonNullable<ParseArgsConfig["options"]>;
@@ -16,17 +162,7 @@ export type OptionValues<T extends OptionsConfig> = ReturnType<
 /** Matches options, but not negative numbers. */
 const OPTION = /^-[^\d.]/;
 
-/**
- * Parses options and other arguments, as strictly as `parseArgs`. Errors are one
- * line and suggest a similar option. Unlike in `parseArgs`, `-5` is a value in
- * `--limit -5`.
- *
- * @param args The arguments.
- * @param options The known options.
- * @param allowPositionals Whether other arguments are allowed.
- * @param repeatable Options that may be repeated. The last value counts.
- * @throws {UsageError} An argument is unknown or repeated, or an option lacks its value.
- */
+/** @deprecated Use {@linkcode parseFlags} or {@linkcode runCommand}. */
 export function parseOptions<const T extends OptionsConfig>(
   args: readonly string[],
   options: T,

@@ -1,13 +1,40 @@
-/** Errors, values and help texts of command lines. */
+/** Tables of flags, with their values, errors and help. It loads quickly, because every node needs it. */
+import { didYouMean } from "./suggest.ts";
 
-/** The numbers that an option accepts. */
-export interface NumberRange {
-  min: number;
-  /** @default {2_147_483_647} */
-  max?: number;
-  /** @default {true} */
-  whole?: boolean;
+/** Checks the text of the flag `name` and converts it. Throws a {@linkcode UsageError}. */
+export type Parser<T> = (text: string, name: string) => T;
+
+/** A command-line flag. Its key in a table of {@linkcode Flags} is its name, without dashes. */
+export interface Flag {
+  /** The value's name in the help, such as "MS". A flag without one is a switch. */
+  value?: string;
+  /** A one-letter name. */
+  short?: string;
+  /** The description. The help wraps it, adds the default, and omits flags without one. */
+  help?: string;
+  /** The default, as a user would type it. */
+  default?: string | number;
+  /** Without a parser, the value is the text. */
+  parse?: Parser<unknown>;
+  /** Repeats are errors, unless the last one counts or all are collected in a list. */
+  repeat?: "last" | "all";
+  /** A heading that the help prints above this flag. */
+  section?: string;
 }
+
+/** Flags by name. Declare a table `as const satisfies Flags` to get typed values. */
+export type Flags = Readonly<Record<string, Flag>>;
+
+type Parsed<F> = F extends { parse: Parser<infer T> } ? T : string;
+
+/** The values of a table's flags, by name. */
+export type FlagValues<T extends Flags> = {
+  [Name in keyof T]: T[Name] extends { value: string }
+    ? T[Name] extends { repeat: "all" } ? Parsed<T[Name]>[]
+    : T[Name] extends { default: string | number } ? Parsed<T[Name]>
+    : Parsed<T[Name]> | undefined
+    : boolean;
+};
 
 /** An invalid command line. The message is one line. */
 export class UsageError extends Error {
@@ -15,10 +42,6 @@ export class UsageError extends Error {
   /** The unknown option, if no known one is similar. */
   readonly unknownOption: string | undefined;
 
-  /**
-   * @param message The reason.
-   * @param unknownOption The unknown option, if no known one is similar.
-   */
   constructor(message: string, unknownOption?: string) {
     super(message);
     this.unknownOption = unknownOption;
@@ -28,76 +51,135 @@ export class UsageError extends Error {
 /**
  * Whether an argument is meant as an option. It may start with a typographic
  * dash, which editors and web pages put in place of hyphens.
- *
- * @param arg The argument.
  */
 export function isOption(arg: string): boolean {
   return /^\p{Pd}./u.test(arg);
 }
 
 /**
- * Parses the value of an option that accepts numbers.
+ * Checks and converts the texts of flags, and fills in the defaults.
  *
- * @param name The option's name, without dashes.
- * @param text The value.
- * @param range The accepted numbers.
- * @param otherwise Other accepted values for the error message, such as `"'random' or "`.
- * @throws {UsageError} The value is not accepted.
+ * @param texts The texts of each flag that was given, in order.
+ * @throws {UsageError} A value is invalid.
  */
-export function parseNumber(
-  name: string,
-  text: string,
-  { min, max = 2 ** 31 - 1, whole = true }: NumberRange,
-  otherwise = "",
-): number {
-  const value = text.trim() === "" ? NaN : Number(text);
-  if (value >= min && value <= max && (!whole || Number.isInteger(value))) {
-    return value;
-  }
-  throw new UsageError(
-    `--${name} must be ${otherwise}a ${
-      whole ? "whole " : ""
-    }number from ${min} to ${max}, not '${text}'`,
-  );
+export function valuesOf<T extends Flags>(
+  flags: T,
+  texts: ReadonlyMap<string, readonly string[]>,
+): FlagValues<T> {
+  const values = Object.entries(flags).map(([name, flag]) => {
+    const { value, repeat, parse = (text) => text } = flag;
+    if (value === undefined) return [name, texts.has(name)];
+    const given = texts.get(name) ?? [];
+    if (repeat === "all") return [name, given.map((text) => parse(text, name))];
+    const text = given.at(-1) ?? flag.default;
+    return [name, text === undefined ? undefined : parse(String(text), name)];
+  });
+  return Object.fromEntries(values);
+}
+
+/** The numbers that a flag accepts. */
+export interface NumberRange {
+  min: number;
+  /** @default {2_147_483_647} */
+  max?: number;
+  /** @default {true} */
+  whole?: boolean;
 }
 
 /**
- * Checks the value of an option that accepts certain words.
+ * Accepts the numbers of a range.
  *
- * @param name The option's name, without dashes.
- * @param text The value.
- * @param words The accepted words.
- * @param suggest Returns the end of the error message, such as a similar word.
- * @throws {UsageError} The value is not accepted.
+ * @param words Words that stand for numbers, such as `{ total: 1 }`.
  */
-export function parseWord<T extends string>(
-  name: string,
-  text: string,
-  words: readonly T[],
-  suggest: (text: string, words: readonly string[]) => string = () => "",
-): T {
-  if (words.includes(text as T)) return text as T;
-  throw new UsageError(
-    `--${name} must be one of ${words.join(", ")}, not '${text}'${
-      suggest(text, words)
-    }`,
-  );
+export function numberIn(
+  { min, max = 2 ** 31 - 1, whole = true }: NumberRange,
+  words: Readonly<Record<string, number>> = {},
+): Parser<number> {
+  return (text, name) => {
+    if (Object.hasOwn(words, text)) return words[text]!;
+    const value = text.trim() === "" ? NaN : Number(text);
+    if (value >= min && value <= max && (!whole || Number.isInteger(value))) {
+      return value;
+    }
+    const others = Object.keys(words).map((word) => `'${word}' or `).join("");
+    const kind = whole ? "whole number" : "number";
+    throw new UsageError(
+      `--${name} must be ${others}a ${kind} from ${min} to ${max}, not '${text}'`,
+    );
+  };
 }
 
-/** Width of the descriptions in a help text with 80 columns. */
+/** Accepts one of some words. */
+export function oneOf<const T extends string>(words: readonly T[]): Parser<T> {
+  return (text, name) => {
+    if (words.includes(text as T)) return text as T;
+    const hint = didYouMean(text, words);
+    throw new UsageError(
+      `--${name} must be one of ${words.join(", ")}, not '${text}'${hint}`,
+    );
+  };
+}
+
+/** Accepts a comma-separated list, and ignores empty items. */
+export function listOf<T>(parse: Parser<T>): Parser<T[]> {
+  return (text, name) =>
+    text.split(",").map((item) => item.trim()).filter((item) => item !== "")
+      .map((item) => parse(item, name));
+}
+
+/** Accepts any text except the empty one. */
+export function nonEmpty(text: string, name: string): string {
+  if (text !== "") return text;
+  throw new UsageError(`Option '--${name}' has an empty value`);
+}
+
+/** Width of the names in a help text with 80 columns. */
+const NAME_WIDTH = 20;
+/** Width of the descriptions beside them. */
 const HELP_WIDTH = 56;
 
-/**
- * Breaks a description into lines for a help text.
- *
- * @param text The description.
- */
-export function wrap(text: string): string[] {
+/** Breaks a text into lines. */
+export function wrap(text: string, width: number = HELP_WIDTH): string[] {
   const lines = [""];
   for (const word of text.split(" ")) {
     const line = `${lines.at(-1)} ${word}`.trimStart();
-    if (line.length > HELP_WIDTH) lines.push(word);
+    if (line.length > width && line !== word) lines.push(word);
     else lines[lines.length - 1] = line;
   }
   return lines;
+}
+
+/** Formats a name and its description as lines of a help text. A long name gets its own line. */
+export function helpEntry(name: string, help: string): string {
+  const lines = help.split("\n").flatMap((line) => wrap(line));
+  if (name.length > NAME_WIDTH) lines.unshift("");
+  return lines.map((line, i) =>
+    `  ${(i === 0 ? name : "").padEnd(NAME_WIDTH)}  ${line}`.trimEnd()
+  ).join("\n");
+}
+
+/** Formats a table of flags for a help text. */
+export function flagsHelp(flags: Flags): string {
+  return Object.entries(flags).flatMap(([name, flag]) => {
+    const { value, short, help, section, default: byDefault = "" } = flag;
+    if (help === undefined) return [];
+    const syntax = `${short ? `-${short}, ` : ""}--${name} ${value ?? ""}`;
+    const text = byDefault === "" ? help : `${help} (default ${byDefault})`;
+    const heading = section === undefined ? "" : `\n${section}:\n`;
+    return heading + helpEntry(syntax.trimEnd(), text);
+  }).join("\n").replace(/^\n/, "");
+}
+
+/** The flag that every command has. */
+export const HELP_FLAG = {
+  help: { short: "h", help: "show this help" },
+} as const satisfies Flags;
+
+/** @deprecated Use {@linkcode numberIn} in a table of flags. */
+export function parseNumber(
+  name: string,
+  text: string,
+  range: NumberRange,
+): number {
+  return numberIn(range)(text, name);
 }

@@ -1,26 +1,12 @@
 #!/usr/bin/env node
-/** The npm package's command `gyre`: the command line of `main.ts`, on Node.js. */
+/** The program `gyre` on Node.js: the command of the npm package. */
 import process from "node:process";
 import config from "../../deno.json" with { type: "json" };
-import { run } from "../../lib/stdio/mod.ts";
-import { COMMANDS, SUBCOMMANDS } from "../../lib/commands/nodes.ts";
+import { dispatch } from "../../lib/commands/dispatcher.ts";
 
-if (process.argv[2] === "test") {
-  const { test } = await import("../../lib/commands/test.ts");
-  process.exit(await test(process.argv.slice(3)));
-}
-
-const [command, ...args] = process.argv.slice(2);
-if (command === "up" || command === "ask") {
-  const { ask, up } = await import("../../lib/commands/up.ts");
-  const self = { file: process.execPath, args: [process.argv[1]!] };
-  process.exit(command === "ask" ? await ask(args) : await up(args, self));
-}
-
-const code: number = await run(SUBCOMMANDS, {
-  name: "gyre",
-  does: "Maelstrom nodes whose RPC callbacks never leak",
+const code: number = await dispatch(process.argv.slice(2), {
   version: config.version,
-  commands: COMMANDS,
+  main: import.meta.url,
+  self: () => ({ file: process.execPath, args: [process.argv[1]!] }),
 });
 process.exit(code);

@@ -1,6 +1,8 @@
 /** The command line of a node's program. */
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { Node } from "../../lib/node/node.ts";
+import { NODE_DEFAULTS } from "../../lib/node/options.ts";
+import { SERVE_DEFAULTS } from "../../lib/stdio/serve.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import {
   type Input,
@@ -56,8 +58,11 @@ Deno.test("command-line options become options of Node and serve", async () => {
 Deno.test("without options, Node has its defaults, except for a random `firstMsgId`", async () => {
   const { nodeOptions, serveOptions } = await asked([]);
   const { firstMsgId, ...others } = nodeOptions;
-  assertEquals(new Set(Object.values(others)), new Set([undefined]));
-  assertEquals(serveOptions, { maxLineBytes: undefined, logLevel: "info" });
+  const { rpcTimeoutMs, maxPending, maxRunning } = NODE_DEFAULTS;
+  const defaults = { rpcTimeoutMs, maxPending, maxRunning };
+  assertEquals(others, { ...defaults, reapIntervalMs: undefined });
+  const { maxLineBytes } = SERVE_DEFAULTS;
+  assertEquals(serveOptions, { maxLineBytes, logLevel: "info" });
   const again = await asked(["--first-msg-id", "random"]);
   assertEquals(again.nodeOptions.firstMsgId === firstMsgId, false);
 });

@@ -1,0 +1,22 @@
+/**
+ * The commands of `gyre` besides its nodes. To add one, list it here, and export a
+ * {@linkcode Command} named `main` from the file of the same name in this folder.
+ */
+
+/** The description of each command, by name. */
+export const COMMANDS = {
+  test: "tests nodes in any language with Maelstrom's exercises",
+  up: "runs a cluster over NATS, on one or several machines",
+  ask: "sends a request to a node of gyre up",
+} as const;
+
+/** The running program: the binary, the npm package's command, or `main.ts`. */
+export interface Self {
+  /** The executable that starts it again. */
+  file: string;
+  /** The executable's arguments before a command or a workload. */
+  args: readonly string[];
+}
+
+/** Runs a command with the arguments after its name, and returns the exit code. */
+export type Command = (args: readonly string[], self: Self) => Promise<number>;
