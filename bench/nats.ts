@@ -5,7 +5,7 @@ import { findProgram } from "../lib/process/program_file.ts";
 import { Node } from "../lib/mod.ts";
 import { connect } from "../lib/nats/node.ts";
 import { startServer } from "../lib/nats/server.ts";
-import { cpuMs } from "../lib/stdio/deno.ts";
+import { processCpuMs } from "./cpu.ts";
 import {
   interleave,
   optionsOrExit,
@@ -27,7 +27,7 @@ async function rate(
 ): Promise<{ perSecond: number; cpuUs: number }> {
   let sent = 0;
   const start = performance.now();
-  const startCpu = cpuMs();
+  const startCpu = processCpuMs();
   await Promise.all(Array.from({ length: inFlight }, async () => {
     while (sent < count) {
       const text = `please echo ${sent++}`;
@@ -36,7 +36,7 @@ async function rate(
   }));
   return {
     perSecond: count / (performance.now() - start) * 1000,
-    cpuUs: (cpuMs() - startCpu) / count * 1000,
+    cpuUs: (processCpuMs() - startCpu) / count * 1000,
   };
 }
 

@@ -11,8 +11,6 @@ export const SOMETIMES = {
   "unknown reply":
     "a reply belongs to no known RPC, for example to one sent before a restart",
   "reap cut by its slice": "the reaper yields while expired RPCs remain",
-  "table merged while reaping":
-    "two segments of the table of pending RPCs are merged during a reap",
   "pause across a deadline":
     "a node is paused while the deadline of an RPC passes",
   "crash with RPCs pending": "a process crashes while RPCs are pending",

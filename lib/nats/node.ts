@@ -190,7 +190,6 @@ async function initialize(
   init: string,
   log: (level: LogLevel, text: string) => unknown,
 ): Promise<void> {
-  const { cpuMs } = await currentProcess();
   const { promise: initialized, resolve, reject } = deferred<void>();
   node.connect({
     send() {}, // the node calls `sendTo` in place of it
@@ -205,7 +204,6 @@ async function initialize(
     },
     // The server's reply follows all messages that it has sent before.
     caughtUp: () => connection.client.flush().catch(() => {}),
-    ...cpuMs === undefined ? {} : { cpuMs },
     log,
   });
   await endpoint.open();

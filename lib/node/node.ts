@@ -290,7 +290,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
       send: (dest, body) => this.#sendRpc(dest, body),
       reaped: (report) => this.#reaped(report, onReap),
       failed: (what, error) => this.#failed(what, error),
-      tableMerged: () => this.tableMerged(),
+      warn: (text) => this.#log("warn", text),
     });
   }
 
@@ -393,10 +393,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
     return this.#replyLimits.defaultMs;
   }
 
-  /** Called when two sparse segments of the table of pending RPCs were merged. For subclasses that observe the node, such as the simulator's. */
-  protected tableMerged(): void {}
-
-  /** The time that the reaper's timer is armed for, in ms on the node's clock; `Infinity` without a timer. For the same subclasses. */
+  /** The time that the reaper's timer is armed for, in ms on the node's clock; `Infinity` without a timer. For subclasses that observe the node, such as the simulator's. */
   protected get nextReapAt(): number {
     return this.#rpcs.nextReapAt;
   }

@@ -48,11 +48,7 @@ export interface Transport {
    * @param lateMs The delay of the caller's timer beyond its due time, in ms. If it is late, the process may not have run, nor read input, for that long.
    */
   caughtUp?(lateMs: number): Promise<void> | undefined;
-  /**
-   * Returns the CPU time used by the process so far, in ms. If present,
-   * `inputGraceMs` does not include the time that the process waited for a
-   * processor.
-   */
+  /** @deprecated The node never calls it: `inputGraceMs` is time on the clock. */
   cpuMs?(): number | undefined;
   /**
    * Writes a log line of a node without a `log` option.
@@ -86,8 +82,7 @@ export interface NodeOptions {
   reapIntervalMs?: number | undefined;
   /**
    * How long an expired callback may wait for unread input that may contain its
-   * reply, in ms, from 1 to 24 days. On a busy machine only the time that the
-   * process ran counts, if the transport measures it.
+   * reply, in ms, from 1 to 24 days.
    *
    * @default {2000}
    */

@@ -12,7 +12,7 @@ import { checkDuration, type Clock, isFrom, shown } from "../util/clock.ts";
 import { ErrorCode, RpcError } from "../util/errors.ts";
 import { shuttingDown } from "../util/shut_down.ts";
 import { runInTimeSlices } from "../util/time_slices.ts";
-import type { RpcOptions } from "./call_options.ts";
+import { type RpcOptions, warnOfUnknownOptions } from "./call_options.ts";
 import type { SendBody } from "./handler.ts";
 import type { Transport } from "./options.ts";
 
@@ -36,8 +36,8 @@ export interface RpcsOptions {
   reaped: (report: ReapReport) => void;
   /** Called with errors thrown by callbacks and by the transport. */
   failed: (what: string, error: unknown) => void;
-  /** Called when two sparse segments of the table were merged. */
-  tableMerged: () => void;
+  /** Logs a warning. */
+  warn: (text: string) => void;
 }
 
 /** Sends RPCs, and calls each callback exactly once: with the reply, a timeout or a cancellation. */
@@ -50,6 +50,7 @@ export class Rpcs {
   readonly #pending: PendingRpcs;
   readonly #reaper: Reaper;
   readonly #aborts: AbortGroups;
+  readonly #checkNames: (options: RpcOptions) => void;
   #isClosed = false;
 
   /** @param options Limits and the node's functions. */
@@ -64,10 +65,10 @@ export class Rpcs {
     this.#clock = clock;
     this.#send = options.send;
     this.#failed = failed;
+    this.#checkNames = warnOfUnknownOptions(options.warn);
     this.#pending = new PendingRpcs(
       options.maxPending,
       (error) => failed("an RPC callback", error),
-      options.tableMerged,
     );
     this.#reaper = new Reaper({
       pending: this.#pending,
@@ -75,7 +76,6 @@ export class Rpcs {
       intervalMs: reapIntervalMs,
       graceMs: Math.ceil(inputGraceMs),
       caughtUp: (lateMs) => transport()?.caughtUp?.(lateMs),
-      cpuMs: () => transport()?.cpuMs?.(),
       failed: (error) => failed("the transport's caughtUp", error),
       report: options.reaped,
     });
@@ -119,14 +119,12 @@ export class Rpcs {
     msgId: number,
     dest: string,
     body: SendBody,
-    {
-      timeoutMs = this.timeoutMs,
-      deadline = Infinity,
-      signal,
-      mayForward = false,
-    }: RpcOptions,
+    options: RpcOptions,
     callback: RpcCallback,
   ): void {
+    this.#checkNames(options);
+    const { deadline = Infinity, signal, mayForward = false } = options;
+    let { timeoutMs = this.timeoutMs } = options;
     checkDuration(timeoutMs, "timeoutMs");
     const now = this.#clock.now();
     if (deadline !== Infinity) {

@@ -1,9 +1,10 @@
 /** The callbacks of RPCs that wait for a reply, and their deadlines. */
-import { DeadlineHeap } from "../util/deadline_heap.ts";
+import { DeadlineHeap, type HeapEntry } from "../util/deadline_heap.ts";
 import { ErrorCode, RpcError } from "../util/errors.ts";
 import { isThenable } from "../util/guard.ts";
+import { EndedRpcs } from "./ended_rpcs.ts";
 import type { Body, Message } from "./message.ts";
-import { MAX_UINT32, Segment, SEGMENT_SIZE } from "./segment.ts";
+import { TimeoutErrors } from "./timeout_errors.ts";
 
 /**
  * Called exactly once for each RPC, with the reply's body or an error: the error
@@ -58,13 +59,6 @@ export const MAX_PENDING = 1_000_000_000;
  */
 export const MAX_DEST_LENGTH = 255;
 
-/** Number of ended RPCs that are remembered, to classify later replies. */
-const REMEMBERED = 16_384;
-/** Maximum number of shared timeout errors kept during a reap. */
-const MAX_TIMEOUT_ERRORS = 10_000;
-/** Maximum number of them kept after a reap. Creating an error takes longer than an RPC. */
-const KEPT_TIMEOUT_ERRORS = 100;
-
 /** Counts expired callbacks. */
 export interface Reaped {
   /** Callbacks invoked with a timeout error. */
@@ -73,41 +67,30 @@ export interface Reaped {
   oldestAgeMs: number;
 }
 
+/** A pending RPC. Its `id` is the message id. */
+interface Rpc extends HeapEntry {
+  readonly dest: string;
+  readonly timeoutMs: number;
+  readonly callback: RpcCallback;
+}
+
 /**
- * The callbacks of pending RPCs: a table by message id, and a
- * {@linkcode DeadlineHeap} that finds the expired ones.
+ * The callbacks of pending RPCs. A table finds them by message id, for replies,
+ * and a heap finds them by deadline, for the reaper.
  *
- * Ids only increase, so the table is a list of segments of 1,024 RPCs, found by
- * binary search. Each segment sorts its RPCs by deadline. The heap contains the
- * segments by their earliest deadlines, so it is a thousand times smaller than a
- * heap of RPCs, and changes only with the first RPC of a segment. Empty segments
- * are removed and sparse ones merged. An RPC therefore takes 39 bytes while it
- * is pending, and no call copies more than a segment.
+ * Invariant: each pending RPC is in both. It leaves both before its callback
+ * runs, so the callback runs exactly once, and may send and cancel RPCs.
  */
 export class PendingRpcs {
-  /** The segments in the order of their ids. */
-  readonly #log: Segment<RpcCallback>[] = [];
-  /** The segments by number. */
-  readonly #segments: (Segment<RpcCallback> | undefined)[] = [];
-  /** Unused numbers below the length of `#segments`. */
-  readonly #freeNumbers: number[] = [];
-  /** An empty segment to reuse, so that a size that varies around a boundary allocates nothing. */
-  #spare: Segment<RpcCallback> | undefined;
-  readonly #heap: DeadlineHeap;
-  /** Ended RPCs, at id modulo the length: id + 1 if answered, -id - 1 if expired or cancelled. */
-  readonly #ended: Float64Array = new Float64Array(REMEMBERED);
-  /** Hashes of their destinations. */
-  readonly #endedDests: Uint32Array = new Uint32Array(REMEMBERED);
-  /** Callbacks of RPCs that any node may answer. */
-  readonly #forwardable: WeakSet<RpcCallback> = new WeakSet();
-  /** Shared timeout errors, by timeout and destination. */
-  readonly #timeoutErrors: Map<number, Map<string, RpcError>> = new Map();
-  #timeoutErrorCount = 0;
-  #size = 0;
+  readonly #table = new Map<number, Rpc>();
+  readonly #heap = new DeadlineHeap<Rpc>();
+  /** The RPCs that any node may answer. A field would cost each RPC 8 bytes. */
+  readonly #forwardable = new WeakSet<Rpc>();
+  readonly #ended = new EndedRpcs();
+  readonly #timeoutErrors = new TimeoutErrors();
   readonly #maxPending: number;
   readonly #onError: (error: unknown) => void;
-  readonly #onMerge: () => void;
-  /** Maximum number pending before the latest removal. */
+  /** The maximum size before the latest RPC ended. Withdrawn RPCs don't count. */
   #pendingMax = 0;
   readonly #counts = {
     registered: 0,
@@ -120,36 +103,14 @@ export class PendingRpcs {
     unknown: 0,
   };
 
-  /**
-   * @param maxPending Maximum number of pending callbacks.
-   * @param onError Called with errors thrown by callbacks.
-   * @param onMerge Called when two segments were merged.
-   */
-  constructor(
-    maxPending: number,
-    onError: (error: unknown) => void,
-    onMerge: () => void = () => {},
-  ) {
+  /** @param onError Called with errors thrown by callbacks. */
+  constructor(maxPending: number, onError: (error: unknown) => void) {
     this.#maxPending = maxPending;
     this.#onError = onError;
-    this.#onMerge = onMerge;
-    this.#heap = new DeadlineHeap({
-      moved: (number, position) => {
-        this.#segments[number]!.position = position;
-      },
-      precedes: (a, b) =>
-        this.#segments[a]!.firstId < this.#segments[b]!.firstId,
-    });
   }
 
-  /** Number of pending callbacks. */
   get size(): number {
-    return this.#size;
-  }
-
-  /** Number of callbacks that fit into the allocated memory. It follows {@linkcode PendingRpcs.size}. */
-  get capacity(): number {
-    return (this.#log.length + (this.#spare ? 1 : 0)) * SEGMENT_SIZE;
+    return this.#table.size;
   }
 
   /** The earliest deadline in ms on the clock; `Infinity` when nothing is pending. */
@@ -157,7 +118,6 @@ export class PendingRpcs {
     return this.#heap.firstDeadline;
   }
 
-  /** Counters since the start. */
   stats(): PendingRpcsStats {
     return {
       pending: this.size,
@@ -167,18 +127,14 @@ export class PendingRpcs {
   }
 
   /**
-   * Registers a callback.
+   * Registers a callback whose deadline is `now + timeoutMs`.
    *
-   * @param msgId The RPC's message id. It must be greater than all previous ones that were not withdrawn.
-   * @param dest The node that must answer.
-   * @param now The time in ms on the clock.
-   * @param timeoutMs The timeout in ms.
-   * @param callback The callback.
-   * @param mayForward Whether any other node may answer, too.
+   * @param id The RPC's message id, greater than those of all pending RPCs.
+   * @param mayForward Whether other nodes than `dest` may answer.
    * @throws {RpcError} Temporarily unavailable (code 11): the limit is reached; malformed (12): `dest` is too long.
    */
   register(
-    msgId: number,
+    id: number,
     dest: string,
     now: number,
     timeoutMs: number,
@@ -197,300 +153,82 @@ export class PendingRpcs {
         `a destination's name has at most ${MAX_DEST_LENGTH} characters, got ${dest.length}`,
       );
     }
-    let segment = this.#log.at(-1);
-    if (
-      segment === undefined || segment.used === SEGMENT_SIZE ||
-      msgId - segment.firstId > MAX_UINT32
-    ) segment = this.#open(msgId);
-    if (mayForward) {
-      const own = callback;
-      callback = (error, reply) => own(error, reply); // RPCs may share their callback
-      this.#forwardable.add(callback);
-    }
     const deadline = now + timeoutMs;
-    segment.add(msgId, dest, timeoutMs, deadline, callback);
-    if (segment.live === 1) this.#heap.push(deadline, segment.number);
-    else if (segment.first === segment.used - 1) {
-      this.#heap.update(segment.position, deadline);
-    }
-    this.#size++;
+    const rpc = { deadline, id, position: -1, dest, timeoutMs, callback };
+    this.#table.set(id, rpc);
+    this.#heap.push(rpc);
+    if (mayForward) this.#forwardable.add(rpc);
     this.#counts.registered++;
   }
 
-  /**
-   * Cancels the registration of an RPC that could not be sent. Its callback is
-   * not invoked, and it is not counted.
-   *
-   * @param msgId The RPC's message id.
-   * @returns Whether it was pending. It may have ended while it was sent.
-   */
-  withdraw(msgId: number): boolean {
-    const segment = this.#find(msgId);
-    const offset = segment?.find(msgId) ?? -1;
-    if (segment === undefined || offset === -1) return false;
-    this.#takeOut(segment, offset);
+  /** Forgets an RPC that could not be sent, without calling or counting it. Returns whether it was still pending. */
+  withdraw(id: number): boolean {
+    const rpc = this.#table.get(id);
+    if (rpc === undefined) return false;
+    this.#remove(rpc);
     this.#counts.registered--;
     return true;
   }
 
-  /**
-   * Settles the RPC that a message answers.
-   *
-   * @param message A message whose body has an `in_reply_to`.
-   * @returns The outcome, which is also counted.
-   */
-  settle(message: Message): ReplyOutcome {
-    const msgId = message.body.in_reply_to!;
-    const segment = this.#find(msgId);
-    const offset = segment?.find(msgId) ?? -1;
-    let outcome: ReplyOutcome;
-    if (segment === undefined || offset === -1) {
-      outcome = this.#recall(msgId, message.src);
-    } else if (
-      segment.dests[offset] !== message.src &&
-      !this.#isForwarded(segment, offset, message.src)
-    ) {
-      outcome = "stray";
-    } else {
-      outcome = "replied";
-      const callback = this.#remove(segment, offset, true);
-      const { body } = message;
+  /** Calls the callback of the RPC that a message answers. Returns the outcome, which is also counted. */
+  settle({ src, body }: Message): ReplyOutcome {
+    const id = body.in_reply_to!;
+    const rpc = this.#table.get(id);
+    if (rpc && (rpc.dest === src || this.#forwardable.has(rpc))) {
       this.#counts.replied++;
-      if (body.type === "error") this.#invoke(callback, replyError(body));
-      else this.#invoke(callback, undefined, body);
-      return outcome;
+      this.#ended.add(id, src, true);
+      if (body.type === "error") this.#end(rpc, replyError(body));
+      else this.#end(rpc, undefined, body);
+      return "replied";
     }
+    const outcome = rpc ? "stray" : this.#ended.classify(id, src);
     this.#counts[outcome]++;
     return outcome;
   }
 
-  /** Whether another node than the receiver may answer an RPC. It then takes the receiver's place. */
-  #isForwarded(
-    segment: Segment<RpcCallback>,
-    offset: number,
-    src: string,
-  ): boolean {
-    if (!this.#forwardable.has(segment.callbacks[offset]!)) return false;
-    segment.dests[offset] = src; // another reply from it is a duplicate
+  /** Calls an RPC's callback with `reason`. Returns whether it was pending. */
+  cancel(id: number, reason: RpcError): boolean {
+    const rpc = this.#table.get(id);
+    if (rpc === undefined) return false;
+    this.#counts.cancelled++;
+    this.#ended.add(id, rpc.dest, false);
+    this.#end(rpc, reason);
     return true;
   }
 
-  /**
-   * Cancels an RPC.
-   *
-   * @param msgId The RPC's message id.
-   * @param reason The error for its callback.
-   * @returns Whether it was pending.
-   */
-  cancel(msgId: number, reason: RpcError): boolean {
-    const segment = this.#find(msgId);
-    const offset = segment?.find(msgId) ?? -1;
-    if (segment === undefined || offset === -1) return false;
-    this.#cancel(segment, offset, reason);
-    return true;
-  }
-
-  /**
-   * Cancels the RPC with the earliest deadline.
-   *
-   * @param reason The error for its callback.
-   * @returns Whether one was pending.
-   */
+  /** Cancels the RPC with the earliest deadline. Returns whether there was one. */
   cancelFirst(reason: RpcError): boolean {
-    if (this.size === 0) return false;
-    const segment = this.#firstSegment();
-    this.#cancel(segment, segment.first, reason);
-    return true;
+    const rpc = this.#heap.first;
+    return rpc !== undefined && this.cancel(rpc.id, reason);
   }
 
   /**
-   * Removes the expired callback with the earliest deadline, and invokes it with
-   * a timeout error.
+   * Calls the callback with the earliest deadline with a timeout error, if that
+   * deadline is at most `due`.
    *
-   * @param due Callbacks with deadlines up to this time have expired, in ms on the clock.
-   * @param now The time in ms on the clock.
-   * @param reaped Counts the callback.
-   * @returns Whether more callbacks have expired.
+   * @param reaped Counts the callback, and its age at the time `now`.
+   * @returns Whether another callback is due.
    */
   reapFirst(due: number, now: number, reaped: Reaped): boolean {
     if (this.firstDeadline <= due) {
-      const segment = this.#firstSegment();
-      const offset = segment.first;
-      const timeoutMs = segment.timeouts[offset]!;
-      const error = this.#timeoutError(segment.dests[offset]!, timeoutMs);
-      const ageMs = now - segment.deadlines[offset]! + timeoutMs;
+      const rpc = this.#heap.first!;
+      const ageMs = now - rpc.deadline + rpc.timeoutMs;
       reaped.count++;
-      if (ageMs > reaped.oldestAgeMs) reaped.oldestAgeMs = ageMs;
+      reaped.oldestAgeMs = Math.max(reaped.oldestAgeMs, ageMs);
       this.#counts.reaped++;
-      this.#invoke(this.#remove(segment, offset, false), error);
-      if (this.firstDeadline <= due) return true;
+      this.#ended.add(rpc.id, rpc.dest, false);
+      this.#end(rpc, this.#timeoutErrors.get(rpc.dest, rpc.timeoutMs));
     }
-    if (this.#timeoutErrorCount > KEPT_TIMEOUT_ERRORS) {
-      this.#forgetTimeoutErrors();
-    }
-    return false;
+    const hasMore = this.firstDeadline <= due;
+    if (!hasMore) this.#timeoutErrors.trim();
+    return hasMore;
   }
 
-  /** The segment of the earliest deadline. Only while something is pending. */
-  #firstSegment(): Segment<RpcCallback> {
-    return this.#segments[this.#heap.firstItem]!;
-  }
-
-  /** The segment that contains an id if it is pending. */
-  #find(msgId: number): Segment<RpcCallback> | undefined {
-    return this.#log[this.#indexOf(msgId)];
-  }
-
-  #indexOf(msgId: number): number {
-    let low = 0;
-    let high = this.#log.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#log[middle]!.firstId <= msgId) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
-  }
-
-  #open(firstId: number): Segment<RpcCallback> {
-    const segment = this.#spare ??
-      new Segment(this.#freeNumbers.pop() ?? this.#segments.length);
-    this.#spare = undefined;
-    this.#segments[segment.number] = segment;
-    segment.firstId = firstId;
-    this.#log.push(segment);
-    return segment;
-  }
-
-  /** Removes an RPC and remembers its outcome. The caller invokes its callback. */
-  #remove(
-    segment: Segment<RpcCallback>,
-    offset: number,
-    replied: boolean,
-  ): RpcCallback {
-    const msgId = segment.firstId + segment.ids[offset]!;
-    const place = msgId % REMEMBERED;
-    this.#ended[place] = replied ? msgId + 1 : -msgId - 1;
-    this.#endedDests[place] = hash(segment.dests[offset]!);
-    this.#pendingMax = Math.max(this.#pendingMax, this.#size);
-    return this.#takeOut(segment, offset);
-  }
-
-  /** Removes an RPC from the table. */
-  #takeOut(segment: Segment<RpcCallback>, offset: number): RpcCallback {
-    const wasFirst = offset === segment.first;
-    const callback = segment.remove(offset);
-    this.#size--;
-    if (segment.live === 0) this.#drop(segment);
-    else {
-      if (wasFirst) this.#heap.update(segment.position, segment.firstDeadline);
-      // Checking every 64th removal is enough.
-      if (segment.live % (SEGMENT_SIZE / 16) === 0) this.#compact(segment);
-    }
-    return callback;
-  }
-
-  /** Merges a segment with an adjacent one if both fit into half a segment. */
-  #compact(segment: Segment<RpcCallback>): void {
-    if (segment.live > SEGMENT_SIZE / 2) return;
-    const index = this.#indexOf(segment.firstId);
-    for (const left of [index - 1, index]) {
-      const a = this.#log[left];
-      const b = this.#log[left + 1];
-      if (
-        a && b && a.live + b.live <= SEGMENT_SIZE / 2 &&
-        b.firstId + b.ids[b.used - 1]! - a.firstId <= MAX_UINT32
-      ) {
-        const { used } = a;
-        a.clear();
-        this.#append(a, a, used);
-        this.#append(a, b, b.used);
-        this.#heap.update(a.position, a.firstDeadline);
-        this.#drop(b);
-        return this.#onMerge();
-      }
-    }
-  }
-
-  /** Moves the pending RPCs at the first `used` offsets of `from` to the end of `to`, which may be the same segment. */
-  #append(
-    to: Segment<RpcCallback>,
-    from: Segment<RpcCallback>,
-    used: number,
-  ): void {
-    for (let offset = 0; offset < used; offset++) {
-      const callback = from.callbacks[offset];
-      if (callback === undefined) continue;
-      const dest = from.dests[offset]!;
-      from.callbacks[offset] = undefined;
-      from.dests[offset] = "";
-      to.add(
-        from.firstId + from.ids[offset]!,
-        dest,
-        from.timeouts[offset]!,
-        from.deadlines[offset]!,
-        callback,
-      );
-    }
-  }
-
-  #drop(segment: Segment<RpcCallback>): void {
-    this.#log.splice(this.#indexOf(segment.firstId), 1);
-    this.#heap.removeAt(segment.position);
-    this.#segments[segment.number] = undefined;
-    segment.clear();
-    if (this.#spare === undefined) this.#spare = segment;
-    else this.#freeNumbers.push(segment.number);
-  }
-
-  #cancel(
-    segment: Segment<RpcCallback>,
-    offset: number,
-    reason: RpcError,
-  ): void {
-    this.#counts.cancelled++;
-    this.#invoke(this.#remove(segment, offset, false), reason);
-  }
-
-  /** Classifies a reply to an RPC that is not pending. */
-  #recall(msgId: number, src: string): ReplyOutcome {
-    const place = msgId % REMEMBERED;
-    const ended = this.#ended[place]!;
-    if (Math.abs(ended) !== msgId + 1) return "unknown";
-    if (this.#endedDests[place] !== hash(src)) return "stray";
-    return ended > 0 ? "duplicate" : "late";
-  }
-
-  /** Returns a shared error, as creating one costs more than the rest of a reap. */
-  #timeoutError(dest: string, timeoutMs: number): RpcError {
-    let errors = this.#timeoutErrors.get(timeoutMs);
-    let error = errors?.get(dest);
-    if (error !== undefined) return error;
-    error = Object.freeze(
-      new RpcError(
-        ErrorCode.timeout,
-        `no reply from ${dest} within ${timeoutMs} ms`,
-      ),
-    );
-    if (this.#timeoutErrorCount === MAX_TIMEOUT_ERRORS) {
-      this.#forgetTimeoutErrors();
-      errors = undefined;
-    }
-    this.#timeoutErrorCount++;
-    if (errors === undefined) {
-      errors = new Map();
-      this.#timeoutErrors.set(timeoutMs, errors);
-    }
-    errors.set(dest, error);
-    return error;
-  }
-
-  #forgetTimeoutErrors(): void {
-    this.#timeoutErrors.clear();
-    this.#timeoutErrorCount = 0;
-  }
-
-  #invoke(callback: RpcCallback, error?: RpcError, reply?: Body): void {
+  /** Removes an RPC, then calls its callback. */
+  #end(rpc: Rpc, error: RpcError | undefined, reply?: Body): void {
+    this.#pendingMax = Math.max(this.#pendingMax, this.size);
+    this.#remove(rpc);
+    const { callback } = rpc; // so that it doesn't get the entry as `this`
     try {
       const result = callback(error, reply);
       if (isThenable(result)) Promise.resolve(result).catch(this.#onError);
@@ -498,15 +236,11 @@ export class PendingRpcs {
       this.#onError(thrown);
     }
   }
-}
 
-/** A 32-bit hash of a name: FNV-1a (http://www.isthe.com/chongo/tech/comp/fnv/) over its UTF-16 code units. */
-function hash(name: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < name.length; i++) {
-    hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);
+  #remove(rpc: Rpc): void {
+    this.#table.delete(rpc.id);
+    this.#heap.remove(rpc);
   }
-  return hash >>> 0;
 }
 
 function replyError(body: Body): RpcError {

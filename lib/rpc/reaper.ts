@@ -38,63 +38,38 @@ export interface ReaperOptions {
   failed: (error: unknown) => void;
   /** How long expired callbacks wait for `caughtUp` at most, in ms. */
   graceMs: number;
-  /**
-   * CPU time used by the process so far, in ms. If available, `graceMs` does
-   * not include the time that the process waited for a processor.
-   */
-  cpuMs?: (() => number | undefined) | undefined;
 }
 
-/** A reap in progress. */
+/** A reap in progress. Its times are in ms on the clock. */
 interface Reap {
-  /** Callbacks with deadlines up to this time are reaped, in ms on the clock. */
-  readonly due: number;
+  /** Callbacks with deadlines up to this time are reaped. */
+  due: number;
+  /** The start of the grace period. Invariant: `graceFrom <= due`. */
+  readonly graceFrom: number;
   readonly report: ReapReport;
-  /** Time since `due` that the process waited for a processor, in ms. */
-  lostMs: number;
-  /** When `lostMs` was updated, and the CPU time used by then. */
-  measuredAt: number;
-  cpuMs: number | undefined;
 }
 
-/**
- * A process that uses a smaller share of the time than this is idle, for example
- * because nobody reads its output. One that uses more, but not all of it, is
- * waiting for a processor.
- */
-const IDLE_SHARE = 0.05;
-/** A process that uses a larger share doesn't wait for a processor. */
-const BUSY_SHARE = 0.9;
-/**
- * A process that shares its processors runs at down to this fraction of its speed,
- * because others use their caches and arithmetic units.
- */
-const SLOWDOWN = 2;
-/**
- * The longest time that counts as waiting for a processor, as a multiple of
- * `graceMs`. Expired callbacks must run even if the measured share misleads.
- */
-const MAX_LOST_GRACES = 20;
-/** The share is measured over so many ms at least: a process that waits may not run at all for a while. */
-const MEASURED_MS = 500;
+/** Even a reap whose grace period is used up waits so many ms for input: time to read a full pipe. */
+const MIN_WAIT_MS = 20;
 
 /**
- * Reaps expired callbacks, either at the earliest deadline or at a fixed
- * interval. There is one timer, and none while nothing is pending. Readable
- * input is handled first, within a limit. A long reap yields to the event loop
- * every few milliseconds.
+ * Reaps expired callbacks. One timer is armed for the earliest deadline, or for
+ * the next interval, and none while nothing is pending. When it fires, the reaper
+ *
+ * 1. waits until the readable input has been handled, which may contain replies,
+ *    but for at most `graceMs`;
+ * 2. pops the expired callbacks and calls each with a timeout error, and goes
+ *    back to step 1 every few milliseconds, so that the node stays responsive;
+ * 3. arms the timer again, and reports the number.
  */
 export class Reaper {
   readonly #options: ReaperOptions;
   #cancelTimer: (() => void) | undefined;
-  /** The deadline that the timer is armed for, and when it fires, which is later if the deadline has passed. */
   #armedFor = Infinity;
-  #fireAt = Infinity;
-  /** The reap in progress. */
   #reap: Reap | undefined;
+  #lastReapEndedAt = -Infinity;
   #stopped = false;
 
-  /** @param options The callbacks, the clock and the limits. */
   constructor(options: ReaperOptions) {
     this.#options = options;
   }
@@ -127,11 +102,13 @@ export class Reaper {
     const { clock } = this.#options;
     this.#disarm();
     this.#armedFor = time;
-    // A fraction would be cut off, and the timer fire early.
     const now = clock.now();
+    // A fraction would be cut off, and the timer would fire early.
     const delayMs = Math.max(0, Math.ceil(time - now));
-    this.#fireAt = now + delayMs;
-    this.#cancelTimer = clock.setTimer(() => this.#fire(), delayMs);
+    this.#cancelTimer = clock.setTimer(
+      () => this.#fire(now + delayMs),
+      delayMs,
+    );
   }
 
   #disarm(): void {
@@ -140,72 +117,46 @@ export class Reaper {
     this.#armedFor = Infinity;
   }
 
-  #fire(): void {
+  #fire(expectedAt: number): void {
     const { pending, clock } = this.#options;
-    const due = clock.now();
-    const lateMs = due - this.#fireAt;
+    const now = clock.now();
     this.#disarm();
-    if (pending.firstDeadline > due) return this.update();
-    this.#reap = {
-      due,
-      report: { count: 0, oldestAgeMs: 0, remaining: 0 },
-      lostMs: 0,
-      measuredAt: due,
-      cpuMs: this.#options.cpuMs?.(),
-    };
-    this.#afterInput(this.#reap, lateMs);
+    if (pending.firstDeadline > now) return this.update();
+    const report = { count: 0, oldestAgeMs: 0, remaining: 0 };
+    this.#reap = { due: now, graceFrom: this.#graceFrom(now), report };
+    this.#afterInput(this.#reap, now - expectedAt);
+  }
+
+  /**
+   * The grace period normally starts now: a process that was stopped has not read
+   * its input yet. If the deadline passed while the previous reap waited for
+   * input, it started then. Otherwise the waits would add up.
+   */
+  #graceFrom(now: number): number {
+    const { pending: { firstDeadline }, graceMs } = this.#options;
+    if (firstDeadline > this.#lastReapEndedAt) return now;
+    return Math.min(now, Math.max(firstDeadline, now + MIN_WAIT_MS - graceMs));
   }
 
   /** Reaps a slice once readable input has been handled, or the grace period is over. */
   #afterInput(reap: Reap, lateMs: number): void {
-    const { clock, failed } = this.#options;
-    const leftMs = this.#leftMs(reap);
-    const handled = leftMs > 0 ? this.#caughtUp(lateMs) : undefined;
-    if (handled === undefined) return this.#slice(reap);
-    let cancel: () => void;
-    const start = () => {
-      if (this.#cancelTimer !== cancel) return; // started, or stopped
-      this.#disarm();
+    const { clock, graceMs, failed } = this.#options;
+    const stopWaiting = () => {
+      reap.due = reap.graceFrom; // later deadlines have some grace left
       this.#slice(reap);
     };
-    const wait = (ms: number) => {
-      this.#cancelTimer = cancel = clock.setTimer(() => {
-        const leftMs = this.#leftMs(reap);
-        if (leftMs > 0) wait(Math.max(leftMs, MEASURED_MS));
-        else start();
-      }, ms);
+    const leftMs = Math.ceil(reap.graceFrom + graceMs - clock.now());
+    if (leftMs <= 0) return stopWaiting();
+    const handled = this.#caughtUp(lateMs);
+    if (handled === undefined) return this.#slice(reap);
+    const cancel = this.#cancelTimer = clock.setTimer(stopWaiting, leftMs);
+    const start = () => {
+      if (this.#cancelTimer === cancel) this.#slice(reap); // not too late, nor stopped
     };
-    wait(leftMs);
     handled.then(start, (error) => {
       failed(error);
       start();
     });
-  }
-
-  /** The rest of a reap's grace period in whole ms, without the time that the process waited for a processor. */
-  #leftMs(reap: Reap): number {
-    const { clock, graceMs } = this.#options;
-    const now = clock.now();
-    const cpuMs = this.#options.cpuMs?.();
-    const isFirst = reap.cpuMs === undefined && cpuMs !== undefined;
-    if (cpuMs !== undefined) {
-      const passedMs = now - reap.measuredAt;
-      const ranMs = cpuMs - (reap.cpuMs ?? cpuMs);
-      if (ranMs < passedMs * BUSY_SHARE && ranMs > passedMs * IDLE_SHARE) {
-        reap.lostMs = Math.min(
-          reap.lostMs + passedMs - ranMs / SLOWDOWN,
-          graceMs * MAX_LOST_GRACES,
-        );
-      }
-      reap.measuredAt = now;
-      reap.cpuMs = cpuMs;
-    }
-    const { due, lostMs } = reap;
-    // The process has probably lost the same share before the deadline.
-    const lostBeforeMs = lostMs && graceMs * lostMs / (now - due);
-    const leftMs = Math.ceil(due + graceMs + lostBeforeMs + lostMs - now);
-    // The first reading has nothing to be compared with.
-    return isFirst ? Math.max(leftMs, MEASURED_MS) : leftMs;
   }
 
   #caughtUp(lateMs: number): Promise<void> | undefined {
@@ -222,6 +173,7 @@ export class Reaper {
   #slice(reap: Reap): void {
     const { pending, clock } = this.#options;
     const { due, report } = reap;
+    this.#disarm();
     const step = (now: number) =>
       !this.#stopped && pending.reapFirst(due, now, report);
     slice(clock, step, (more) => {
@@ -239,6 +191,7 @@ export class Reaper {
   #endReap(): void {
     const report = this.#reap?.report;
     this.#reap = undefined;
+    this.#lastReapEndedAt = this.#options.clock.now();
     this.update();
     if (report === undefined || report.count === 0) return;
     report.remaining = this.#options.pending.size;

@@ -1,11 +1,11 @@
-/** Estimates what the process can't observe: when input arrived, and whether more is on its way. */
+/** Estimates when input arrived, so that no reply goes to a client that has timed out. */
 import type { EventLoop } from "./event_loop.ts";
 
 /**
  * A read of so many bytes found a full pipe, or nearly: each of its 16 pages
  * holds whole messages only. So the writer had to wait, and has more to write.
  */
-const FULL_PIPE_BYTES = 49_152;
+export const FULL_PIPE_BYTES = 49_152;
 
 /** Interval of the checks for empty input, in ms. */
 const CHECK_MS = 200;
@@ -94,37 +94,5 @@ export class ArrivalTimes {
       this.#overflow = { readableAt: emptyAt, until: now + FOLLOW_MS };
     }
     return readableAt;
-  }
-}
-
-/** A writer that filled the pipe within so many ms may have more input. */
-const FULL_MS = 2000;
-
-/**
- * Detects a writer that may have more input although the pipe is empty. A writer
- * that fills the pipe leaves it empty for moments, and for longer on a busy
- * machine, although, for example, the replies to all RPCs are on their way.
- */
-export class Writer {
-  /** When the pipe was last found full. */
-  #fullAt = -Infinity;
-
-  /**
-   * Input was read.
-   *
-   * @param bytes The number of bytes read.
-   * @param now The time in ms on the event loop's clock.
-   */
-  wrote(bytes: number, now: number): void {
-    if (bytes >= FULL_PIPE_BYTES) this.#fullAt = now;
-  }
-
-  /**
-   * Whether the writer may have more input, even if there is none to read.
-   *
-   * @param now The time in ms on the event loop's clock.
-   */
-  mayHaveMore(now: number): boolean {
-    return now - this.#fullAt <= FULL_MS;
   }
 }

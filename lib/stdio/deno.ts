@@ -121,20 +121,6 @@ export function memoryUsage(): { rss: number; heapUsed: number } {
   return Deno.memoryUsage();
 }
 
-interface HasCpuUsage {
-  /** CPU time used by the process so far, in µs. */
-  cpuUsage(): { user: number; system: number };
-}
-
-/** CPU time used by the process so far, in ms. */
-export function cpuMs(): number {
-  // Deno's types lack this function. `process`, the alternative, takes 30 ms to load.
-  const { user, system } = "cpuUsage" in Deno
-    ? (Deno as unknown as HasCpuUsage).cpuUsage()
-    : (globalThis as unknown as { process: HasCpuUsage }).process.cpuUsage();
-  return (user + system) / 1000;
-}
-
 /** Listens for signals that end the process, until `stop`. `received` resolves with the name of the first. */
 export function onSignals(): { received: Promise<string>; stop: () => void } {
   const names: Deno.Signal[] = Deno.build.os === "windows"

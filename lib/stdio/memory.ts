@@ -23,6 +23,8 @@ const GROWN_BYTES = 12 * 1024 * 1024;
 const FEW_PENDING = 1000;
 /** A larger heap takes too long to collect. */
 const HEAP_BYTES = 128 * 1024 * 1024;
+/** The garbage that an RPC and its callback leave. It doesn't count as heap: collecting it takes no time. */
+const RPC_BYTES = 300;
 /** Minimum time between collections, as a multiple of the time that the previous one took. */
 const PAUSE = 100;
 
@@ -33,6 +35,8 @@ export class Memory {
   #collectedBytes: number;
   #notBefore = 0;
   #events = 0;
+  /** The maximum number of pending RPCs since the last collection. */
+  #pendingMax = 0;
   #cancelTimer: (() => void) | undefined;
 
   /**
@@ -51,6 +55,7 @@ export class Memory {
   /** Reports an event that may use or free memory. */
   used(): void {
     this.#events++;
+    this.#pendingMax = Math.max(this.#pendingMax, this.#pendingCount());
     if (this.#cancelTimer === undefined) this.#arm();
   }
 
@@ -76,9 +81,11 @@ export class Memory {
     this.#cancelTimer = undefined;
     const { rss, heapUsed } = memoryUsage();
     if (
-      rss < this.#collectedBytes + GROWN_BYTES || heapUsed > HEAP_BYTES ||
+      rss < this.#collectedBytes + GROWN_BYTES ||
+      heapUsed - this.#pendingMax * RPC_BYTES > HEAP_BYTES ||
       this.#pendingCount() > FEW_PENDING
     ) return;
+    this.#pendingMax = 0;
     const startedAt = now();
     await collect();
     const endedAt = now();

@@ -101,12 +101,6 @@ export function memoryUsage(): MemoryUsage {
 /** Collects all garbage in Bun, which does not use V8. */
 export const collect: (() => void) | undefined = Bun && (() => Bun.gc(true));
 
-/** CPU time used by the process so far, in ms. */
-export function cpuMs(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1000;
-}
-
 /** Listens for signals that end the process, until `stop`. `received` resolves with the name of the first. */
 export function onSignals(): { received: Promise<string>; stop: () => void } {
   const names = ["SIGINT", "SIGTERM"] as const;

@@ -2,8 +2,10 @@
 import { guard } from "../util/guard.ts";
 import type { AnyNode, LogLevel } from "../node/node.ts";
 import { plural } from "../util/plural.ts";
+import { ArrivalTimes } from "./arrivals.ts";
 import { type EventLoop, withTimeout } from "./event_loop.ts";
 import { Inbox, type Input } from "./inbox.ts";
+import { InputDecoder } from "./input_decoder.ts";
 import { Outbox, type Output } from "./outbox.ts";
 
 /** Options of {@linkcode serve}. */
@@ -80,8 +82,8 @@ export interface Runtime {
   repliesAtOnce?: boolean;
   /** Called after each read and before each reap, which may use or free memory. */
   used?: () => void;
-  /** Returns the CPU time used by the process so far, in ms: see {@linkcode InboxOptions}. */
-  cpuMs?: () => number;
+  /** Whether the process and its pipes are simulated: see {@linkcode InboxOptions}. */
+  isSimulated?: boolean;
 }
 
 /** Default values of {@linkcode ServeOptions}. */
@@ -146,12 +148,12 @@ export async function serveOn(
   const inbox = new Inbox({
     input,
     loop,
-    maxLineBytes,
-    skipped: (start, reason) => node.reject(start, new Error(reason)),
-    cpuMs: runtime.cpuMs,
+    decoder: new InputDecoder({
+      maxLineBytes,
+      skipped: (start, reason) => node.reject(start, new Error(reason)),
+    }),
+    arrivalTimes: runtime.isSimulated ? undefined : new ArrivalTimes(loop),
   });
-  /** The number of writes when `cpuMs` was last called. */
-  let writes = 0;
   const logsMessages = logLevel === "debug";
   function send(line: string, expiresAt?: number): void {
     outbox.send(line, expiresAt);
@@ -168,15 +170,10 @@ export async function serveOn(
       runtime.used?.();
       return inbox.caughtUp(lateMs);
     },
-    cpuMs: () => {
-      // While nobody reads its output, the process doesn't wait for a processor.
-      const isBlocked = outbox.waiting > pauseBytes && outbox.writes === writes;
-      writes = outbox.writes;
-      return isBlocked ? undefined : runtime.cpuMs?.();
-    },
     log,
   });
 
+  // The input flows from the inbox through `lines`, a TextLineStream, to the node.
   const writer = lines.writable.getWriter();
   const reader = lines.readable.getReader();
   let stopping = false;
@@ -197,7 +194,7 @@ export async function serveOn(
       runtime.used?.();
     }
   }
-  // In the loop below, this closure would cost pumped messages a tenth more CPU time.
+  // Inlining this closure costs 10 % more CPU.
   function receiveSingle(line: string): void {
     outbox.writeAfter(() => node.receive(line, readableAt));
   }

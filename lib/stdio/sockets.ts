@@ -1,7 +1,8 @@
 /** Reads and writes pipes as sockets, without another thread, in all runtimes. */
 import type * as Net from "node:net";
 import { type Deferred, deferred } from "../util/deferred.ts";
-import { type Input, READ_BYTES } from "./inbox.ts";
+import type { Input } from "./inbox.ts";
+import { READ_BYTES } from "./input_decoder.ts";
 import type { Output } from "./outbox.ts";
 
 /**

@@ -1,5 +1,9 @@
 /** A queue of future events in virtual time. */
-import { DeadlineHeap } from "./deadline_heap.ts";
+import { DeadlineHeap, type HeapEntry } from "./deadline_heap.ts";
+
+interface Event extends HeapEntry {
+  readonly fn: () => void;
+}
 
 /**
  * Functions to call at certain times. Events with the same time run in the order in
@@ -21,21 +25,8 @@ import { DeadlineHeap } from "./deadline_heap.ts";
  * ```
  */
 export class EventQueue {
-  readonly #heap: DeadlineHeap;
-  readonly #fns: ((() => void) | undefined)[] = [];
-  /** The number of each slot's event, in the order of scheduling. */
-  readonly #orders: number[] = [];
-  readonly #positions: number[] = [];
-  readonly #free: number[] = [];
+  readonly #heap = new DeadlineHeap<Event>();
   #scheduled = 0;
-
-  /** Creates an empty queue. */
-  constructor() {
-    this.#heap = new DeadlineHeap({
-      moved: (slot, position) => this.#positions[slot] = position,
-      precedes: (a, b) => this.#orders[a]! < this.#orders[b]!,
-    });
-  }
 
   /** Number of future events. */
   get size(): number {
@@ -49,7 +40,7 @@ export class EventQueue {
 
   /** The function of the next event; `undefined` if there is none. */
   get first(): (() => void) | undefined {
-    return this.size > 0 ? this.#fns[this.#heap.firstItem] : undefined;
+    return this.#heap.first?.fn;
   }
 
   /**
@@ -60,11 +51,8 @@ export class EventQueue {
    * @returns Cancels the event.
    */
   schedule(time: number, fn: () => void): () => void {
-    const slot = this.#insert(time, fn);
-    const order = this.#orders[slot];
-    return () => {
-      if (this.#orders[slot] === order) this.#remove(slot);
-    };
+    const event = this.#insert(time, fn);
+    return () => this.#heap.remove(event);
   }
 
   /**
@@ -83,24 +71,14 @@ export class EventQueue {
    * @returns The function to call.
    */
   take(): () => void {
-    const slot = this.#heap.firstItem;
-    const fn = this.#fns[slot]!;
-    this.#remove(slot);
-    return fn;
+    const event = this.#heap.first!;
+    this.#heap.remove(event);
+    return event.fn;
   }
 
-  #insert(time: number, fn: () => void): number {
-    const slot = this.#free.pop() ?? this.#fns.length;
-    this.#fns[slot] = fn;
-    this.#orders[slot] = this.#scheduled++;
-    this.#heap.push(time, slot);
-    return slot;
-  }
-
-  #remove(slot: number): void {
-    this.#heap.removeAt(this.#positions[slot]!);
-    this.#fns[slot] = undefined;
-    this.#orders[slot] = -1;
-    this.#free.push(slot);
+  #insert(deadline: number, fn: () => void): Event {
+    const event = { deadline, id: this.#scheduled++, position: -1, fn };
+    this.#heap.push(event);
+    return event;
   }
 }

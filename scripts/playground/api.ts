@@ -11,7 +11,6 @@ const INTERNAL: readonly string[] = [
   "receive",
   "reject",
   "unhandled",
-  "tableMerged",
   "nextReapAt",
 ];
 /** The maximum length of a help text. */

@@ -78,7 +78,7 @@ for (let id = 60_000; id < 70_000; id++) {
   settle(id);
   pending.cancel(id + 10_000, new RpcError(13, "cancelled"));
 }
-for (let id = 80_000; id < 90_000; id++) if (id % 4 !== 0) settle(id); // so that segments merge
+for (let id = 80_000; id < 90_000; id++) if (id % 4 !== 0) settle(id);
 for (let id = 80_000; id < 90_000; id += 4) if (id % 1000 !== 0) settle(id);
 for (let id = 90_000; id < 490_000; id++) { // one after the other
   pending.register(id, "n1", 0, 100, () => {});
@@ -88,20 +88,17 @@ await turn();
 const [heapLeft] = memory();
 const leftPending = pending.size;
 const leftAlive = alive();
-for (let i = 1; i <= 3000; i++) { // so sparse that each needs its own segment
+for (let i = 1; i <= 3000; i++) { // ids that are no small integers
   for (const id of [i * 2 ** 34, i * 2 ** 34 + 2 ** 33]) {
     pending.register(id, "n1", 0, 100, () => {});
   }
   while (pending.reapFirst(100, 100, reaped));
 }
-const positions: number[] = [];
-const emptied = new DeadlineHeap({
-  moved: (item, position) => positions[item] = position,
-  precedes: () => false,
-});
-for (let i = 0; i < 100_000; i++) emptied.push(i, i);
-while (emptied.size > 0) emptied.removeAt(positions[emptied.firstItem]!);
-positions.length = 0;
+const emptied = new DeadlineHeap();
+for (let id = 0; id < 100_000; id++) {
+  emptied.push({ deadline: id, id, position: -1 });
+}
+while (emptied.first) emptied.remove(emptied.first);
 await turn();
 const [heap, external] = memory();
 console.log(JSON.stringify({

@@ -111,39 +111,6 @@ Deno.test("a reply to an unused id between those of RPCs is unknown", () => {
   assertEquals(outcomes.filter((one) => one === "unknown").length, 1000 - size);
 });
 
-Deno.test("RPCs with high ids share a segment, and an emptied table keeps one", () => {
-  const pending = new PendingRpcs(10, rethrow);
-  for (let id = 2 ** 40; id < 2 ** 40 + 10; id++) {
-    pending.register(id, "n2", 0, 100, ignore);
-  }
-  assertEquals([pending.size, pending.capacity], [10, 1024]);
-  reap(pending, 100);
-  assertEquals([pending.size, pending.capacity], [0, 1024]);
-});
-
-Deno.test("each merge of two segments calls `onMerge`", () => {
-  let merges = 0;
-  const pending = new PendingRpcs(5000, rethrow, () => merges++);
-  for (let id = 0; id < 2048; id++) pending.register(id, "n2", 0, 100, ignore);
-  for (let id = 0; id < 2048; id++) {
-    assertEquals(merges, pending.size > 512 ? 0 : 1, `${pending.size}`);
-    if (id % 4 !== 0) pending.settle(replyFrom("n2", id));
-  }
-  assertEquals([pending.size, merges], [512, 1]);
-});
-
-Deno.test("the capacity shrinks when most RPCs with high ids are settled", () => {
-  const pending = new PendingRpcs(5000, rethrow);
-  for (let i = 0; i < 4096; i++) {
-    pending.register(2 ** 40 + i, "n2", 0, 100, ignore);
-  }
-  for (let i = 0; i < 4096; i++) {
-    if (i % 16 !== 0) pending.settle(replyFrom("n2", 2 ** 40 + i));
-  }
-  assertEquals(pending.size, 256);
-  assert(pending.capacity <= 2048, `${pending.capacity}`);
-});
-
 Deno.test("register throws error 11 when `maxPending` RPCs are pending", () => {
   const pending = new PendingRpcs(2, rethrow);
   pending.register(0, "n2", 0, 100, ignore);
@@ -219,7 +186,7 @@ Deno.test("a withdrawn RPC is not counted, and its id can be registered again", 
   assertEquals(pending.settle(replyFrom("n2", 2)), "unknown");
   const { registered, pending_max, cancelled } = pending.stats();
   assertEquals([registered, pending_max, cancelled], [1, 1, 0]);
-  assertEquals([pending.firstDeadline, pending.capacity <= 2048], [100, true]);
+  assertEquals([pending.firstDeadline, pending.size], [100, 1]);
   pending.register(2, "n3", 0, 50, ignore);
   assertEquals(pending.settle(replyFrom("n3", 2)), "replied");
   assertEquals(pending.settle(replyFrom("n2", 1)), "replied");
@@ -432,7 +399,7 @@ Deno.test("property: random commands call every callback exactly once, in order 
   );
 });
 
-Deno.test("property: with many segments, callbacks run exactly once, in order and in bounded memory", () => {
+Deno.test("property: thousands of callbacks run exactly once and in order", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 2 ** 31 - 2 }),
@@ -449,18 +416,12 @@ Deno.test("property: with many segments, callbacks run exactly once, in order an
           const callback = () => invoked.push(id);
           pending.register(id * 3, `n${id % 5}`, 0, timeouts[id]!, callback);
         }
-        assertEquals(pending.capacity, Math.ceil(count / 1024) * 1024);
         const settled = timeouts.map((_, id) => id)
           .filter(() => random() < settledShare)
           .sort(() => random() - 0.5);
         for (const id of settled) {
           const reply = replyFrom(`n${id % 5}`, id * 3);
           assertEquals(pending.settle(reply), "replied");
-          // Two adjacent segments together are at least half full, except for 64 removals each.
-          assert(
-            pending.capacity <= 5 * pending.size + 4 * 1024,
-            `${pending.capacity} for ${pending.size}`,
-          );
         }
         assertEquals(invoked, settled);
         const expired = timeouts.map((_, id) => id)
@@ -469,7 +430,7 @@ Deno.test("property: with many segments, callbacks run exactly once, in order an
         invoked.length = 0;
         reap(pending, 5);
         assertEquals(invoked, expired);
-        assertEquals([pending.size, pending.capacity <= 1024], [0, true]);
+        assertEquals(pending.size, 0);
       },
     ),
     { numRuns: 20 },
@@ -496,6 +457,5 @@ Deno.test("the table releases callbacks and destinations after use, and bodies a
   // 30,000 leaked names would be over 6 MB.
   assert(leftHeap < 4_000_000, `${leftHeap} bytes more with 10 left`);
   assert(heap < 300_000, `${heap} bytes more on the heap`);
-  // All 30 segments would be 660 kB more.
   assert(external < 500_000, `${external} bytes more beside it`);
 });

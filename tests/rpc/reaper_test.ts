@@ -10,16 +10,12 @@ function setUp(
   options: {
     intervalMs?: number;
     caughtUp?: (lateMs: number) => Promise<void> | undefined;
-    /** The share of the time that the process runs. */
-    share?: number;
-    cpuMs?: () => number | undefined;
   } = {},
 ) {
   const clock = new VirtualClock();
   const pending = new PendingRpcs(Infinity, (error) => {
     throw error;
   });
-  const { share } = options;
   const reports: ReapReport[] = [];
   const failures: unknown[] = [];
   const reaper = new Reaper({
@@ -30,8 +26,6 @@ function setUp(
     report: (report) => reports.push({ ...report }),
     caughtUp: options.caughtUp ?? (() => undefined),
     failed: (error) => failures.push(error),
-    cpuMs: options.cpuMs ??
-      (share === undefined ? undefined : () => share * clock.now()),
   });
   let nextId = 0;
   const timedOut: { id: number; at: number }[] = [];
@@ -188,40 +182,37 @@ Deno.test("continuous input delays a timeout by at most `graceMs`", () => {
   assertEquals(clock.timers, 0);
 });
 
-for (
-  const { share, graceMs, process } of [
-    { share: 1.5, graceMs: 2000, process: "with several threads" },
-    { share: 0.5, graceMs: 14_000, process: "with half of a processor" },
-    { share: 0.01, graceMs: 2000, process: "that is idle" },
-  ]
-) {
-  Deno.test(`a process ${process} waits ${graceMs} ms for continuous input`, () => {
-    const { clock, register, timedOut } = setUp({
+for (const intervalMs of [undefined, 500]) {
+  Deno.test(`under continuous input, each RPC waits \`graceMs\` from its own deadline (interval: ${intervalMs})`, async () => {
+    const { advance, register, timedOut } = setUp({
+      ...(intervalMs ? { intervalMs } : {}),
       caughtUp: () => new Promise(() => {}),
-      share,
     });
-    register(100);
-    clock.advance(99 + graceMs);
-    assertEquals(timedOut, []);
-    clock.advance(501); // the precision of the limit
-    assertEquals(timedOut.length, 1);
-    assertEquals(clock.timers, 0);
+    const deadlines = [500, 501, 900, 2400, 2600, 5000];
+    for (const deadline of deadlines) register(deadline);
+    await advance(10_000);
+    assertEquals(timedOut.length, deadlines.length);
+    for (const { id, at } of timedOut) {
+      const lateMs = at - deadlines[id]!;
+      assert(lateMs >= 2000, `${id}: ${lateMs}`);
+      assert(lateMs <= 2020 + (intervalMs ?? 0), `${id}: ${lateMs}`);
+    }
   });
 }
 
-Deno.test("the grace period is extended by waits for a processor, also after a blocked output", () => {
-  let isBlocked = true;
-  const { clock, register, timedOut } = setUp({
-    caughtUp: () => new Promise(() => {}),
-    cpuMs: () => isBlocked ? undefined : clock.now() / 2,
-  });
-  register(100);
-  clock.advance(200);
-  isBlocked = false;
-  clock.advance(5000); // two and a half times the grace
-  assertEquals(timedOut, []);
-  clock.advance(15_000);
-  assertEquals(timedOut.length, 1);
+Deno.test("a process that was stopped for longer than `graceMs` reads its input before it reaps", () => {
+  for (const stoppedAt of [50, 100]) { // before the first reap, and while it waits
+    const { clock, register, settle, pending } = setUp({
+      caughtUp: () => new Promise(() => {}),
+    });
+    register(100);
+    const id = register(110);
+    clock.advance(stoppedAt);
+    clock.busy(5000);
+    clock.advance(10);
+    settle(id);
+    assertEquals(pending.stats().replied, 1);
+  }
 });
 
 Deno.test("a long reap runs in time slices of 2 ms and reports once", async () => {
@@ -361,16 +352,4 @@ Deno.test("property: RPCs are reaped within 1 ms after their deadline, with at m
       },
     ),
   );
-});
-
-Deno.test("RPCs expire on a very busy machine with continuous input", async () => {
-  for (const [share, latestMs] of [[0.03, 2100], [0.06, 45_000]] as const) {
-    const { advance, register, timedOut } = setUp({
-      share,
-      caughtUp: () => new Promise(() => {}),
-    });
-    register(100);
-    await advance(latestMs);
-    assertEquals(timedOut.length, 1, `${share} of a processor`);
-  }
 });

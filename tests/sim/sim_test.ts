@@ -613,31 +613,6 @@ Deno.test("`onLog` gets each log line with its node and time, and the nodes' own
   assertEquals(own.length, entries.length);
 });
 
-Deno.test("`sometimes` counts merges of the RPC table during reaping, but not those during replies", async () => {
-  const merged = async (dest: string) => {
-    const { sometimes, violations } = await simulate({
-      nodes: 1,
-      setUp(node) {
-        node.on("ask", () => ({}));
-        node.on("init", () => {
-          for (let i = 0; i < 2048; i++) {
-            const last = i % 4 === 0; // half a segment remains of two
-            node.rpc(
-              last ? "nobody" : dest,
-              { type: "ask" },
-              () => {},
-              { timeoutMs: last ? 5000 : 1000 },
-            );
-          }
-        });
-      },
-    });
-    assertEquals(violations, []);
-    return sometimes["table merged while reaping"];
-  };
-  assertEquals([await merged("nobody"), await merged("n0")], [1, 0]);
-});
-
 Deno.test("stopped timers, cancelled and refused RPCs, and node.close are no violations", async () => {
   const ends: string[] = [];
   const { violations, counts, of } = await simulate({

@@ -1,6 +1,6 @@
-/** Estimates when input arrived, and whether the writer has more. */
+/** Estimates when input arrived. */
 import { assert, assertEquals } from "@std/assert";
-import { ArrivalTimes, Writer } from "../../lib/stdio/arrivals.ts";
+import { ArrivalTimes } from "../../lib/stdio/arrivals.ts";
 import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
 
 /** Precision of an arrival time, in ms: two checks and a late timer. */
@@ -84,15 +84,4 @@ Deno.test("stop removes the timer", () => {
   clock.advance(1000);
   arrivals.stop();
   assertEquals(clock.timers, 0);
-});
-
-Deno.test("`mayHaveMore` is true for 2 s after a full pipe", () => {
-  const writer = new Writer();
-  assertEquals(writer.mayHaveMore(0), false);
-  writer.wrote(FULL_PIPE, 1000);
-  writer.wrote(100, 2900);
-  assertEquals([3000, 3001].map((now) => writer.mayHaveMore(now)), [
-    true,
-    false,
-  ]);
 });

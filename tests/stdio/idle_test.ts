@@ -1,4 +1,4 @@
-/** An idle node replies to its next request, with and without a CPU clock. */
+/** An idle node replies to its next request, in a real and in a simulated process. */
 import { assertEquals } from "@std/assert";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { Node } from "../../lib/node/node.ts";
@@ -10,9 +10,11 @@ import { deferred } from "../../lib/util/deferred.ts";
 const IDLE_MS = 10_000;
 
 for (
-  const [clocks, runtime] of [["a", { cpuMs: () => 0 }], ["no", {}]] as const
+  const [kind, runtime] of [["real", {}], ["simulated", {
+    isSimulated: true,
+  }]] as const
 ) {
-  Deno.test(`a node that was idle for 10 s replies, with ${clocks} CPU clock`, async () => {
+  Deno.test(`a node that was idle for 10 s replies, in a ${kind} process`, async () => {
     const clock = new VirtualClock();
     const node = new Node({ clock, log: () => {} });
     node.on("echo", ({ body }) => body);

@@ -65,3 +65,11 @@ Deno.test("memory: the pause between collections is 100 times the duration of th
   memory.stop();
   assertEquals(clock.timers, 0);
 });
+
+Deno.test("memory: a large heap is collected if it is the garbage of RPCs that have ended", async () => {
+  const { process, second } = setUp();
+  Object.assign(process, { rss: 300 * MIB, heapUsed: 250 * MIB, pending: 1e6 });
+  assertEquals(await second(1), 0);
+  process.pending = 0;
+  assertEquals(await second(1), 1);
+});

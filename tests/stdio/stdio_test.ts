@@ -1,4 +1,7 @@
+import { ArrivalTimes } from "../../lib/stdio/arrivals.ts";
+import { plainEventLoop } from "../../lib/stdio/runtime.ts";
 import { Inbox } from "../../lib/stdio/inbox.ts";
+import { InputDecoder } from "../../lib/stdio/input_decoder.ts";
 import {
   assert,
   assertEquals,
@@ -763,8 +766,11 @@ function inboxByHand(prompt = false) {
         return () => {};
       },
     },
-    maxLineBytes: 100_000,
-    skipped: () => {},
+    decoder: new InputDecoder({ maxLineBytes: 100_000, skipped: () => {} }),
+    arrivalTimes: new ArrivalTimes({
+      ...plainEventLoop,
+      setTimer: () => () => {},
+    }),
   });
   (async () => {
     for (;;) texts.push((await inbox.read())!);
@@ -782,35 +788,49 @@ function inboxByHand(prompt = false) {
     /** Advances the time by `ms`, then fires the latest timer. */
     async look(ms: number): Promise<void> {
       now += ms;
-      timers.at(-1)!();
+      timers.at(-1)?.();
       await turn();
     },
   };
 }
 
-/** Returns the delays, in ms, of the checks after which `caughtUp` resolves. */
-async function looks(
+/** Returns the ms that `caughtUp` takes if it is called `afterMs` after some input. */
+async function msToCatchUp(
   before: string,
-  { prompt = false, lateMs = 0 },
-): Promise<number[]> {
+  { prompt = false, lateMs = 0, afterMs = 0, timersLateMs = 0 } = {},
+): Promise<number> {
   const { inbox, delays, read, look } = inboxByHand(prompt);
   await read(before);
+  await look(afterMs);
   let known = false;
   inbox.caughtUp(lateMs).then(() => known = true);
-  while (!known) await look(delays.at(-1)!);
-  return delays;
+  let totalMs = 0;
+  while (!known && totalMs < 1000) {
+    const ms = Math.max(1, delays.at(-1)!) + timersLateMs;
+    await look(ms);
+    totalMs += ms;
+  }
+  return totalMs;
 }
 
-Deno.test("caughtUp needs one check of a waiting read, or more if another thread may read late", async () => {
-  const empties = ["\n", " ".repeat(65_535) + "\n"]; // the capacity of a pipe
-  for (const before of empties) {
-    assertEquals(await looks(before, { lateMs: 3.9 }), [4]);
-    assertEquals(await looks(before, { lateMs: 4 }), Array(8).fill(4));
+Deno.test("caughtUp needs one look at an empty pipe, whatever came before", async () => {
+  const large = " ".repeat(60_000);
+  for (const before of ["\n", `${large}\n`, large, FULL_READ]) {
+    assertEquals(await msToCatchUp(before, { lateMs: 3.9 }), 4);
+    assertEquals(await msToCatchUp(before, { prompt: true, lateMs: 20 }), 1);
   }
-  assertEquals(await looks(FULL_READ, {}), Array(50).fill(4));
-  for (const before of [...empties, FULL_READ]) {
-    assertEquals(await looks(before, { prompt: true, lateMs: 20 }), [0]);
-  }
+});
+
+Deno.test("caughtUp waits until 25 ms after a backlog, whose writer may have more", async () => {
+  const backlog = "message\n".repeat(8000);
+  assertEquals(await msToCatchUp(backlog), 28);
+  assertEquals(await msToCatchUp(backlog, { prompt: true, afterMs: 10 }), 15);
+  assertEquals(await msToCatchUp(backlog, { afterMs: 25 }), 4);
+});
+
+Deno.test("after a late timer, caughtUp gives the thread that reads 25 ms, once", async () => {
+  assertEquals(await msToCatchUp("\n", { lateMs: 4 }), 28);
+  assertEquals(await msToCatchUp("\n", { timersLateMs: 6 }), 40);
 });
 
 Deno.test("caughtUp checks again if a read completed during its check", async () => {
@@ -838,29 +858,6 @@ Deno.test("caughtUp checks again if handling the previous read took 4 ms or more
     }
     assertEquals(known, true);
   }
-});
-
-Deno.test("after a late timer, caughtUp needs 8 checks, also in the next call", async () => {
-  const { inbox, texts, read, look } = inboxByHand();
-  const known: string[] = [];
-  const ask = (who: string) => inbox.caughtUp(0).then(() => known.push(who));
-  ask("first");
-  await read("one\n");
-  await look(50);
-  for (let i = 1; i < 8; i++) await look(4);
-  assertEquals(known, []);
-  await read("reply\n"); // was readable all the time
-  assertEquals(texts.at(-1), "reply\n");
-  await look(4);
-  assertEquals(known, ["first"]);
-  ask("second"); // its timer is new and fires on time
-  for (let i = 1; i < 8; i++) await look(4);
-  assertEquals(known, ["first"]);
-  await look(4);
-  assertEquals(known, ["first", "second"]);
-  ask("third"); // reads are on time again
-  await look(4);
-  assertEquals(known, ["first", "second", "third"]);
 });
 
 Deno.test("serve ends only after a running check for input has completed", async () => {

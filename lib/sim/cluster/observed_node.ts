@@ -83,8 +83,6 @@ export interface NodeObserver {
   ticks(): boolean;
   /** Called when the node is closing. */
   closing(): void;
-  /** Called when two segments of the node's table of pending RPCs were merged. */
-  merged(): void;
 }
 
 /** A request that a node has handled. */
@@ -218,10 +216,6 @@ export function observed(
 
     get [nextReap](): number {
       return this.nextReapAt;
-    }
-
-    protected override tableMerged(): void {
-      this.#observer.merged();
     }
 
     override close(graceMs?: number): Promise<void> {

@@ -138,6 +138,7 @@ export class Pipes {
   /** The runtime that the process uses. */
   get runtime(): Runtime {
     return {
+      isSimulated: true,
       stdin: { prompt: true, read: (buffer) => this.#startRead(buffer) },
       stdout: { write: (bytes) => this.#startWrite(bytes) },
       onSignals: () => ({ received: this.#signal.promise, stop: () => {} }),

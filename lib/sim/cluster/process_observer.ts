@@ -342,10 +342,6 @@ export class ProcessObserver implements NodeObserver {
     this.#oracle.closing();
   }
 
-  merged(): void {
-    if (this.#oracle.reaps) this.#world.happened("table merged while reaping");
-  }
-
   #newOracle(firstMsgId: number): RpcOracle {
     const process = this.#process;
     const {
