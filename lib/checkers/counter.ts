@@ -1,7 +1,7 @@
 /** The checker for counters. */
 import { canonical } from "../util/canonical.ts";
 import { plural } from "../util/plural.ts";
-import { finding } from "./finding.ts";
+import { finding, type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import { Incarnations } from "./incarnations.ts";
 import {
@@ -46,19 +46,29 @@ export function checkCounter(
   const reason = unknown === 0
     ? ""
     : `, as ${plural(unknown, "addition")} had no reply in time`;
-  const problems: string[] = [];
+  const problems: Problem[] = [];
   for (const { read, name } of readsOf(history)) {
     const { result, final, completedAt } = read;
     if (!Number.isSafeInteger(result)) {
       problems.push(
-        `${name} returned ${canonical(result)}, which is not an integer`,
+        problem(
+          "malformed-result",
+          [read],
+          `${name} returned ${canonical(result)}, which is not an integer`,
+          { values: [result] },
+        ),
       );
       continue;
     }
     const last = onlyGrows ? readBefore(read) : undefined;
     if (last !== undefined && (result as number) < (last.result as number)) {
       problems.push(
-        `${name} returned ${result}, but ${read.node} had returned ${last.result} in operation ${last.index}`,
+        problem(
+          "stale-read",
+          [read, last],
+          `${name} returned ${result}, but ${read.node} had returned ${last.result} in operation ${last.index}`,
+          { values: [result, last.result] },
+        ),
       );
       continue;
     }
@@ -66,14 +76,24 @@ export function checkCounter(
       if (sums.has(result as number) && result as number >= minimum) continue;
       if (sums.has(result as number)) {
         problems.push(
-          `${name} returned ${result}, but ${minimum} was returned before`,
+          problem(
+            "stale-read",
+            [read],
+            `${name} returned ${result}, but ${minimum} was returned before`,
+            { values: [result, minimum] },
+          ),
         );
         continue;
       }
       problems.push(
-        `${name} returned ${result}, but the sum of all additions is ${
-          sumsOf(sums, result as number)
-        }${sums.size > 1 ? reason : ""}`,
+        problem(
+          "wrong-sum",
+          [read],
+          `${name} returned ${result}, but the sum of all additions is ${
+            sumsOf(sums, result as number)
+          }${sums.size > 1 ? reason : ""}`,
+          { values: [result, ...rangeOf(sums)] },
+        ),
       );
       continue;
     }
@@ -84,15 +104,20 @@ export function checkCounter(
     if (result as number >= least && result as number <= most) continue;
     const isRefused = refused.some(({ invokedAt }) => invokedAt < completedAt);
     problems.push(
-      `${name} returned ${result}, but the sum was between ${least} and ${most} at that time${
-        isRefused ? ", without the additions that were refused" : ""
-      }`,
+      problem(
+        "wrong-sum",
+        [read],
+        `${name} returned ${result}, but the sum was between ${least} and ${most} at that time${
+          isRefused ? ", without the additions that were refused" : ""
+        }`,
+        { values: [result, least, most] },
+      ),
     );
   }
   if (problems.length > 0) return finding("counter", problems, "");
   if (sums === undefined) {
     const text = `more than ${MAX_SUMS} sums are possible`;
-    return [{ check: "counter", outcome: "unknown", text }];
+    return [undecided("counter", text)];
   }
   const [first, ...others] = finalReads(history);
   if (first === undefined) return noFinalRead("counter");
@@ -100,9 +125,14 @@ export function checkCounter(
   return finding(
     "counter",
     others.filter(({ result }) => incarnations && result !== first.result).map((
-      { node, result },
+      read,
     ) =>
-      `${node}'s final read returned ${result}, but ${first.node}'s ${first.result}`
+      problem(
+        "disagreement",
+        [read, first],
+        `${read.node}'s final read returned ${read.result}, but ${first.node}'s ${first.result}`,
+        { values: [read.result, first.result] },
+      )
     ),
     plural(length, "final read"),
   );
@@ -175,10 +205,14 @@ function confirmedSums(
     sums.get(placeOf(read))?.until(read.invokedAt, true) ?? { up: 0, down: 0 };
 }
 
+function rangeOf(sums: ReadonlySet<number>): [least: number, most: number] {
+  return [Math.min(...sums), Math.max(...sums)];
+}
+
 /** Describes the possible sums. `result` is not one of them. */
 function sumsOf(sums: ReadonlySet<number>, result: number): string {
   if (sums.size <= 3) return [...sums].join(" or ");
-  const [least, most] = [Math.min(...sums), Math.max(...sums)];
+  const [least, most] = rangeOf(sums);
   const gap = result > least && result < most ? `, and never ${result}` : "";
   return `between ${least} and ${most}${gap}`;
 }

@@ -6,6 +6,7 @@ import {
   type CycleOrder,
   CYCLES,
 } from "./consistency.ts";
+import { type Problem, problem, valueOf } from "./finding.ts";
 import { type Edge, EdgeList, Graph } from "./graph.ts";
 import type { HistoryEntry } from "./history.ts";
 
@@ -24,6 +25,8 @@ interface Dependency {
   from: HistoryEntry;
   to: HistoryEntry;
   label: string;
+  /** The key as canonical JSON. Absent for a dependency by time alone. */
+  key?: string;
 }
 
 /** The kind of dependency that an order adds to the ones between data. */
@@ -41,7 +44,7 @@ export interface CycleFound {
   /** Its name. */
   check: Anomaly;
   /** Its transactions, and the reason why each comes before the next. */
-  text: string;
+  cycle: Problem;
 }
 
 /** The dependencies between the transactions of a history. */
@@ -60,14 +63,16 @@ export class Dependencies {
    * @param from The first transaction.
    * @param to The second one.
    * @param label The text between the two, such as "whose 1 of key 2 was read by".
+   * @param key The key as canonical JSON.
    */
   add(
     kind: DependencyKind,
     from: HistoryEntry,
     to: HistoryEntry,
     label: string,
+    key: string,
   ): void {
-    if (from !== to) this.#all.push({ kind, from, to, label });
+    if (from !== to) this.#all.push({ kind, from, to, label, key });
   }
 
   /**
@@ -249,7 +254,7 @@ function mostSevere(
       const check: Anomaly = `${name}${order}`;
       if (!prohibited.has(check)) continue;
       const cycle = shortestCycle(name, all, ordering);
-      if (cycle !== undefined) return { check, text: textOf(cycle) };
+      if (cycle !== undefined) return { check, cycle: problemOf(cycle) };
     }
   }
   return undefined;
@@ -325,12 +330,15 @@ function shortestNonadjacent(
   return graph.shortestCycle()?.flatMap(({ label }) => label);
 }
 
-function textOf(cycle: readonly Dependency[]): string {
+function problemOf(cycle: readonly Dependency[]): Problem {
   // Real time is transitive, so a chain of such dependencies is shown as one.
-  const isRealTime = (i: number) => cycle.at(i)!.label === ANSWERED_BEFORE;
+  const isRealTime = (i: number) => cycle.at(i)!.key === undefined;
   const told = cycle.filter((_, i) => !(isRealTime(i) && isRealTime(i - 1)));
   const name = ({ index, node }: HistoryEntry) =>
     `operation ${index} (${node})`;
-  return told.map(({ from, label }) => `${name(from)}, ${label}`).join(" ") +
+  const text =
+    told.map(({ from, label }) => `${name(from)}, ${label}`).join(" ") +
     ` ${name(told[0]!.from)}`;
+  const keys = [...new Set(told.flatMap(({ key }) => key ?? []))].map(valueOf);
+  return problem("cycle", told.map(({ from }) => from), text, { keys });
 }

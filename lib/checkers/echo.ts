@@ -1,7 +1,7 @@
 /** The checker for echoes. */
 import { canonical } from "../util/canonical.ts";
 import { ErrorCode } from "../util/errors.ts";
-import { finding } from "./finding.ts";
+import { finding, problem } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /** Options of {@linkcode checkEcho}. */
@@ -38,13 +38,24 @@ export function checkEcho(
   const problems = [
     ...echoes
       .filter(({ value, result }) => canonical(value) !== canonical(result))
-      .map(({ index, value, result }) =>
-        `operation ${index}: ${canonical(value)} came back as ${
-          canonical(result)
-        }`
+      .map((echo) =>
+        problem(
+          "wrong-value",
+          [echo],
+          `operation ${echo.index}: ${canonical(echo.value)} came back as ${
+            canonical(echo.result)
+          }`,
+          { values: [echo.result, echo.value] },
+        )
       ),
-    ...refused.map(({ index, value, error }) =>
-      `operation ${index}: ${canonical(value)} was refused with error ${error}`
+    ...refused.map((echo) =>
+      problem(
+        "unavailable",
+        [echo],
+        `operation ${echo.index}: ${
+          canonical(echo.value)
+        } was refused with error ${echo.error}`,
+      )
     ),
   ];
   return finding("echo", problems, `${echoes.length} echoes`);

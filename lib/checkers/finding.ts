@@ -1,31 +1,70 @@
 /** Turns the problems that a checker found into findings. */
-import type { Finding } from "./history.ts";
+import type { Facts, FindingKind } from "./facts.ts";
+import type { Finding, HistoryEntry } from "./history.ts";
 
 /** The maximum number of problems that a check lists. */
 export const MAX_LISTED = 5;
 
+/** A finding without its check and outcome. */
+export interface Problem extends Facts {
+  text: string;
+}
+
+/** Creates a problem of some operations and their nodes. The first operation shows it. */
+export function problem(
+  kind: FindingKind,
+  entries: readonly HistoryEntry[],
+  text: string,
+  facts?: Facts,
+): Problem {
+  return {
+    text,
+    kind,
+    nodes: [...new Set(entries.map(({ node }) => node))],
+    operations: [...new Set(entries.map(({ index }) => index))],
+    ...facts,
+  };
+}
+
 /**
  * Returns a finding for each of the first problems, or one that the check passed.
  *
- * @param check The check's name.
- * @param problems Descriptions of the problems.
- * @param passed The text if there are none.
+ * @param passed The text if there are no problems.
  */
 export function finding(
   check: string,
-  problems: readonly string[],
+  problems: readonly Problem[],
   passed: string,
 ): Finding[] {
   if (problems.length === 0) return [{ check, outcome: "pass", text: passed }];
   const listed = problems.slice(0, MAX_LISTED);
-  const others = problems.length - listed.length;
-  const findings = listed.map((text): Finding => ({
+  const unlisted = problems.length - listed.length;
+  const rest = unlisted > 0 ? [{ text: `and ${unlisted} more`, unlisted }] : [];
+  return [...listed, ...rest].map((one) => ({
     check,
     outcome: "fail",
-    text,
+    ...one,
   }));
-  const text = `and ${others} more`;
-  return others > 0
-    ? [...findings, { check, outcome: "fail", text, unlisted: others }]
-    : findings;
+}
+
+/** Returns the finding of a check that could neither pass nor fail. */
+export function undecided(
+  check: string,
+  text: string,
+  kind: FindingKind = "unchecked",
+): Finding {
+  return { check, outcome: "unknown", text, kind };
+}
+
+/** Returns the values of canonical texts. Checkers compare those, but findings contain values. */
+export function valuesOf(...texts: readonly string[]): unknown[] {
+  return texts.map(valueOf);
+}
+
+/** Returns the value of one canonical text. */
+export function valueOf(text: string): unknown {
+  const number = Number(text);
+  const isRounded = /^-?\d+$/.test(text) && !Number.isSafeInteger(number);
+  if (isRounded) return BigInt(text);
+  return String(number) === text ? number : JSON.parse(text);
 }

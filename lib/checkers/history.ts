@@ -1,5 +1,6 @@
 /** The history of a run: the operations of its clients, and their results. */
 import type { SendBody } from "../node/node.ts";
+import type { Facts } from "./facts.ts";
 
 /** An operation of a workload. */
 export interface Operation {
@@ -34,6 +35,8 @@ export interface HistoryEntry extends Operation {
   result?: unknown;
   /** The error's code and text. */
   error?: string;
+  /** Set if the client timed out. "empty-handler" means that the node's handler had returned nothing. */
+  unanswered?: "timeout" | "empty-handler";
   /** The error's code. */
   code?: number;
   /** The other fields of the error reply, such as the leader to ask instead. */
@@ -49,13 +52,13 @@ export interface HistoryEntry extends Operation {
 }
 
 /** A result of a checker. */
-export interface Finding {
+export interface Finding extends Facts {
   /** The check's name. */
   check: string;
   /** "unknown" means that the checker reached a limit, or that there was nothing to check. */
   outcome: "pass" | "fail" | "unknown";
-  /** The description. */
+  /** The description, for people. Its wording may change. */
   text: string;
-  /** If this stands for problems that are not listed: their number. */
+  /** The number of further problems that this finding stands for. */
   unlisted?: number;
 }

@@ -1,6 +1,12 @@
 /** The checker for logs. */
 import { canonical } from "../util/canonical.ts";
-import { finding } from "./finding.ts";
+import {
+  finding,
+  type Problem,
+  problem,
+  undecided,
+  valuesOf,
+} from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /** The message at an offset, and the operation that returned it. */
@@ -38,7 +44,7 @@ type Messages = Record<string, [offset: number, msg: unknown][]>;
  *   - `committed`: the logs are `value`, and their offsets the result.
  */
 export function checkLogs(history: readonly HistoryEntry[]): Finding[] {
-  const problems: Record<string, string[]> = {
+  const problems: Record<string, Problem[]> = {
     "shape": [],
     "unrequested": [],
     "offsets": [],
@@ -54,7 +60,12 @@ export function checkLogs(history: readonly HistoryEntry[]): Finding[] {
     const isAnswer = hasShape(entry);
     if (!isAnswer) {
       problems["shape"]!.push(
-        `${operation(entry)} was answered by ${canonical(entry.result)}`,
+        problem(
+          "malformed-result",
+          [entry],
+          `${operation(entry)} was answered by ${canonical(entry.result)}`,
+          { values: [entry.result] },
+        ),
       );
     }
     return isAnswer;
@@ -67,14 +78,14 @@ export function checkLogs(history: readonly HistoryEntry[]): Finding[] {
   checkSkipped(polls, logs, problems["skipped"]!);
   const isDecided = checkLost(history, ok, problems["lost"]!);
   checkCommitted(ok, history, problems["committed"]!);
-  return Object.entries(problems).flatMap(([check, texts]) =>
-    check === "lost" && texts.length === 0 && !isDecided
-      ? [{
+  return Object.entries(problems).flatMap(([check, found]) =>
+    check === "lost" && found.length === 0 && !isDecided
+      ? undecided(
         check,
-        outcome: "unknown" as const,
-        text: "no node answered its final polls until there was nothing more",
-      }]
-      : finding(check, texts, `${ok.length} operations`)
+        "no node answered its final polls until there was nothing more",
+        "no-final-read",
+      )
+      : finding(check, found, `${ok.length} operations`)
   );
 }
 
@@ -149,7 +160,10 @@ function requestedKeys({ f, value }: HistoryEntry): string[] {
   return f === "poll" ? Object.keys(value as Offsets) : value as string[];
 }
 
-function checkRequested(ok: readonly HistoryEntry[], problems: string[]): void {
+function checkRequested(
+  ok: readonly HistoryEntry[],
+  problems: Problem[],
+): void {
   for (const entry of ok) {
     const { f, index, node, request, result } = entry;
     if (f !== "poll" && f !== "committed") continue;
@@ -160,7 +174,12 @@ function checkRequested(ok: readonly HistoryEntry[], problems: string[]): void {
     const type = request?.type ?? f;
     const keys = requested.map((key) => `"${key}"`).join(", ") || "none";
     problems.push(
-      `${node}'s reply to operation ${index}, ${type}, has key "${key}", but the requested keys are: ${keys}`,
+      problem(
+        "malformed-result",
+        [entry],
+        `${node}'s reply to operation ${index}, ${type}, has key "${key}", but the requested keys are: ${keys}`,
+        { keys: [key] },
+      ),
     );
   }
 }
@@ -183,7 +202,7 @@ function messageId(key: unknown, message: unknown): string {
 function logsOf(
   history: readonly HistoryEntry[],
   ok: readonly HistoryEntry[],
-  problems: Record<string, string[]>,
+  problems: Record<string, Problem[]>,
 ): Map<string, Map<number, Seen>> {
   const logs = new Map<string, Map<number, Seen>>();
   const places = new Map<string, Map<number, HistoryEntry>>();
@@ -206,9 +225,14 @@ function logsOf(
     if (seen === undefined) log.set(offset, { value, entry });
     else if (seen.value !== value) {
       problems["offsets"]!.push(
-        seen.entry.f === "send" && entry.f === "send"
-          ? `messages ${seen.value} and ${value} of key "${key}" both got offset ${offset}, in operations ${seen.entry.index} and ${entry.index}`
-          : `offset ${offset} of key "${key}" has ${seen.value} in operation ${seen.entry.index}, but ${value} in operation ${entry.index}`,
+        problem(
+          "disagreement",
+          [entry, seen.entry],
+          seen.entry.f === "send" && entry.f === "send"
+            ? `messages ${seen.value} and ${value} of key "${key}" both got offset ${offset}, in operations ${seen.entry.index} and ${entry.index}`
+            : `offset ${offset} of key "${key}" has ${seen.value} in operation ${seen.entry.index}, but ${value} in operation ${entry.index}`,
+          { keys: [key], values: valuesOf(value, seen.value) },
+        ),
       );
     }
     const message = messageId(key, msg);
@@ -219,7 +243,12 @@ function logsOf(
     known.set(offset, entry);
     if (before === undefined || known.size <= (sends.get(message) ?? 0)) return;
     problems["duplicates"]!.push(
-      `${value} of key "${key}" has offset ${other} in operation ${before.index}, but ${offset} in operation ${entry.index}`,
+      problem(
+        "duplicate",
+        [entry, before],
+        `${value} of key "${key}" has offset ${other} in operation ${before.index}, but ${offset} in operation ${entry.index}`,
+        { keys: [key], values: [msg] },
+      ),
     );
   };
   for (const entry of ok) {
@@ -237,7 +266,7 @@ function logsOf(
 function checkSent(
   polls: readonly HistoryEntry[],
   history: readonly HistoryEntry[],
-  problems: string[],
+  problems: Problem[],
 ): void {
   // Interventions may send a message more than once.
   const sends = groupBy(
@@ -254,10 +283,22 @@ function checkSent(
         const what = `${operation(poll)} has ${canonical(msg)} of key "${key}"`;
         if (sent.length === 0) {
           const when = before.length === 0 ? "" : " before";
-          problems.push(`${what}, which nobody sent${when}`);
+          problems.push(
+            problem(
+              "unsent-value",
+              [poll],
+              `${what}, which nobody sent${when}`,
+              { keys: [key], values: [msg] },
+            ),
+          );
         } else if (sent.every(({ status }) => status === "fail")) {
           problems.push(
-            `${what}, which operation ${sent[0]!.index} failed to send`,
+            problem(
+              "unsent-value",
+              [poll, sent[0]!],
+              `${what}, which operation ${sent[0]!.index} failed to send`,
+              { keys: [key], values: [msg] },
+            ),
           );
         }
       }
@@ -265,7 +306,7 @@ function checkSent(
   }
 }
 
-function checkOrder(ok: readonly HistoryEntry[], problems: string[]): void {
+function checkOrder(ok: readonly HistoryEntry[], problems: Problem[]): void {
   for (const entry of ok) {
     if (entry.f !== "poll") continue;
     for (const [key, pairs] of Object.entries(messagesOf(entry))) {
@@ -273,9 +314,14 @@ function checkOrder(ok: readonly HistoryEntry[], problems: string[]): void {
       for (const [offset] of pairs) {
         if (offset < least) {
           problems.push(
-            `${
-              operation(entry)
-            } has offset ${offset} of key "${key}" where it is to be ${least} or more`,
+            problem(
+              "wrong-order",
+              [entry],
+              `${
+                operation(entry)
+              } has offset ${offset} of key "${key}" where it is to be ${least} or more`,
+              { keys: [key], values: [offset] },
+            ),
           );
         }
         least = offset + 1;
@@ -286,9 +332,14 @@ function checkOrder(ok: readonly HistoryEntry[], problems: string[]): void {
   eachWithEarlier(sends, ({ key }) => canonical(key), (send, before) => {
     if ((send.result as number) > (before.result as number)) return false;
     problems.push(
-      `${
-        operation(send)
-      } got offset ${send.result} of key "${send.key}", after operation ${before.index} had got ${before.result} there`,
+      problem(
+        "wrong-order",
+        [send, before],
+        `${
+          operation(send)
+        } got offset ${send.result} of key "${send.key}", after operation ${before.index} had got ${before.result} there`,
+        { keys: [send.key], values: [send.result, before.result] },
+      ),
     );
     return true;
   });
@@ -319,7 +370,7 @@ function eachWithEarlier(
 function checkSkipped(
   polls: readonly HistoryEntry[],
   logs: ReadonlyMap<string, ReadonlyMap<number, Seen>>,
-  problems: string[],
+  problems: Problem[],
 ): void {
   for (const poll of polls) {
     for (const [key, pairs] of Object.entries(messagesOf(poll))) {
@@ -330,9 +381,14 @@ function checkSkipped(
       for (const [offset, { value, entry }] of logs.get(key) ?? []) {
         if (offset < from || offset > to || has.has(offset)) continue;
         problems.push(
-          `${
-            operation(poll)
-          } skips message ${value} of key "${key}", to which operation ${entry.index} gave offset ${offset}`,
+          problem(
+            "missing-values",
+            [poll, entry],
+            `${
+              operation(poll)
+            } skips message ${value} of key "${key}", to which operation ${entry.index} gave offset ${offset}`,
+            { keys: [key], values: valuesOf(value) },
+          ),
         );
         break;
       }
@@ -348,7 +404,7 @@ function checkSkipped(
 function checkLost(
   history: readonly HistoryEntry[],
   ok: readonly HistoryEntry[],
-  problems: string[],
+  problems: Problem[],
 ): boolean {
   const sends = groupBy(
     ok.filter(({ f, probe }) => f === "send" && !probe),
@@ -379,12 +435,18 @@ function checkLost(
           .flatMap((poll) => messagesOf(poll)[key] ?? [])
           .map(([offset]) => offset),
       );
-      for (const { value, result, index } of confirmed) {
+      for (const send of confirmed) {
+        const { value, result, index } = send;
         if ((result as number) < from || polled.has(result as number)) continue;
         problems.push(
-          `${node}'s final polls lack ${
-            canonical(value)
-          }, which operation ${index} sent to offset ${result} of key "${key}"`,
+          problem(
+            "missing-values",
+            [last, send],
+            `${node}'s final polls lack ${
+              canonical(value)
+            }, which operation ${index} sent to offset ${result} of key "${key}"`,
+            { keys: [key], values: [value] },
+          ),
         );
       }
     }
@@ -395,7 +457,7 @@ function checkLost(
 function checkCommitted(
   ok: readonly HistoryEntry[],
   history: readonly HistoryEntry[],
-  problems: string[],
+  problems: Problem[],
 ): void {
   /** The time of the first commit, by key and offset. */
   const committedAt = new Map<string, number>();
@@ -413,9 +475,14 @@ function checkCommitted(
       const tried = committedAt.get(`${offset} ${key}`) ?? Infinity;
       if (tried <= entry.completedAt) continue;
       problems.push(
-        `${
-          operation(entry)
-        } says ${offset} of key "${key}", which nobody committed`,
+        problem(
+          "unsent-value",
+          [entry],
+          `${
+            operation(entry)
+          } says ${offset} of key "${key}", which nobody committed`,
+          { keys: [key], values: [offset] },
+        ),
       );
     }
   }
@@ -426,7 +493,7 @@ function checkCommitted(
 /** Checks that a process never reports a lower offset than it has confirmed or reported before. */
 function checkCommittedBefore(
   ok: readonly HistoryEntry[],
-  problems: string[],
+  problems: Problem[],
 ): void {
   /** The offsets so far, by process and key. */
   const before = new Map<string, { offset: number; entry: HistoryEntry }[]>();
@@ -444,9 +511,14 @@ function checkCommittedBefore(
       );
       if (higher === undefined) continue;
       problems.push(
-        `${operation(entry)} says ${
-          last ?? "nothing"
-        } of key "${key}", after operation ${higher.entry.index} had it at ${higher.offset}`,
+        problem(
+          "stale-read",
+          [entry, higher.entry],
+          `${operation(entry)} says ${
+            last ?? "nothing"
+          } of key "${key}", after operation ${higher.entry.index} had it at ${higher.offset}`,
+          { keys: [key], values: [last ?? null, higher.offset] },
+        ),
       );
       break;
     }
@@ -461,7 +533,7 @@ function checkCommittedBefore(
 /** Checks that all nodes know all committed offsets at the end. */
 function checkFinallyCommitted(
   ok: readonly HistoryEntry[],
-  problems: string[],
+  problems: Problem[],
 ): void {
   const least = new Map<string, { offset: number; entry: HistoryEntry }>();
   const raise = (key: string, offset: number, entry: HistoryEntry) => {
@@ -485,11 +557,16 @@ function checkFinallyCommitted(
       const said = (final.result as Offsets)[key];
       if (offset === undefined || (said ?? -1) >= offset) continue;
       problems.push(
-        `${final.node}'s committed offset of key "${key}" is ${
-          said ?? "missing"
-        } at the end, but ${entry!.node} confirmed ${offset} in operation ${
-          entry!.index
-        }`,
+        problem(
+          "stale-read",
+          [final, entry!],
+          `${final.node}'s committed offset of key "${key}" is ${
+            said ?? "missing"
+          } at the end, but ${entry!.node} confirmed ${offset} in operation ${
+            entry!.index
+          }`,
+          { keys: [key], values: [said ?? null, offset] },
+        ),
       );
     }
   }

@@ -1,5 +1,6 @@
 /** The linearizability checker. */
 import { ErrorCode } from "../util/errors.ts";
+import { problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import { canonical } from "../util/canonical.ts";
 
@@ -354,13 +355,10 @@ export function checkRegisters(
   maxSteps = 1_000_000,
   options: RegistersOptions = {},
 ): Finding[] {
+  const check = "linearizable";
   const model = options.checkRefusals ? registerModel : lenientRegisterModel;
   if (history.length === 0) {
-    return [{
-      check: "linearizable",
-      outcome: "unknown",
-      text: "no operations",
-    }];
+    return [undecided(check, "no operations")];
   }
   const keys = new Map<string, HistoryEntry[]>();
   for (const entry of history) {
@@ -377,12 +375,61 @@ export function checkRegisters(
       model,
       maxSteps,
     );
+    const text = describe(outcome, key, entries.length, steps, stuckAt);
+    if (outcome === "pass") return { check, outcome, text };
+    const facts = { keys: [entries[0]!.key] };
+    if (outcome === "unknown") return { ...undecided(check, text), ...facts };
+    const conflict = conflictOf(stuckAt!, entries);
+    const values = conflict.map((one) =>
+      one === stuckAt ? requiredBy(one) : leftBy(one)
+    );
     return {
-      check: "linearizable",
+      check,
       outcome,
-      text: describe(outcome, key, entries.length, steps, stuckAt),
+      ...problem("not-linearizable", conflict, text, { ...facts, values }),
     };
   });
+}
+
+/** Returns the value that a read or `cas` must have found in its register. */
+function requiredBy({ f, value, result, code }: HistoryEntry): unknown {
+  if (code === ErrorCode.keyDoesNotExist) return null;
+  return (f === "cas" ? (value as unknown[])[0] : result) ?? null;
+}
+
+/** Returns the register's value after an operation that succeeded. */
+function leftBy({ f, value, result }: HistoryEntry): unknown {
+  return (f === "cas"
+    ? (value as unknown[])[1]
+    : f === "read"
+    ? result
+    : value) ?? null;
+}
+
+/**
+ * Returns up to three operations that show a conflict: the one that no order
+ * includes, the latest one that had left a contradictory value before, and the
+ * latest one that may have stored the value that the first requires.
+ */
+function conflictOf(
+  stuck: HistoryEntry,
+  entries: readonly HistoryEntry[],
+): HistoryEntry[] {
+  const required = canonical(requiredBy(stuck));
+  // This refusal claims that the register had any other value.
+  const isRefusal = stuck.code === ErrorCode.preconditionFailed;
+  const fits = (one: HistoryEntry) =>
+    (canonical(leftBy(one)) === required) !== isRefusal;
+  const sorted = entries.toSorted((a, b) => a.invokedAt - b.invokedAt);
+  const before = sorted.findLast((one) =>
+    one.status === "ok" && one.completedAt < stuck.invokedAt &&
+    leftBy(one) !== null && !fits(one)
+  );
+  const source = sorted.findLast((one) =>
+    one !== stuck && one.f !== "read" && one.status !== "fail" &&
+    one.invokedAt <= stuck.completedAt && fits(one)
+  );
+  return [stuck, before, source].filter((one) => one !== undefined);
 }
 
 function describe(

@@ -1,7 +1,7 @@
 /** The checker for transactions over lists. */
 import type { ListAppendOperation } from "../node/protocols.ts";
 import { canonical } from "../util/canonical.ts";
-import { finding } from "./finding.ts";
+import { finding, type Problem, problem, valuesOf } from "./finding.ts";
 import {
   type Anomaly,
   type ConsistencyModel,
@@ -111,11 +111,11 @@ export function checkListAppend(
   }
   const perhaps = all.filter(({ status }) => status === "info");
   dependencies.addOrders([...done, ...perhaps], prohibited);
-  for (const { check, text } of dependencies.cycles(prohibited)) {
-    problems[check]!.push(text);
+  for (const { check, cycle } of dependencies.cycles(prohibited)) {
+    problems[check]!.push(cycle);
   }
-  const findings = Object.entries(problems).flatMap(([check, texts]) =>
-    finding(check, texts, `${done.length} transactions`)
+  const findings = Object.entries(problems).flatMap(([check, found]) =>
+    finding(check, found, `${done.length} transactions`)
   );
   return [...findings, ...unchecked];
 }
@@ -191,7 +191,7 @@ interface Known {
 function checkInternal(
   entry: HistoryEntry,
   prohibited: ReadonlySet<Anomaly>,
-  problems: string[],
+  problems: Problem[],
 ): void {
   const operations = operationsOf(entry.result);
   const lists = new Map<string, Known>();
@@ -214,14 +214,28 @@ function checkInternal(
     if (!prohibited.has("non-repeatable-read")) {
       const missing = own.find((element) => !read.includes(element));
       if (missing !== undefined) {
-        problems.push(`${what}, to which it had appended ${missing} itself`);
+        problems.push(
+          problem(
+            "missing-values",
+            [entry],
+            `${what}, to which it had appended ${missing} itself`,
+            { keys: [key], values: valuesOf(missing) },
+          ),
+        );
       }
     } else {
       const expected = textOf(elements);
       const end = isAll ? read : read.slice(read.length - elements.length);
       if (textOf(end) !== expected) {
         const list = isAll ? expected : `a list that ends with ${expected}`;
-        problems.push(`${what}, where it had ${list} itself`);
+        problems.push(
+          problem(
+            "wrong-value",
+            [entry],
+            `${what}, where it had ${list} itself`,
+            { keys: [key], values: [value] },
+          ),
+        );
       }
     }
     const later = operations.slice(i).find(([f, key, value]) =>
@@ -230,7 +244,14 @@ function checkInternal(
     );
     if (later !== undefined && prohibited.has("G1c")) {
       problems.push(
-        `${what}, of which it appended ${canonical(later[2])} only after that`,
+        problem(
+          "unsent-value",
+          [entry],
+          `${what}, of which it appended ${
+            canonical(later[2])
+          } only after that`,
+          { keys: [key], values: [later[2]] },
+        ),
       );
     }
   }
@@ -246,24 +267,44 @@ function checkRead(
   const seen = new Set<string>();
   for (const element of elements) {
     if (seen.has(element)) {
-      problems["duplicates"]!.push(`${what}, with ${element} more than once`);
+      problems["duplicates"]!.push(
+        problem("duplicate", [by], `${what}, with ${element} more than once`, {
+          keys: valuesOf(name),
+          values: valuesOf(element),
+        }),
+      );
     }
     seen.add(element);
     const append = appends.get(element);
     if (append === undefined) {
       problems["unwritten"]!.push(
-        `${what}, of which nobody appended ${element}`,
+        problem(
+          "unsent-value",
+          [by],
+          `${what}, of which nobody appended ${element}`,
+          { keys: valuesOf(name), values: valuesOf(element) },
+        ),
       );
     } else if (append.by.status === "fail") {
       problems["G1a"]?.push(
-        `${what}, of which operation ${append.by.index} appended ${element}, and that failed`,
+        problem(
+          "dirty-read",
+          [by, append.by],
+          `${what}, of which operation ${append.by.index} appended ${element}, and that failed`,
+          { keys: valuesOf(name), values: valuesOf(element) },
+        ),
       );
     }
   }
   const last = appends.get(elements.at(-1) ?? "");
   if (last !== undefined && last.by !== by && !last.isLast) {
     problems["G1b"]?.push(
-      `${what}, to which operation ${last.by.index} appended more at once`,
+      problem(
+        "dirty-read",
+        [by, last.by],
+        `${what}, to which operation ${last.by.index} appended more at once`,
+        { keys: valuesOf(name), values: valuesOf(last.element) },
+      ),
     );
   }
 }
@@ -271,7 +312,7 @@ function checkRead(
 /** Returns a list's elements in order, or `undefined` if the reads disagree. */
 function orderOf(
   { name, appends, reads }: List,
-  problems: string[],
+  problems: Problem[],
 ): string[] | undefined {
   let longest = {
     by: undefined as HistoryEntry | undefined,
@@ -286,9 +327,17 @@ function orderOf(
   );
   for (const { by, elements } of others) {
     problems.push(
-      `${whatOf(by, elements)} of key ${name}, but ${
-        whatOf(longest.by!, order)
-      }`,
+      problem(
+        "disagreement",
+        [by, longest.by!],
+        `${whatOf(by, elements)} of key ${name}, but ${
+          whatOf(longest.by!, order)
+        }`,
+        {
+          keys: valuesOf(name),
+          values: valuesOf(textOf(elements), textOf(order)),
+        },
+      ),
     );
   }
   const places = new Map(order.map((element, i) => [element, i]));
@@ -303,9 +352,14 @@ function orderOf(
     }
     isOrdered = false;
     problems.push(
-      `${
-        whatOf(longest.by!, order)
-      } of key ${name}, to which operation ${by.index} appended ${before} before ${element}`,
+      problem(
+        "wrong-order",
+        [longest.by!, by],
+        `${
+          whatOf(longest.by!, order)
+        } of key ${name}, to which operation ${by.index} appended ${before} before ${element}`,
+        { keys: valuesOf(name), values: valuesOf(before, element) },
+      ),
     );
   }
   return isOrdered ? order : undefined;
@@ -326,7 +380,7 @@ function addDependencies(
     const writer = appendOf(last);
     if (writer !== undefined) {
       const label = `whose ${last} of key ${name} was read by`;
-      dependencies.add("wr", writer, by, label);
+      dependencies.add("wr", writer, by, label, name);
     }
   }
   const follows = (element: string, before: string | undefined) => {
@@ -336,11 +390,11 @@ function addDependencies(
     if (writer !== undefined) {
       const label =
         `after whose ${before} of key ${name} came the ${element} of`;
-      dependencies.add("ww", writer, by, label);
+      dependencies.add("ww", writer, by, label, name);
     }
     const label = `which read key ${name} without the ${element} of`;
     for (const reader of readers.get(before) ?? []) {
-      dependencies.add("rw", reader, by, label);
+      dependencies.add("rw", reader, by, label, name);
     }
   };
   for (const [i, element] of order.entries()) follows(element, order[i - 1]);

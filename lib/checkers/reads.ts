@@ -1,4 +1,5 @@
 /** Additions and reads in the histories of sets and counters. */
+import { undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /** Options of `checkSet` and `checkCounter`. */
@@ -73,7 +74,7 @@ export function readsOf(
  * @param check The check's name.
  */
 export function noFinalRead(check: string): Finding[] {
-  return [{ check, outcome: "unknown", text: "no final read was answered" }];
+  return [undecided(check, "no final read was answered", "no-final-read")];
 }
 
 /**

@@ -1,7 +1,14 @@
 /** The checker for sets. */
 import { canonical } from "../util/canonical.ts";
 import { plural } from "../util/plural.ts";
-import { finding, MAX_LISTED } from "./finding.ts";
+import {
+  finding,
+  MAX_LISTED,
+  type Problem,
+  problem,
+  valueOf,
+  valuesOf,
+} from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import { Incarnations } from "./incarnations.ts";
 import {
@@ -41,7 +48,7 @@ export function checkSet(
   if (options.inMemory) removeLost(added, adds, history);
   const ownOf = confirmedAdds(adds, options);
   const readBefore = previousReads(history, options);
-  const problems: string[] = [];
+  const problems: Problem[] = [];
   const shown = new ShownElementsByNode();
   /** By node: the completion of its last read, if all elements were sent before. */
   const soundAt = new Map<string, number>();
@@ -49,7 +56,12 @@ export function checkSet(
     const { result, final, node, completedAt } = read;
     if (!Array.isArray(result)) {
       problems.push(
-        `${name} returned ${canonical(result)}, which is not a list`,
+        problem(
+          "malformed-result",
+          [read],
+          `${name} returned ${canonical(result)}, which is not a list`,
+          { values: [result] },
+        ),
       );
       continue;
     }
@@ -58,7 +70,14 @@ export function checkSet(
       ? repeatedElement(result.map(canonical), times)
       : undefined;
     if (repeated !== undefined) {
-      problems.push(`${name} contains ${repeated} more than once`);
+      problems.push(
+        problem(
+          "duplicate",
+          [read],
+          `${name} contains ${repeated} more than once`,
+          { values: valuesOf(repeated) },
+        ),
+      );
     }
     const isUnsent = (element: string) =>
       !(triedAt.get(element)! <= completedAt);
@@ -75,26 +94,43 @@ export function checkSet(
           : refusal === undefined
           ? "which no client sent"
           : `which ${refusal.node} had refused with error ${refusal.error}`;
-        problems.push(`${name} contains ${element}, ${why}`);
+        problems.push(
+          problem(
+            "unsent-value",
+            [read],
+            `${name} contains ${element}, ${why}`,
+            { values: valuesOf(element) },
+          ),
+        );
       }
     } else soundAt.set(node, completedAt);
     const lost = final ? [...added].filter((one) => !set.has(one)) : [];
     if (lost.length > 0) {
       problems.push(
-        `${name} is missing ${lost.length} of ${
-          plural(added.size, "element")
-        }: ${lost.slice(0, MAX_LISTED).join(", ")}${
-          lost.length > MAX_LISTED ? ", …" : ""
-        }`,
+        problem(
+          "missing-values",
+          [read],
+          `${name} is missing ${lost.length} of ${
+            plural(added.size, "element")
+          }: ${lost.slice(0, MAX_LISTED).join(", ")}${
+            lost.length > MAX_LISTED ? ", …" : ""
+          }`,
+          { values: lost.map(valueOf) },
+        ),
       );
       continue;
     }
     const own = ownOf(read).find(({ value }) => !set.has(canonical(value)));
     if (own !== undefined) {
       problems.push(
-        `${name} is missing ${
-          canonical(own.value)
-        }, which ${node} had confirmed in operation ${own.index}`,
+        problem(
+          "stale-read",
+          [read, own],
+          `${name} is missing ${
+            canonical(own.value)
+          }, which ${node} had confirmed in operation ${own.index}`,
+          { values: [own.value] },
+        ),
       );
       continue;
     }
@@ -103,9 +139,14 @@ export function checkSet(
     const gone = had.map(canonical).find((one) => !set.has(one));
     if (gone !== undefined) {
       problems.push(
-        `${name} is missing ${gone}, which ${node} had returned in operation ${
-          before!.index
-        }`,
+        problem(
+          "stale-read",
+          [read, before!],
+          `${name} is missing ${gone}, which ${node} had returned in operation ${
+            before!.index
+          }`,
+          { values: valuesOf(gone) },
+        ),
       );
     }
   }
@@ -151,19 +192,22 @@ function repeatedElement(
   });
 }
 
-/** Describes how final reads differ from the first one. */
-function differences(finals: readonly HistoryEntry[]): string[] {
-  const [{ node: first, result: all }] = finals as [HistoryEntry];
-  return finals.flatMap(({ node, result }) =>
-    [[node, result, first, all], [first, all, node, result]].map((
-      [has, some, lacks, others],
-    ) => {
-      const element = difference(some, others);
-      return element === undefined
-        ? ""
-        : `${has}'s final read contains ${element}, but ${lacks}'s doesn't`;
-    })
-  ).filter(Boolean);
+/** Compares the final reads with the first one. The first operation of a problem lacks its value. */
+function differences(finals: readonly HistoryEntry[]): Problem[] {
+  const lack = (has: HistoryEntry, lacks: HistoryEntry) => {
+    const element = difference(has.result, lacks.result);
+    if (element === undefined) return [];
+    const text =
+      `${has.node}'s final read contains ${element}, but ${lacks.node}'s doesn't`;
+    return [
+      problem("disagreement", [lacks, has], text, {
+        values: valuesOf(element),
+      }),
+    ];
+  };
+  return finals.flatMap((
+    read,
+  ) => [...lack(read, finals[0]!), ...lack(finals[0]!, read)]);
 }
 
 /** Finds an element of the first set that the second one lacks. */

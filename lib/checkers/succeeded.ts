@@ -1,4 +1,5 @@
 /** The checker for successful operations. */
+import { problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /**
@@ -20,7 +21,7 @@ export function checkSucceeded(history: readonly HistoryEntry[]): Finding[] {
     entries.every(({ status }) => status !== "ok")
   );
   if (kinds.size === 0) {
-    return [{ check, outcome: "unknown", text: "nothing was asked" }];
+    return [undecided(check, "nothing was asked")];
   }
   if (none.length === 0) {
     const text = [...kinds].map(([f, entries]) => {
@@ -29,11 +30,16 @@ export function checkSucceeded(history: readonly HistoryEntry[]): Finding[] {
     }).join(", ");
     return [{ check, outcome: "pass", text }];
   }
-  return none.map(([f, entries]) => ({
-    check,
-    outcome: "unknown",
-    text: `none of ${entries.length} "${f}" succeeded: ${
-      entries.findLast(({ error }) => error !== undefined)?.error ?? "no reply"
-    }`,
-  }));
+  return none.map(([type, entries]) => {
+    const last = entries.findLast(({ error }) => error !== undefined) ??
+      entries[0]!;
+    const text = `none of ${entries.length} "${type}" succeeded: ${
+      last.error ?? "no reply"
+    }`;
+    return {
+      check,
+      outcome: "unknown",
+      ...problem("none-succeeded", [entries[0]!], text, { type }),
+    };
+  });
 }

@@ -1,7 +1,13 @@
 /** The checker for transactions over registers. */
 import type { RwRegisterOperation } from "../node/protocols.ts";
 import { canonical } from "../util/canonical.ts";
-import { finding } from "./finding.ts";
+import {
+  finding,
+  type Problem,
+  problem,
+  undecided,
+  valuesOf,
+} from "./finding.ts";
 import {
   type Anomaly,
   type ConsistencyModel,
@@ -129,20 +135,16 @@ export function checkTransactions(
     addOverwrittenReads(done, written, inTime, dependencies);
   }
   dependencies.addOrders(possible, prohibited);
-  for (const { check, text } of dependencies.cycles(prohibited)) {
-    problems[check]!.push(text);
+  for (const { check, cycle } of dependencies.cycles(prohibited)) {
+    problems[check]!.push(cycle);
   }
   if (comparesNodes) checkOwnWrites(done, versions, problems["own-writes"]!);
 
   const asksFinally = done.some(({ final }) => final);
-  const findings = Object.entries(problems).flatMap(([check, texts]) =>
+  const findings = Object.entries(problems).flatMap(([check, found]) =>
     check === "agreement" && !asksFinally
-      ? [{
-        check,
-        outcome: "unknown" as const,
-        text: "no final read was answered",
-      }]
-      : finding(check, texts, `${done.length} transactions`)
+      ? undecided(check, "no final read was answered", "no-final-read")
+      : finding(check, found, `${done.length} transactions`)
   );
   return [...findings, ...unchecked];
 }
@@ -195,12 +197,18 @@ function checkReads(
       canonical(value)
     } of key ${name}`;
     if (canonical(value) === canonical(expected?.value) && expected) continue;
+    const facts = { keys: [key], values: [value] };
     if (
       expected?.isOwn || (expected && prohibited.has("non-repeatable-read"))
     ) {
       const how = expected.isOwn ? "written" : "read";
       problems["internal"]!.push(
-        `${what}, after it had ${how} ${canonical(expected.value)} itself`,
+        problem(
+          "wrong-value",
+          [entry],
+          `${what}, after it had ${how} ${canonical(expected.value)} itself`,
+          facts,
+        ),
       );
       continue;
     }
@@ -208,16 +216,40 @@ function checkReads(
     const write = written.get(version(key, value));
     if (write === undefined || write.by.invokedAt > entry.completedAt) {
       const when = write === undefined ? "" : " before";
-      problems["unwritten"]!.push(`${what}, which nobody wrote${when}`);
+      problems["unwritten"]!.push(
+        problem(
+          "unsent-value",
+          [entry],
+          `${what}, which nobody wrote${when}`,
+          facts,
+        ),
+      );
     } else if (write.by === entry) {
-      problems["internal"]!.push(`${what}, which it wrote only after that`);
+      problems["internal"]!.push(
+        problem(
+          "unsent-value",
+          [entry],
+          `${what}, which it wrote only after that`,
+          facts,
+        ),
+      );
     } else if (write.by.status === "fail") {
       problems["G1a"]?.push(
-        `${what}, which operation ${write.by.index} wrote, and that failed`,
+        problem(
+          "dirty-read",
+          [entry, write.by],
+          `${what}, which operation ${write.by.index} wrote, and that failed`,
+          facts,
+        ),
       );
     } else if (!write.isLast) {
       problems["G1b"]?.push(
-        `${what}, which operation ${write.by.index} replaced itself`,
+        problem(
+          "dirty-read",
+          [entry, write.by],
+          `${what}, which operation ${write.by.index} replaced itself`,
+          facts,
+        ),
       );
     }
   }
@@ -242,21 +274,26 @@ function accesses(
 /** Returns the final value of each key, if all final reads agree on it. */
 function finalReads(
   done: readonly HistoryEntry[],
-  problems: string[],
+  problems: Problem[],
 ): Map<string, unknown> {
-  const values = new Map<string, { value: unknown; node: string }>();
+  const values = new Map<string, { value: unknown; entry: HistoryEntry }>();
   const differs = new Set<string>();
   for (const entry of done.filter(({ final }) => final)) {
     for (const [name, { read }] of accesses(entry)) {
       const first = values.get(name);
       if (first === undefined) {
-        values.set(name, { value: read, node: entry.node });
+        values.set(name, { value: read, entry });
       } else if (canonical(first.value) !== canonical(read)) {
         differs.add(name);
         problems.push(
-          `of key ${name}, ${first.node} finally reads ${
-            canonical(first.value)
-          }, but ${entry.node} ${canonical(read)}`,
+          problem(
+            "disagreement",
+            [entry, first.entry],
+            `of key ${name}, ${first.entry.node} finally reads ${
+              canonical(first.value)
+            }, but ${entry.node} ${canonical(read)}`,
+            { keys: valuesOf(name), values: [read, first.value] },
+          ),
         );
       }
     }
@@ -296,7 +333,7 @@ function versionOrders(
 function addSessions(
   done: readonly HistoryEntry[],
   versions: ReadonlyMap<string, Versions>,
-  problems: string[],
+  problems: Problem[],
 ): void {
   const sessions = new Map<string, { name: string; seen: Seen[] }>();
   for (const entry of done) {
@@ -326,7 +363,12 @@ function addSessions(
       if (!hadIt) continue;
       goesBack = true;
       problems.push(
-        `operation ${entry.index} read ${first} of key ${name} again, after ${entry.node} had ${before.last} in operation ${before.entry.index}`,
+        problem(
+          "stale-read",
+          [entry, before.entry],
+          `operation ${entry.index} read ${first} of key ${name} again, after ${entry.node} had ${before.last} in operation ${before.entry.index}`,
+          { keys: valuesOf(name), values: valuesOf(first, before.last) },
+        ),
       );
     }
     if (goesBack) continue;
@@ -387,7 +429,7 @@ function addWrites(
       if (before === undefined || after === undefined) continue;
       const label =
         `whose ${from} of key ${name} was overwritten by the ${to} of`;
-      dependencies.add(kind, before, after, label);
+      dependencies.add(kind, before, after, label, name);
     }
   }
 }
@@ -404,7 +446,7 @@ function addReads(
       const writer = written.get(`[${name},${canonical(read)}]`)?.by;
       if (writer === undefined) continue;
       const label = `whose ${canonical(read)} of key ${name} was read by`;
-      dependencies.add("wr", writer, entry, label);
+      dependencies.add("wr", writer, entry, label, name);
     }
   }
 }
@@ -433,7 +475,7 @@ function addOverwrittenReads(
       const label =
         `whose read ${from} of key ${name} was overwritten by the ${to} of`;
       for (const reader of readers.get(`[${name},${from}]`) ?? []) {
-        dependencies.add("rw", reader, writer, label);
+        dependencies.add("rw", reader, writer, label, name);
       }
     }
   }
@@ -443,7 +485,7 @@ function addOverwrittenReads(
 function checkOwnWrites(
   done: readonly HistoryEntry[],
   versions: ReadonlyMap<string, Versions>,
-  problems: string[],
+  problems: Problem[],
 ): void {
   const writes = new Map<string, { value: unknown; entry: HistoryEntry }[]>();
   const place = ({ node, incarnation }: HistoryEntry, name: string) =>
@@ -466,7 +508,12 @@ function checkOwnWrites(
         const [is, was] = [canonical(read), canonical(own.value)];
         if (is === was || !versions.get(name)!.reaches(is, was)) continue;
         problems.push(
-          `operation ${entry.index} read ${is} of key ${name}, after ${entry.node} had confirmed the later ${was} in operation ${own.entry.index}`,
+          problem(
+            "stale-read",
+            [entry, own.entry],
+            `operation ${entry.index} read ${is} of key ${name}, after ${entry.node} had confirmed the later ${was} in operation ${own.entry.index}`,
+            { keys: valuesOf(name), values: [read, own.value] },
+          ),
         );
         break;
       }

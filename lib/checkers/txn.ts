@@ -1,12 +1,13 @@
 /** The common part of the checkers for transactions over registers and lists. */
 import { canonical } from "../util/canonical.ts";
+import { type Problem, problem, valuesOf } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /** An operation of a transaction; the value of a requested read is `null`. */
 type TxnOperation = readonly [f: string, key: unknown, value: unknown];
 
 /** Problems by check. */
-export type Problems = Record<string, string[]>;
+export type Problems = Record<string, Problem[]>;
 
 /** The transactions of a history that can be checked. */
 export interface Transactions {
@@ -38,9 +39,14 @@ export function transactionsOf(
     const isAnswer = hasShape(entry, isRead);
     if (!isAnswer) {
       problems["shape"]!.push(
-        `operation ${entry.index}: ${canonical(entry.value)} was answered by ${
-          canonical(entry.result)
-        }`,
+        problem(
+          "malformed-result",
+          [entry],
+          `operation ${entry.index}: ${
+            canonical(entry.value)
+          } was answered by ${canonical(entry.result)}`,
+          { values: [entry.result] },
+        ),
       );
     }
     return isAnswer;
@@ -59,10 +65,10 @@ export function transactionsOf(
   return {
     all,
     done: all.filter((_, i) => isDone.has(history[i]!)),
-    unchecked: [...repeated.values()].map((text) => ({
+    unchecked: [...repeated.values()].map((one) => ({
       check: "unique-writes",
       outcome: "unknown",
-      text,
+      ...one,
     })),
   };
 }
@@ -83,12 +89,12 @@ function hasShape(
     });
 }
 
-/** Returns the keys to which a value was written more than once, with descriptions. */
+/** Returns the keys to which a value was written more than once. */
 function repeatedWrites(
   history: readonly HistoryEntry[],
-): ReadonlyMap<string, string> {
+): ReadonlyMap<string, Problem> {
   const writers = new Map<string, HistoryEntry>();
-  const repeated = new Map<string, string>();
+  const repeated = new Map<string, Problem>();
   for (const entry of history) {
     for (const [f, key, value] of entry.value as TxnOperation[]) {
       if (f === "r") continue;
@@ -104,7 +110,12 @@ function repeatedWrites(
         }`;
       repeated.set(
         name,
-        `key ${name} was not checked, as ${who}: write each value only once`,
+        problem(
+          "unchecked",
+          [entry, writer],
+          `key ${name} was not checked, as ${who}: write each value only once`,
+          { keys: [key], values: [value] },
+        ),
       );
     }
   }
@@ -117,8 +128,11 @@ function repeatedWrites(
  *
  * @param done The transactions with a valid reply.
  */
-export function lostUpdates(done: readonly HistoryEntry[]): string[] {
-  const updates = new Map<string, HistoryEntry[]>();
+export function lostUpdates(done: readonly HistoryEntry[]): Problem[] {
+  const updates = new Map<
+    string,
+    { name: string; value: string; entries: HistoryEntry[] }
+  >();
   for (const entry of done) {
     const reads = new Map<string, unknown>();
     const written = new Set<string>();
@@ -132,17 +146,26 @@ export function lostUpdates(done: readonly HistoryEntry[]): string[] {
       written.add(name);
       const read = reads.get(name);
       const isEmpty = Array.isArray(read) && read.length === 0;
-      const version = `${canonical(isEmpty ? null : read)} of key ${name}`;
-      const known = updates.get(version);
-      if (known) known.push(entry);
-      else updates.set(version, [entry]);
+      const before = canonical(isEmpty ? null : read);
+      const known = updates.get(`[${name},${before}]`);
+      if (known) known.entries.push(entry);
+      else {updates.set(`[${name},${before}]`, {
+          name,
+          value: before,
+          entries: [entry],
+        });}
     }
   }
-  return [...updates].filter(([, entries]) => entries.length > 1).map((
-    [version, entries],
+  return [...updates.values()].filter(({ entries }) => entries.length > 1).map((
+    { name, value, entries },
   ) =>
-    `operations ${
-      entries.map(({ index }) => index).join(" and ")
-    } each read ${version} and then overwrote it`
+    problem(
+      "lost-update",
+      entries.toReversed(),
+      `operations ${
+        entries.map(({ index }) => index).join(" and ")
+      } each read ${value} of key ${name} and then overwrote it`,
+      { keys: valuesOf(name), values: valuesOf(value) },
+    )
   );
 }

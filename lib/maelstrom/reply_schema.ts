@@ -1,5 +1,6 @@
 /** Checks replies against schemas, as strictly as Maelstrom does. */
 import { canonical } from "../util/canonical.ts";
+import type { Facts } from "../checkers/facts.ts";
 import type { Body } from "../rpc/message.ts";
 
 /**
@@ -77,13 +78,32 @@ export function malformed(body: Body, schema: ReplySchema): string | undefined {
   for (const [name, value] of Object.entries(body)) {
     if (Object.hasOwn(schema, name)) continue;
     problems.push(
-      Object.hasOwn(COMMON, name)
+      name === "msg_id" && value === null
+        ? "'msg_id' must be an integer or left out, got null"
+        : Object.hasOwn(COMMON, name)
         ? problemWith(value, COMMON[name]!, name)
         : `unknown field '${name}'`,
     );
   }
   return problems.filter((problem) => problem !== undefined).join("; ") ||
     undefined;
+}
+
+/** Returns the facts of a reply to a `type` of request, if it differs from its schema. */
+export function malformedReply(
+  body: Body,
+  type: string,
+  schemas: ReplySchemas | undefined,
+): Facts | undefined {
+  const schema = schemas?.[type];
+  const detail = schema && malformed(body, schema);
+  if (detail === undefined) return undefined;
+  const names = Object.keys(schema!);
+  const keys = names.filter((name) => !Object.hasOwn(body, name));
+  const values = names.filter((name) => !keys.includes(name)).map((name) =>
+    body[name]
+  );
+  return { kind: "malformed-reply", type, keys, values, detail };
 }
 
 /** The first problem in a value, with the path to it. */

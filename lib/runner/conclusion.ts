@@ -1,6 +1,7 @@
 /** The end of a test: the last requests, and the checks. */
 import type { RealTime } from "../process/real_time.ts";
 import { checkSucceeded } from "../checkers/succeeded.ts";
+import { problem } from "../checkers/finding.ts";
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import { isComplete, type Load } from "./load.ts";
 import type { MessageLog } from "./message_log.ts";
@@ -110,8 +111,7 @@ export function findHints(
 
 /** In Maelstrom, a test is invalid if no request of some type succeeded. */
 function asInMaelstrom(finding: Finding): Finding {
-  const isInvalid = finding.outcome === "unknown" &&
-    finding.text.startsWith("none of ");
+  const isInvalid = finding.kind === "none-succeeded";
   return isInvalid ? { ...finding, outcome: "fail" } : finding;
 }
 
@@ -134,7 +134,11 @@ function checkAvailability(
   const { index, error = "no reply" } = failed[0]!;
   const text =
     `${count}, but --availability ${limit}: operation ${index} got "${error}"`;
-  return { check, outcome: "fail", text };
+  return {
+    check,
+    outcome: "fail",
+    ...problem("unavailable", [failed[0]!], text),
+  };
 }
 
 /**

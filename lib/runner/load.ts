@@ -46,7 +46,7 @@ export interface LoadContext {
   /** Whether a node runs and has been set up. Otherwise it gets no requests. */
   isReady(node: string): boolean;
   /** A node broke the protocol. */
-  violated(check: string, text: string, node: string): void;
+  violated: ClientWorld["violated"];
 }
 
 /** Clients that send requests. Each waits for the reply before it sends the next one. */

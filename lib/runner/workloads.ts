@@ -2,6 +2,7 @@
 import { plural } from "../util/plural.ts";
 import type { Random } from "../util/random.ts";
 import { checkCounter } from "../checkers/counter.ts";
+import { problem } from "../checkers/finding.ts";
 import { checkSet } from "../checkers/set.ts";
 import type { ConsistencyModel } from "../checkers/consistency.ts";
 import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
@@ -74,7 +75,12 @@ function checkPolled(history: readonly HistoryEntry[]): Finding[] {
   const text = `no poll returned ${
     plural(unseen.length, "acknowledged message")
   }, for example ${first.value} of key "${first.key}": they are lost, or the last polls took more than 10 s`;
-  return [{ check: "unseen", outcome: "fail", text }];
+  const facts = { keys: [first.key], values: [first.value] };
+  return [{
+    check: "unseen",
+    outcome: "fail",
+    ...problem("missing-values", [first], text, facts),
+  }];
 }
 
 /** By key: the offsets and messages that a poll returned. */

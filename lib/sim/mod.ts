@@ -76,6 +76,7 @@ export type {
   Operation,
   OperationStatus,
 } from "../checkers/history.ts";
+export type { Facts, FindingKind } from "../checkers/facts.ts";
 export { type Invariant, INVARIANTS } from "../checkers/invariants.ts";
 export type {
   AskIntervention,

@@ -1,4 +1,5 @@
 /** The result of a simulation. */
+import type { Facts } from "../checkers/facts.ts";
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import type { SimulationMetrics } from "../checkers/metrics.ts";
 import type { SometimesCounts } from "../checkers/sometimes.ts";
@@ -8,7 +9,7 @@ import type { Fault } from "./trace/fault.ts";
 export type Outcome = "pass" | "fail" | "undecided";
 
 /** A failed check. */
-export interface Violation {
+export interface Violation extends Facts {
   /**
    * The name of the check: one of {@linkcode INVARIANTS}, a check of the workload
    * or your own, "set-up", "progress", "unfinished", "unhandled",

@@ -463,6 +463,8 @@ Deno.test("succeeded: undecided unless each kind of operation has succeeded", ()
     check: "succeeded",
     outcome: "unknown",
     text: 'none of 1 "read" succeeded: 11: not now',
+    ...{ kind: "none-succeeded", nodes: ["n1"], type: "read" },
+    operations: [failed.index],
   });
 });
 

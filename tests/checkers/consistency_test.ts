@@ -225,6 +225,11 @@ Deno.test("a key with the same value written twice is not checked", () => {
     findings.filter(({ outcome }) => outcome === "unknown"),
     [{
       check: "unique-writes",
+      kind: "unchecked",
+      nodes: ["n1", "n0"],
+      operations: [1, 0],
+      keys: ["x"],
+      values: [1],
       outcome: "unknown",
       text:
         'key "x" was not checked, as operations 0 and 1 both wrote 1: write each value only once',

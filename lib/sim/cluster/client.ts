@@ -1,7 +1,8 @@
 /** A client that sends one request at a time. */
 import { isDefinite } from "../../util/errors.ts";
 import type { Body, Message } from "../../rpc/message.ts";
-import { malformed } from "../../maelstrom/reply_schema.ts";
+import { malformedReply } from "../../maelstrom/reply_schema.ts";
+import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import type { Workload, WorkloadClient } from "../workloads/workload.ts";
 import { type HandledRequest, silenceOf } from "./observed_node.ts";
@@ -18,7 +19,7 @@ export interface ClientWorld extends Timeline {
   /** Called when an operation was sent, and when it has ended. */
   recorded(entry: HistoryEntry): void;
   /** Reports a node's reply that Maelstrom would not accept. */
-  violated(check: string, text: string, node: string): void;
+  violated(check: string, text: string, node: string, facts: Facts): void;
   /** Whether the network may deliver a reply twice. */
   readonly mayRepeat: boolean;
 }
@@ -80,6 +81,7 @@ export class Client {
   readonly timeoutEvent: () => void = () => {
     const entry = this.#current!;
     entry.error = `no reply${this.#silence ? `: ${this.#silence}` : ""}`;
+    entry.unanswered = this.#silence ? "empty-handler" : "timeout";
     this.#gaveUp = true;
     this.#end(entry, "info");
   };
@@ -193,7 +195,11 @@ export class Client {
       } ms, which is ${
         Math.ceil(tookMs - replyMs)
       } ms after the client's timeout: Maelstrom then ignores all further output of ${src}; send no reply later than ${replyMs} ms after the request`;
-    this.#world.violated("late-reply", text, src);
+    this.#world.violated("late-reply", text, src, {
+      kind: "overdue-reply",
+      operations: [asked.index],
+      type: asked.type,
+    });
   }
 
   /**
@@ -240,26 +246,39 @@ export class Client {
     asked.answer ??= body.msg_id;
     const isRepeated = this.#world.mayRepeat && asked.answer === body.msg_id;
     if (asked.answers++ === 0 || isRepeated) return;
-    const { index, node } = asked;
+    const { index, node, type } = asked;
     const text = `${node} replied to operation ${index} more than once`;
-    this.#world.violated("answered-once", text, node);
+    this.#world.violated("answered-once", text, node, {
+      kind: "repeated-reply",
+      operations: [index],
+      type,
+    });
   }
 
   /** Reports a reply that Maelstrom's clients would reject. */
   #problemWith({ node, index }: HistoryEntry, body: Body): string | undefined {
     const { type } = this.#asked.get(this.#msgId)!;
+    const operations = [index];
     if (body.type !== `${type}_ok`) {
       const text =
         `${node} replied to operation ${index}, "${type}", with "${body.type}" instead of "${type}_ok"`;
-      this.#world.violated("reply-type", text, node);
+      const detail = `'type' must be "${type}_ok", got "${body.type}"`;
+      this.#world.violated("reply-type", text, node, {
+        kind: "malformed-reply",
+        operations,
+        type,
+        detail,
+      });
       return text;
     }
-    const schema = this.#workload.replies?.[type];
-    const problem = schema && malformed(body, schema);
-    if (problem === undefined) return undefined;
+    const facts = malformedReply(body, type, this.#workload.replies);
+    if (facts === undefined) return undefined;
     const text =
-      `${node}'s reply to operation ${index}, "${type}", is malformed: ${problem}`;
-    this.#world.violated("malformed-reply", text, node);
+      `${node}'s reply to operation ${index}, "${type}", is malformed: ${facts.detail}`;
+    this.#world.violated("malformed-reply", text, node, {
+      ...facts,
+      operations,
+    });
     return text;
   }
 

@@ -1,6 +1,7 @@
 /** Checks that nodes make progress after the faults. */
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
+import type { Problem } from "../../checkers/finding.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import type { FaultWindow } from "../trace/fault.ts";
 
@@ -10,6 +11,14 @@ export interface RecoveryWorld {
   ask(node: string, operation: Operation): void;
   /** Calls a function after a delay in ms. */
   after(ms: number, fn: () => void): void;
+}
+
+/** A recovery period, and the nodes that stay out of reach in it. */
+export interface Outage extends FaultWindow {
+  /** The ids of these nodes. */
+  away: readonly string[];
+  /** The number of all nodes. */
+  count: number;
 }
 
 /** The pause after a failed operation, in ms. */
@@ -41,8 +50,7 @@ export class Recovery {
   readonly #nodes: readonly string[];
   readonly #probe: (node: string, round: number) => readonly Operation[];
   readonly #progress: Map<string, Progress> = new Map();
-  /** What the nodes had to cope with, for the descriptions of problems. */
-  #situation = "after the faults";
+  #outage: Outage | undefined;
   #over = false;
 
   /**
@@ -62,13 +70,9 @@ export class Recovery {
     this.#probe = probe;
   }
 
-  /**
-   * Sends the first operations.
-   *
-   * @param situation What the nodes have to cope with, such as {@linkcode outage}.
-   */
-  begin(situation?: string): void {
-    this.#situation = situation ?? this.#situation;
+  /** Sends the first operations. */
+  begin(outage: Outage): void {
+    if (outage.away.length > 0) this.#outage = outage;
     for (const node of this.#nodes) {
       this.#progress.set(node, {
         operations: this.#probe(node, 0),
@@ -100,17 +104,23 @@ export class Recovery {
     }
   }
 
-  /** Ends the period, and describes the problem of each node that made no progress. */
-  end(): { node: string; text: string }[] {
+  /** Ends the period, and returns the problem of each node that made no progress. */
+  end(): Problem[] {
     this.#over = true;
+    const outage = this.#outage;
     return this.#nodes.flatMap((node) => {
       const { operations, succeeded, tries, last } = this.#progress.get(node)!;
       if (succeeded >= operations.length) return [];
       return [{
-        node,
-        text: `${node} made no progress ${this.#situation}. It was sent ${
-          plural(tries, "request")
-        }; the last one${outcomeOf(last)}`,
+        kind: "no-progress",
+        nodes: [node, ...outage?.away ?? []],
+        operations: last ? [last.index] : [],
+        ...outage && { period: { fromMs: outage.at, untilMs: outage.until } },
+        text: `${node} made no progress ${
+          outage ? outageText(outage) : "after the faults"
+        }. It was sent ${plural(tries, "request")}; the last one${
+          outcomeOf(last)
+        }`,
       }];
     });
   }
@@ -124,19 +134,8 @@ export class Recovery {
   }
 }
 
-/**
- * Continues "made no progress" if some nodes are out of reach in the recovery period.
- *
- * @param away The ids of these nodes.
- * @param count The number of all nodes.
- * @param window The recovery period.
- */
-export function outage(
-  away: readonly string[],
-  count: number,
-  { at, until }: FaultWindow,
-): string | undefined {
-  if (away.length === 0) return undefined;
+/** Continues "made no progress". */
+function outageText({ away, count, at, until }: Outage): string {
   const named = away.length > MOST_NAMED
     ? [
       ...away.slice(0, MOST_NAMED - 1),
@@ -154,12 +153,12 @@ export function outage(
 /** Continues "the last one" with its outcome. */
 function outcomeOf(last: HistoryEntry | undefined): string {
   if (last === undefined) return " has no reply yet";
-  const { f, request, index, error } = last;
+  const { f, request, index, error, unanswered } = last;
   const operation = `${request?.type ?? f} (operation ${index})`;
   if (error === undefined) {
     return ` has no reply yet. ${operation} before it succeeded`;
   }
-  return error.startsWith("no reply")
+  return unanswered
     ? `, ${operation}, got ${error}`
     : `, ${operation}, failed: ${error}`;
 }

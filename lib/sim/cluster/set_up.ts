@@ -1,5 +1,6 @@
 /** Initializes the nodes before the clients start. */
 import { ErrorCode } from "../../util/errors.ts";
+import type { Facts } from "../../checkers/facts.ts";
 import type { Message } from "../../rpc/message.ts";
 import type { SendBody } from "../../node/node.ts";
 import { SET_UP_CLIENT } from "../../maelstrom/clients.ts";
@@ -18,7 +19,7 @@ export interface SetUpWorld {
   /** Called once all nodes have been initialized. */
   ready(): void;
   /** Called when a node has refused a request. */
-  failed(text: string, node: string, hint?: string): void;
+  failed(text: string, node: string, facts: Facts, hint?: string): void;
   /**
    * Calls `fn` after `us` µs, and returns a function that cancels the call.
    * Without it, each request is sent once after each start.
@@ -153,7 +154,8 @@ export class SetUp {
     const type = this.#asked(src);
     if (type === undefined) return;
     if (body.type === "error") {
-      const hint = body["code"] === ErrorCode.notSupported
+      const isUnsupported = body["code"] === ErrorCode.notSupported;
+      const hint = isUnsupported
         ? `. This workload's nodes must reply to it, even if they don't need it: node.on(${
           JSON.stringify(type)
         }, () => ({}))`
@@ -163,12 +165,16 @@ export class SetUp {
           body["code"]
         }: ${body["text"]}`,
         src,
+        { kind: isUnsupported ? "unsupported" : "no-set-up", type },
         hint,
       );
     }
     if (body.type !== `${type}_ok`) {
       const text = `${src} replied to "${type}" with "${body.type}"`;
-      return this.#world.failed(`${text} instead of "${type}_ok"`, src);
+      return this.#world.failed(`${text} instead of "${type}_ok"`, src, {
+        kind: "no-set-up",
+        type,
+      });
     }
     progress.answered = progress.isSetUp
       ? this.#requests.length

@@ -1,12 +1,13 @@
 /** The clients of a simulation, and the operations that they send. */
 import { Random } from "../../util/random.ts";
 import { CLIENT_TIMEOUT_MS } from "../../node/options.ts";
+import type { Problem } from "../../checkers/finding.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import { Client } from "../cluster/client.ts";
 import { type Envelope, seal } from "../cluster/envelope.ts";
 import { DEFAULT_LATENCY, type Network } from "../cluster/network.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
-import { outage, Recovery } from "../cluster/recovery.ts";
+import { Recovery } from "../cluster/recovery.ts";
 import type { FullSimulationOptions } from "../options.ts";
 import {
   usesClient,
@@ -191,7 +192,7 @@ export class Clients {
   }
 
   /** Ends the recovery period, and returns the nodes that made no progress. */
-  endRecovery(): { node: string; text: string }[] {
+  endRecovery(): Problem[] {
     return this.#recovery?.end() ?? [];
   }
 
@@ -216,7 +217,7 @@ export class Clients {
           return this.#nextIndex++;
         },
         incarnation,
-        violated: (check, text, node) => recorder.violated(check, text, node),
+        violated: (...violation) => recorder.violated(...violation),
         mayRepeat: true,
       },
       workload,
@@ -271,7 +272,7 @@ export class Clients {
     this.#recovery = recovery;
     // After the end of all earlier faults.
     timeline.at(window.at * 1000 + 1, () => {
-      recovery.begin(outage(this.#away(), nodeIds.length, window));
+      recovery.begin({ away: this.#away(), count: nodeIds.length, ...window });
     });
     timeline.at(window.until * 1000, () => recovery.end());
   }

@@ -1,6 +1,9 @@
 /** Delivers the messages between nodes, clients and services. */
 import { isSetUpClient } from "../../maelstrom/clients.ts";
-import { malformed, type ReplySchemas } from "../../maelstrom/reply_schema.ts";
+import {
+  malformedReply,
+  type ReplySchemas,
+} from "../../maelstrom/reply_schema.ts";
 import { type Service, STORED } from "../../maelstrom/services.ts";
 import type { Message } from "../../rpc/message.ts";
 import type { Random } from "../../util/random.ts";
@@ -194,11 +197,10 @@ export class Delivery {
   #checkSetUpReply({ src, body }: Message): void {
     const { recorder, replies } = this.#parts;
     const type = body.type.replace(/_ok$/, "");
-    const schema = type === body.type ? undefined : replies?.[type];
-    const problem = schema && malformed(body, schema);
-    if (problem === undefined) return;
-    const text = `${src}'s reply to "${type}" is malformed: ${problem}`;
-    recorder.violated("malformed-reply", text, src);
+    const facts = type !== body.type && malformedReply(body, type, replies);
+    if (!facts) return;
+    const text = `${src}'s reply to "${type}" is malformed: ${facts.detail}`;
+    recorder.violated("malformed-reply", text, src, facts);
   }
 
   #arrive(envelope: Envelope, mayGarble: boolean): void {
@@ -254,7 +256,10 @@ export class Delivery {
   #checkReceiver(src: string, dest: string): void {
     if (!this.#parts.processes.has(src) || dest === "nobody") return;
     const text = `${src} wrote to "${dest}", which does not exist`;
-    this.#parts.recorder.violated("addressed", text, src);
+    this.#parts.recorder.violated("addressed", text, src, {
+      kind: "unknown-receiver",
+      values: [dest],
+    });
   }
 
   #serve(service: Service, request: Message): void {

@@ -13,6 +13,7 @@ import {
   checkOptions,
   checkWorkload,
 } from "../check_options.ts";
+import type { Facts } from "../../checkers/facts.ts";
 import type { Finding, HistoryEntry } from "../../checkers/history.ts";
 import { latenciesOf, metricsOf } from "../../checkers/metrics.ts";
 import {
@@ -159,8 +160,8 @@ export class Engine {
       {
         request: (message) => this.#delivery.sendSetUp(seal(message)),
         ready: () => this.#start(),
-        failed: (text, node, hint = "") =>
-          this.#violated("set-up", text + hint, node),
+        failed: (text, node, facts, hint = "") =>
+          this.#violated("set-up", text + hint, node, facts),
         after: (us, fn) => this.timeline.schedule(this.timeline.us + us, fn),
         wasPaused: (node) => processes.get(node)!.wasPaused,
       },
@@ -503,8 +504,8 @@ export class Engine {
       ]++;
     }
     this.#findings = this.checkHistory();
-    for (const { check, outcome, text } of this.#findings) {
-      if (outcome === "fail") this.#violated(check, text);
+    for (const { check, outcome, text, ...facts } of this.#findings) {
+      if (outcome === "fail") this.#violated(check, text, undefined, facts);
     }
   }
 
@@ -573,7 +574,7 @@ export class Engine {
       const { id } = process;
       const missing = this.#setUp.missing(id);
       if (missing !== undefined) {
-        this.#violated("set-up", `${id} ${missing}`, id);
+        this.#violated("set-up", `${id} ${missing}`, id, { kind: "no-set-up" });
       }
       const unfinished = process.checkDrained();
       if (unfinished !== undefined) {
@@ -583,12 +584,12 @@ export class Engine {
     }
     this.#checks.atEnd();
     // Last, because it may follow from the others.
-    for (const { node, text } of this.clients.endRecovery()) {
-      this.#violated("progress", text, node);
+    for (const { text, ...facts } of this.clients.endRecovery()) {
+      this.#violated("progress", text, facts.nodes![0], facts);
     }
   }
 
-  #violated(check: string, text: string, node?: string): void {
-    this.recorder.violated(check, text, node);
+  #violated(check: string, text: string, node?: string, facts?: Facts): void {
+    this.recorder.violated(check, text, node, facts);
   }
 }

@@ -1,4 +1,5 @@
 /** Records the events and violations of a simulation. */
+import type { Facts } from "../../checkers/facts.ts";
 import type { Violation } from "../result.ts";
 import { Trace } from "../trace/trace.ts";
 import type { VirtualTimeline } from "./timeline.ts";
@@ -66,17 +67,19 @@ export class Recorder {
    * @param check The name of the failed check.
    * @param text The problem.
    * @param node The node that caused it, if it was a single one.
+   * @param facts The problem as data. The trace leaves it out.
    */
-  violated(check: string, text: string, node?: string): void {
+  violated(check: string, text: string, node?: string, facts?: Facts): void {
     const event = this.events;
     const fields = JSON.stringify({ check, text, node }).slice(1, -1);
     this.event("violation", fields);
     this.violations.push({
+      ...(node === undefined ? {} : { node, nodes: [node] }),
+      ...facts,
       check,
       text,
       event,
       atMs: this.#timeline.nowMs,
-      ...(node === undefined ? {} : { node }),
     });
   }
 

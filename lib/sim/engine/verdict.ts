@@ -9,6 +9,7 @@ import type { Workload } from "../workloads/workload.ts";
 const NOTHING_CHECKED: Finding = {
   check: "succeeded",
   outcome: "unknown",
+  kind: "unchecked",
   text:
     "nothing was checked except the invariants: add a 'workload' or 'checks'",
 };

@@ -124,6 +124,10 @@ export const callbacksWorkload: Workload = {
       ...wrong.map(({ index, node, result, final }) => ({
         check: "drained",
         outcome: "fail" as const,
+        kind: "wrong-value" as const,
+        nodes: [node],
+        operations: [index],
+        values: [result],
         text:
           `operation ${index}: ${node} reported ${result} pending callbacks${
             final ? " at the end" : ""

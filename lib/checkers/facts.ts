@@ -1,0 +1,78 @@
+/** The data of a problem. Programs read this, and people read its `text`. */
+
+/**
+ * The kind of a problem. Different checks may find the same kind.
+ *
+ * In the history:
+ * - `malformed-result`: a result has the wrong type, or a key that was not requested.
+ * - `wrong-value`: a result differs from the only correct one.
+ * - `wrong-sum`: a counter is wrong. `values` has the result, and the least and the greatest possible sum.
+ * - `missing-values`: a result lacks `values`, which clients had added.
+ * - `unsent-value`: a result has a value that no client had stored.
+ * - `duplicate`: a value, id or offset occurs twice.
+ * - `stale-read`: a node returned something older than it had confirmed or returned before.
+ * - `disagreement`: two results contradict each other.
+ * - `wrong-order`: offsets or elements are out of order.
+ * - `dirty-read`: a transaction read a value that was aborted or intermediate.
+ * - `lost-update`: transactions overwrote the same value after reading it.
+ * - `cycle`: `operations` depend on each other in a cycle.
+ * - `not-linearizable`: no order explains the operations on a key.
+ * - `unavailable`: requests failed that had to succeed.
+ * - `none-succeeded`: no request of a `type` succeeded.
+ * - `no-final-read`, `unchecked`: the check had nothing to decide on, or reached a limit.
+ *
+ * While the nodes run:
+ * - `no-progress`: a healthy node answered no probe. The other `nodes` were out of reach in the `period`.
+ * - `no-set-up`: a node did not answer `init`, or the workload's first request.
+ * - `unsupported`: a node has no handler for such a request.
+ * - `malformed-reply`: a reply has the wrong type or fields. `keys` has the missing fields.
+ * - `repeated-reply`, `overdue-reply`: a client got a second reply, or one after its timeout.
+ * - `unknown-receiver`: a node sent a message to the id in `values`, which doesn't exist.
+ * - `invalid-output`: a program printed the line in `values`, which Maelstrom rejects.
+ */
+export type FindingKind =
+  | "malformed-result"
+  | "wrong-value"
+  | "wrong-sum"
+  | "missing-values"
+  | "unsent-value"
+  | "duplicate"
+  | "stale-read"
+  | "disagreement"
+  | "wrong-order"
+  | "dirty-read"
+  | "lost-update"
+  | "cycle"
+  | "not-linearizable"
+  | "unavailable"
+  | "none-succeeded"
+  | "no-final-read"
+  | "unchecked"
+  | "no-progress"
+  | "no-set-up"
+  | "unsupported"
+  | "malformed-reply"
+  | "repeated-reply"
+  | "overdue-reply"
+  | "unknown-receiver"
+  | "invalid-output";
+
+/** The kind of a problem, and the things that it concerns. Your own checkers may leave out any of them. */
+export interface Facts {
+  /** The kind of the problem. */
+  kind?: FindingKind;
+  /** The nodes' ids. The first node shows the problem. */
+  nodes?: readonly string[];
+  /** The `index` of each operation. The first one shows the problem, and contradicts the others. */
+  operations?: readonly number[];
+  /** The keys of registers, lists or logs. */
+  keys?: readonly unknown[];
+  /** The wrong, missing or contradictory values. */
+  values?: readonly unknown[];
+  /** The `type` of the request. */
+  type?: string;
+  /** The time in which the problem lasted, in ms. */
+  period?: { fromMs: number; untilMs: number };
+  /** For display: the defect of a reply, without its node and operation. */
+  detail?: string;
+}
