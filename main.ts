@@ -1,5 +1,6 @@
 /** The program `gyre` on Deno: a node on stdin and stdout, or one of the commands. */
 import config from "./deno.json" with { type: "json" };
+import type { Self } from "./lib/commands/commands.ts";
 import { dispatch } from "./lib/commands/dispatcher.ts";
 
 /** A node needs no permissions, except for the files of `--journal`. */
@@ -11,13 +12,17 @@ function dropPermissions(): void {
   }
 }
 
+function self(): Self {
+  const file = Deno.execPath();
+  if (Deno.build.standalone) return { name: "gyre", file, args: [] };
+  const args = ["run", "-A", import.meta.filename!];
+  return { name: `deno run -A ${JSON.stringify(args[2])}`, file, args };
+}
+
 const code = await dispatch(Deno.args, {
   version: config.version,
   main: import.meta.url,
-  self: () => ({
-    file: Deno.execPath(),
-    args: Deno.build.standalone ? [] : ["run", "-A", import.meta.filename!],
-  }),
+  self,
   async beforeNode() {
     // Imported here, so that the commands work in a checkout without `deno task setup`.
     const { TextLineStream } = await import("@std/streams/text-line-stream");

@@ -5,7 +5,7 @@ import { markdownTable } from "npm:markdown-table@3.1.0";
 import { Simulation } from "../lib/sim/mod.ts";
 import { Task } from "./options.ts";
 import { RAFT_FAULTS } from "./raft_faults.ts";
-import { plan } from "./sim/plan.ts";
+import { plan } from "../lib/commands/sim/plan.ts";
 
 /** How many seeds are simulated with a fault, at most. */
 const SEEDS = 2000;

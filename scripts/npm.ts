@@ -74,6 +74,9 @@ function writeSources(dir: string): void {
   for (const name of Object.keys(COMMANDS)) {
     exports[`./commands/${name}`] = `./lib/commands/${name}.ts`;
   }
+  for (const name of ["worker", "cli"]) {
+    exports[`./commands/sim/${name}`] = `./lib/commands/sim/${name}.ts`;
+  }
   for (const [name, path] of Object.entries(manifest.exports)) {
     const source = config.exports[name as keyof typeof config.exports];
     const module = `./${basename(path, ".js")}.ts`;

@@ -10,7 +10,7 @@ import type { ReplicaOptions } from "../lib/raft/replica.ts";
 import { Task } from "./options.ts";
 import { describe, KINDS, roles } from "./runs/raft.ts";
 import { replica } from "../lib/sim/scenarios/replicas.ts";
-import { plan, runPlanned } from "./sim/plan.ts";
+import { plan, runPlanned } from "../lib/commands/sim/plan.ts";
 
 const HELP = `
 Draws the runs in docs/workloads.md and docs/raft.md anew.

@@ -52,10 +52,16 @@ const PACKAGES: Record<string, string[]> = {
   ],
   "./sim": [],
   "./sim/cli": [
-    "cli-progress",
-    "node:async_hooks",
+    "node:console",
+    "node:fs",
+    "node:os",
+    "node:path",
     "node:process",
+    "node:stream",
+    "node:url",
     "node:util",
+    "node:worker_threads",
+    "sucrase",
   ],
   "./stdio": [
     "node:fs",

@@ -96,7 +96,11 @@ async function runNow(script: URL, args: string[]): Promise<Outcome> {
   };
   const restore = [
     replace(console, { log: print("stdout"), error: print("stderr") }),
-    replace(process, { stderr }),
+    replace(process, {
+      stderr,
+      exit,
+      argv: ["deno", script.pathname, ...args],
+    }),
     replace(Deno, { args, exit }),
     replace(globalThis, { Worker: ReusedWorker }),
   ];

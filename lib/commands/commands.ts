@@ -6,12 +6,15 @@
 /** The description of each command, by name. */
 export const COMMANDS = {
   test: "tests nodes in any language with Maelstrom's exercises",
+  sim: "simulates clusters with faults, seed by seed",
   up: "runs a cluster over NATS, on one or several machines",
   ask: "sends a request to a node of gyre up",
 } as const;
 
 /** The running program: the binary, the npm package's command, or `main.ts`. */
 export interface Self {
+  /** The program as the user types it, such as "npx gyre". */
+  name: string;
   /** The executable that starts it again. */
   file: string;
   /** The executable's arguments before a command or a workload. */

@@ -8,3 +8,8 @@
 export function inQuotes(text: string): string {
   return `'${text.replaceAll("'", `'"'"'`)}'`;
 }
+
+/** Quotes an argument for a shell if necessary. */
+export function quoted(text: string): string {
+  return /^[\w.,:/-]+$/.test(text) ? text : inQuotes(text);
+}

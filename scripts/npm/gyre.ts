@@ -7,6 +7,10 @@ import { dispatch } from "../../lib/commands/dispatcher.ts";
 const code: number = await dispatch(process.argv.slice(2), {
   version: config.version,
   main: import.meta.url,
-  self: () => ({ file: process.execPath, args: [process.argv[1]!] }),
+  self: () => ({
+    name: "npx gyre",
+    file: process.execPath,
+    args: [process.argv[1]!],
+  }),
 });
 process.exit(code);

@@ -14,7 +14,12 @@ const LOCKS = /^```ts\n(\/\/ locks\.ts\n.*?)^```$/ms.exec(docs)![1]!;
 function sim(name: string, text: string, ...args: string[]) {
   const file = `${directory}/${name}.ts`;
   Deno.writeTextFileSync(file, text);
-  return runScript(new URL("scripts/sim.ts", root), "--node", file, ...args);
+  return runScript(
+    new URL("lib/commands/sim/cli.ts", root),
+    "--node",
+    file,
+    ...args,
+  );
 }
 
 Deno.test("custom workload: the documented lock service passes with --seeds and --twice", async () => {
@@ -103,7 +108,7 @@ Deno.test("custom workload: an incomplete workload is refused, and --workload ha
   assertEquals([incomplete.code, none.code, other.code], [2, 2, 1]);
   assertStringIncludes(
     incomplete.stderr,
-    "its export 'workload': 'workload.check' must be a function",
+    "Invalid 'workload' export: 'workload.check' must be a function",
   );
   assertStringIncludes(
     none.stderr,

@@ -4,7 +4,7 @@ import { diagram } from "../../lib/sim/mod.ts";
 import { outcome } from "../command.ts";
 import { runScript } from "../script.ts";
 
-const script = new URL("../../scripts/sim.ts", import.meta.url);
+const script = new URL("../../lib/commands/sim/cli.ts", import.meta.url);
 const directory = Deno.makeTempDirSync();
 globalThis.addEventListener("unload", () => {
   Deno.removeSync(directory, { recursive: true });
@@ -214,7 +214,7 @@ Deno.test("sim: a node that reads stdin or exits the process is refused", async 
       // A node that is served may log the same before its worker is ended.
       const said = stderr.replace(/^node error: .*\n/m, "");
       assert(
-        /^sim: --node: .* (reads stdin|calls Deno.exit\(0\)), which is impossible in a simulation: start the node under 'if \(import.meta.main\) { … }'\n$/
+        /^gyre sim: --node: .* (reads stdin|calls Deno.exit\(0\)), which is impossible in a simulation: start the node under 'if \(import.meta.main\) { … }'\n$/
           .test(said),
         stderr,
       );
@@ -224,7 +224,7 @@ Deno.test("sim: a node that reads stdin or exits the process is refused", async 
     "export const setUp = (node: any) => node.on('echo', Deno.exit);";
   const { code, stderr } = await simFile("late", late, "--seeds", "2");
   assertEquals(code, 1);
-  assert(/^sim: seed \d: the node calls Deno.exit\(/.test(stderr), stderr);
+  assert(/^gyre sim: seed \d: the node calls Deno.exit\(/.test(stderr), stderr);
 });
 
 Deno.test("sim: the report of a failed run names ids read too early and requests without a reply", async () => {
@@ -267,13 +267,15 @@ Deno.test("sim: an error in the module of --node is printed with its file and li
     loading.stderr,
   );
   assert(
-    /^sim: --node: .*\/parsing.ts: SyntaxError: Unexpected token /
+    /^gyre sim: --node: .*\/parsing.ts: SyntaxError: Unexpected token /
       .test(parsing.stderr),
     parsing.stderr,
   );
   assertStringIncludes(parsing.stderr, "/parsing.ts:2:3\n");
   assert(
-    /^sim: TypeError: .*\n +at f .*\/setting up.ts:2:/.test(settingUp.stderr),
+    /^gyre sim: TypeError: .*\n +at f .*\/setting up.ts:2:/.test(
+      settingUp.stderr,
+    ),
     settingUp.stderr,
   );
   assertEquals([settingUp.code, handling.code], [1, 1]);
@@ -524,9 +526,9 @@ Deno.test("sim: an invalid option prints one line that names it and exits with 2
     ],
     [["--nodes", "0"], "--nodes must be a whole number from 1 to 100, not '0'"],
     [["--ops", "x"], "--ops must be"],
-    [["--faults", "loss,fire"], "--faults can't be 'fire'"],
+    [["--faults", "loss,fire"], "not 'fire'"],
     [["--workload", "brodcast"], "'brodcast': did you mean broadcast?"],
-    [["--bytes", "maybe"], "--bytes must be yes or no, not 'maybe'"],
+    [["--bytes", "maybe"], "--bytes must be one of yes, no, not 'maybe'"],
     [["--only-ops", "1,-2"], "--only-ops must be like 1,4-7 or none, not '-2'"],
     [["--stall-seconds", "0"], "--stall-seconds must be a number from 0.1"],
     [["--minutes", "0"], "--minutes must be a number from 0.01"],
@@ -538,11 +540,11 @@ Deno.test("sim: an invalid option prints one line that names it and exits with 2
     [["--from", "5"], "--from needs --diagram FILE"],
     [
       ["--seed", "1", "--trace", `${directory}/none/x`],
-      `--trace can't be written to '${directory}/none/x': No such file`,
+      `--trace can't be written to '${directory}/none/x': ENOENT`,
     ],
     [
       ["--seed", "1", "--diagram", directory],
-      `--diagram can't be written to '${directory}': Is a directory`,
+      `--diagram can't be written to '${directory}': EISDIR`,
     ],
     [["--only-nodes", "n0"], "--only-nodes needs --diagram FILE"],
     [
@@ -590,7 +592,7 @@ Deno.test("sim: an invalid option prints one line that names it and exits with 2
 Deno.test("sim: --help prints the usage", async () => {
   const { code, stdout } = await sim("--help");
   assertEquals(code, 0);
-  assertStringIncludes(stdout, "Usage: deno task sim [options]");
+  assertStringIncludes(stdout, "Usage: gyre sim [options]");
 });
 
 Deno.test("sim: --replay repeats a failing run from its link, with the same hash", async () => {

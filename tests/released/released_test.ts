@@ -133,7 +133,13 @@ Deno.test("released options of gyre are accepted", async () => {
 Deno.test("released options of deno task sim are accepted", async () => {
   const directory = Deno.makeTempDirSync({ prefix: "gyre-released-" });
   const { code, stdout, stderr } = await outcome([
-    ...[Deno.execPath(), "run", "--quiet", "-A", "scripts/sim.ts"] as const,
+    ...[
+      Deno.execPath(),
+      "run",
+      "--quiet",
+      "-A",
+      "lib/commands/sim/cli.ts",
+    ] as const,
     ...["--node", "tests/released/counter.ts", "--seed", "42", "--twice"],
     ...["--nodes", "3", "--needs", "2", "--ops", "60", "--topology", "grid"],
     ...["--workload", "pn-counter", "--faults", "loss,slow", "--bytes", "no"],

@@ -1,5 +1,5 @@
 /** Tests that all tasks exist and have a `--help`. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
 import { outcome } from "../command.ts";
 import { root } from "../process.ts";
@@ -31,7 +31,7 @@ Deno.test("every task prints its usage with --help", async () => {
         { cwd: root },
       );
       assertEquals(code, 0, `${name}: ${stderr}`);
-      assertStringIncludes(stdout, `deno task ${name}`);
+      assert(RegExp(`(deno task|gyre) ${name}`).test(stdout), stdout);
     }
   }));
 });

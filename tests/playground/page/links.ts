@@ -195,7 +195,7 @@ inPage(
       "--allow-env",
       "--allow-read",
       "--allow-write",
-      "scripts/sim.ts",
+      "lib/commands/sim/cli.ts",
       "--replay",
       playground.page.url(),
     ], { cwd: root });

@@ -1,9 +1,7 @@
-// deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only this task downloads it
-/** Formats the output of `deno task sim`. */
-import process from "node:process";
-import { SingleBar } from "npm:cli-progress@3.12.0";
-import { plural } from "../../lib/util/plural.ts";
-import { LOG_LEVELS, type LogLevel } from "../../lib/mod.ts";
+/** Formats the output of `gyre sim`. */
+import { quoted } from "../../util/shell.ts";
+import { plural } from "../../util/plural.ts";
+import { LOG_LEVELS, type LogLevel } from "../../node/options.ts";
 import {
   describeFault,
   type Fault,
@@ -17,11 +15,12 @@ import {
   SOMETIMES,
   type Sometimes,
   type Violation,
-} from "../../lib/sim/mod.ts";
-import { summarize } from "../../lib/checkers/metrics.ts";
-import { byImportance } from "../../lib/sim/shrink.ts";
+} from "../../sim/mod.ts";
+import { summarize } from "../../checkers/metrics.ts";
+import { byImportance } from "../../sim/shrink.ts";
 import { framesOf } from "./load.ts";
 import type { Choices, SeedResult } from "./plan.ts";
+import { StatusLine } from "./status_line.ts";
 
 const COLUMNS = [
   "seeds",
@@ -187,13 +186,13 @@ function table(lines: readonly (readonly string[])[]): string {
 
 /** Returns the command that repeats a run. */
 export function command(choices: Choices): string {
-  const { replay } = choices;
-  if (replay !== undefined) return `deno task sim --replay '${replay}'`;
+  const { program = "gyre sim", replay } = choices;
+  if (replay !== undefined) return `${program} --replay ${quoted(replay)}`;
   const { seed, workload, node, nodes, operations, faults, bytes } = choices;
   const options: [string, string | number | undefined][] = [
     ["seed", seed],
     ["workload", workload],
-    ["node", node],
+    ["node", node && quoted(node)],
     ["nodes", nodes],
     ["needs", choices.needs],
     ["ops", operations],
@@ -203,7 +202,7 @@ export function command(choices: Choices): string {
     ["only-faults", list(choices.onlyFaults)],
     ["only-ops", list(choices.onlyOperations)],
   ];
-  return "deno task sim" +
+  return program +
     options.filter(([, value]) => value !== undefined)
       .map(([name, value]) => ` --${name} ${value}`).join("") +
     (choices.twice ? " --twice" : "");
@@ -254,36 +253,24 @@ export function problemsText(
 
 /** Shows the progress of the search for a smaller failing run, on stderr. */
 export class ShrinkProgress {
-  readonly #bar: SingleBar;
+  readonly #status: StatusLine = new StatusLine(SHRINK_LINE_MS);
+  readonly #title: string;
   readonly #startedAt: number = performance.now();
 
-  /**
-   * @param check The failing check.
-   * @param seconds The time limit.
-   */
-  constructor(check: string, seconds: number) {
-    this.#bar = new SingleBar({
-      format:
-        `Looking for a smaller run that fails at ${check}, for at most ${seconds} s: {value} s, {left}`,
-      stream: process.stderr,
-      clearOnComplete: true,
-      noTTYOutput: true,
-      notTTYSchedule: SHRINK_LINE_MS,
-    });
-    this.#bar.start(seconds, 0, { left: "0 runs" });
+  constructor(failingCheck: string, maxSeconds: number) {
+    this.#title =
+      `Looking for a smaller run that fails at ${failingCheck}, for at most ${maxSeconds} s`;
+    this.#status.show(this.#title);
   }
 
-  /**
-   * @param runs The number of simulations so far.
-   * @param left Describes the smallest failing run so far.
-   */
+  /** @param left Describes the smallest failing run so far. */
   show(runs: number, left: string): void {
-    const seconds = (performance.now() - this.#startedAt) / 1000;
-    this.#bar.update(Math.round(seconds), { left: `${runs} runs, ${left}` });
+    const seconds = Math.round((performance.now() - this.#startedAt) / 1000);
+    this.#status.show(`${this.#title}: ${seconds} s, ${runs} runs, ${left}`);
   }
 
   end(): void {
-    this.#bar.stop();
+    this.#status.end();
   }
 }
 

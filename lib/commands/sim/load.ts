@@ -1,6 +1,9 @@
 /** Loads a user's module for `--node`. */
+import process from "node:process";
+import { pathToFileURL } from "node:url";
+import { LIB } from "../../util/installation.ts";
 import { stripVTControlCharacters } from "node:util";
-import type { SimulationOptions } from "../../lib/sim/mod.ts";
+import type { SimulationOptions } from "../../sim/mod.ts";
 
 /** The exports of a node's module. */
 export interface NodeModule {
@@ -11,15 +14,19 @@ export interface NodeModule {
   crashes: SimulationOptions["crashes"];
 }
 
+/** Returns the URL for the value of `--node`, which is a path or a URL. */
+export function urlOf(node: string): string {
+  return /^[a-z]{2,}:/.test(node) ? node : pathToFileURL(node).href;
+}
+
 /**
  * Loads a module that exports a set-up function for nodes, as `setUp` or as the
  * default export.
  *
- * @param node The module's path or URL.
  * @throws {Error} The module can't be loaded, or has no such function.
  */
-export async function load(node: string): Promise<NodeModule> {
-  const module = await import(new URL(node, `file://${Deno.cwd()}/`).href);
+export async function load(url: string): Promise<NodeModule> {
+  const module = await import(url);
   const setUp = module.setUp ?? module.default;
   const { workload, crashes } = module;
   if (typeof setUp === "function") return { setUp, workload, crashes };
@@ -40,10 +47,17 @@ export function forbidProcess(refused: (why: string) => never): void {
       `${tried}, which is impossible in a simulation: start the node under 'if (import.meta.main) { … }'`,
     );
   const reads = () => refuse("reads stdin");
-  Object.assign(Deno, {
-    exit: (code = 0) => refuse(`calls Deno.exit(${code})`),
+  const exit = (owner: string) => ({
+    exit: (code = 0) => refuse(`calls ${owner}.exit(${code})`),
   });
-  Object.defineProperties(Deno.stdin, {
+  const { Deno: deno } = globalThis as { Deno?: { stdin: object } };
+  if (deno === undefined) {
+    Object.assign(process, exit("process"));
+    Object.defineProperty(process, "stdin", { get: reads });
+    return;
+  }
+  Object.assign(deno, exit("Deno"));
+  Object.defineProperties(deno.stdin, {
     read: { value: reads },
     readable: { get: reads },
   });
@@ -72,6 +86,5 @@ const UNPARSED = /^TypeError: The module's source code could not be parsed: /;
 const NO_NAME =
   /^Error: |^TypeError: (?=SyntaxError: |Module not found|Import )/;
 const FRAME = /^\s+at /;
-const gyre = new URL("../../", import.meta.url).href;
 /** Parts of the names of modules that are not the user's. */
-const NOT_THEIRS = ["ext:", "node:", `${gyre}lib/`, `${gyre}scripts/sim`];
+const NOT_THEIRS = ["ext:", "node:", LIB];

@@ -13,24 +13,18 @@ import {
   TOPOLOGY_SHAPES,
   type TopologyShape,
   type Violation,
-} from "../../lib/sim/mod.ts";
-import { latenciesOf } from "../../lib/checkers/metrics.ts";
-import { workloadOf } from "../../lib/sim/workloads/workload.ts";
-import { byImportance } from "../../lib/sim/shrink.ts";
-import {
-  optionsOf,
-  withFewerKinds,
-} from "../../lib/sim/scenarios/linked_run.ts";
-import {
-  REPLICATED,
-  seededReplicas,
-} from "../../lib/sim/scenarios/replicas.ts";
-import type { Scenario } from "../../lib/sim/scenarios/scenario.ts";
+} from "../../sim/mod.ts";
+import { latenciesOf } from "../../checkers/metrics.ts";
+import { workloadOf } from "../../sim/workloads/workload.ts";
+import { byImportance } from "../../sim/shrink.ts";
+import { optionsOf, withFewerKinds } from "../../sim/scenarios/linked_run.ts";
+import { REPLICATED, seededReplicas } from "../../sim/scenarios/replicas.ts";
+import type { Scenario } from "../../sim/scenarios/scenario.ts";
 import {
   SCENARIOS,
   WITHOUT_DUPLICATION,
-} from "../../lib/sim/scenarios/scenarios.ts";
-import { load, type NodeModule } from "./load.ts";
+} from "../../sim/scenarios/scenarios.ts";
+import { load, type NodeModule, urlOf } from "./load.ts";
 
 /** The maximum length of a message in bytes, by workload. The default is 1,024. */
 const LONG_MESSAGES: Readonly<Record<string, number>> = {
@@ -47,10 +41,14 @@ const LONG_MESSAGES: Readonly<Record<string, number>> = {
 
 /** The user's choices. The seed chooses the rest. */
 export interface Choices {
+  /** The command as the user types it, for the lines that repeat a run. */
+  program?: string;
   seed: number;
   workload?: string | undefined;
   /** The path or URL of a module with the nodes' code. By default, the workload's own nodes run. */
   node?: string | undefined;
+  /** The URL to load instead of `node`, if the runtime needs a translation. */
+  nodeUrl?: string;
   nodes?: number | undefined;
   needs?: number | undefined;
   operations?: number | undefined;
@@ -125,7 +123,7 @@ function workloadOfModule(
   try {
     new Simulation({ seed: 0, setUp, workload });
   } catch (error) {
-    throw new Error(`its export 'workload': ${(error as Error).message}`);
+    throw new Error(`Invalid 'workload' export: ${(error as Error).message}`);
   }
   return { name: CUSTOM, workload, faults: WITHOUT_DUPLICATION };
 }
@@ -145,7 +143,7 @@ export async function plan(choices: Choices): Promise<Planned> {
   const many = random.chance(0.02);
   const node = choices.node === undefined
     ? undefined
-    : await load(choices.node);
+    : await load(choices.nodeUrl ?? urlOf(choices.node));
   const own = node === undefined || choices.workload !== undefined
     ? undefined
     : workloadOfModule(node);
@@ -232,8 +230,7 @@ export async function plan(choices: Choices): Promise<Planned> {
 /**
  * Creates a link to a planned simulation.
  *
- * @param workload The workload's name.
- * @param options The simulation's options. The nodes must be the workload's own.
+ * @param options The nodes must be the workload's own.
  */
 export function linkOf(
   workload: string,

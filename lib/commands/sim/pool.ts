@@ -1,6 +1,9 @@
 /** Runs simulations in one worker per core, and stops those that hang. */
-import type { Fault, Finding, LogLevel } from "../../lib/sim/mod.ts";
+import { availableParallelism } from "node:os";
+import type { Fault, Finding, LogLevel } from "../../sim/mod.ts";
+import { moduleUrl } from "../../util/installation.ts";
 import type { Choices, SeedResult } from "./plan.ts";
+import { startThread, type Thread } from "./threads.ts";
 
 /** A task for a worker. */
 export type Ask =
@@ -59,7 +62,9 @@ const FOLLOW_SECONDS = 5;
  */
 export class WatchedWorker {
   readonly #stallSeconds: number;
-  #worker: Worker | undefined;
+  #worker: Thread | undefined;
+  /** Takes the answers to the running task. */
+  #hear: ((answer: Answer) => void) | undefined;
   /** Whether the worker has been loaded, which takes a while on a busy machine. */
   #isUp = false;
   /** Terminates the worker if it makes no progress. */
@@ -73,7 +78,6 @@ export class WatchedWorker {
   /**
    * Runs a task.
    *
-   * @param ask The task.
    * @param hear Called with each message before the result.
    * @param stallSeconds The time without progress after which the worker is terminated, in s.
    * @throws {WorkerError} The task failed or stalled.
@@ -83,12 +87,11 @@ export class WatchedWorker {
     hear: (answer: Answer) => void = () => {},
     stallSeconds: number = this.#stallSeconds,
   ): Promise<T> {
-    const url = new URL("./worker.ts", import.meta.url);
-    const worker = this.#worker ??= new Worker(url, { type: "module" });
+    const worker = this.#worker ??= this.#start();
     return new Promise<T>((resolve, reject) => {
       const end = () => {
         clearTimeout(this.#timer);
-        worker.onmessage = null; // a late sign of life would start the timer again
+        this.#hear = undefined; // a late sign of life would start the timer again
       };
       const fail = (kind: WorkerError["kind"], text: string) => {
         end();
@@ -107,7 +110,7 @@ export class WatchedWorker {
         this.#timer = setTimeout(next, Math.min(seconds, 1) * 1000);
       };
       if (this.#isUp) wait();
-      worker.onmessage = ({ data }: { data: Answer }) => {
+      this.#hear = (data) => {
         clearTimeout(this.#timer);
         if ("done" in data) {
           end();
@@ -120,20 +123,24 @@ export class WatchedWorker {
         wait();
         hear(data);
       };
-      worker.onerror = (event) => {
-        event.preventDefault();
-        this.end();
-        fail("error", event.message);
-      };
       worker.postMessage(ask);
     });
   }
 
-  /**
-   * Runs a stalled seed again, and describes the step that hangs.
-   *
-   * @param choices The seed's choices.
-   */
+  #start(): Thread {
+    const worker = startThread<Answer>(
+      moduleUrl("commands/sim/worker"),
+      (answer) => this.#worker === worker && this.#hear?.(answer),
+      (error) => {
+        if (this.#worker !== worker) return;
+        this.end();
+        this.#hear?.({ error });
+      },
+    );
+    return worker;
+  }
+
+  /** Runs a stalled seed again, and describes the step that hangs. */
   async follow(choices: Choices): Promise<string> {
     let last = "none: no node had started";
     const seconds = Math.min(this.#stallSeconds, FOLLOW_SECONDS);
@@ -167,8 +174,6 @@ export interface Stalled {
 /**
  * Runs a seed.
  *
- * @param worker Runs the seed.
- * @param ask The task.
  * @throws {WorkerError} The task failed.
  */
 export async function runSeed(
@@ -202,7 +207,7 @@ export async function runAll(
   done: (result: SeedResult | Stalled) => void,
 ): Promise<void> {
   const workers = Array.from(
-    { length: Math.max(1, navigator.hardwareConcurrency) },
+    { length: availableParallelism() },
     () => new WatchedWorker(stallSeconds),
   );
   try {

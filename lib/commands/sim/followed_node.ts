@@ -1,12 +1,8 @@
 /** Nodes that report their progress. */
 import { AsyncLocalStorage } from "node:async_hooks";
-import {
-  type AnyNode,
-  Node,
-  type NodeOptions,
-  type SendBody,
-} from "../../lib/mod.ts";
-import { idOf } from "../../lib/node/node.ts";
+import { type AnyNode, idOf, Node } from "../../node/node.ts";
+import type { NodeOptions } from "../../node/options.ts";
+import type { SendBody } from "../../node/handler.ts";
 
 /** The number of messages and delayed functions between two reports. */
 const BEAT = 1000;

@@ -1,17 +1,24 @@
-/** The worker of `deno task sim`: loads nodes and runs simulations, one after the other. */
-import { shrink, Simulation } from "../../lib/sim/mod.ts";
-import { nextTurn } from "../../lib/testing/macrotask.ts";
+/** The worker of `gyre sim`: loads nodes and runs simulations, one after the other. */
+import { shrink, Simulation } from "../../sim/mod.ts";
+import { nextTurn } from "../../testing/macrotask.ts";
 import { beating, followed } from "./followed_node.ts";
 import { errorText, forbidProcess } from "./load.ts";
 import type { Answer, Ask, Ran } from "./pool.ts";
 import { NodesLog, shrunkText, sizeText } from "./report.ts";
 import { linkOf, plan, type Planned, runPlanned, seedResult } from "./plan.ts";
+import { joinParent } from "./threads.ts";
 
-const scope = self as unknown as {
-  onmessage: (event: { data: Ask }) => void;
-  postMessage(message: Answer): void;
-};
-const say = (answer: Answer) => scope.postMessage(answer);
+const say = joinParent<Ask, Answer>(async (ask) => {
+  try {
+    say({ done: await answer(ask) });
+  } catch (error) {
+    say(
+      error instanceof RefusedError
+        ? { refused: error.message }
+        : { error: errorText(error) },
+    );
+  }
+});
 
 forbidProcess((why) => {
   say({ forbidden: why });
@@ -99,15 +106,4 @@ async function answer(ask: Ask): Promise<unknown> {
   }
 }
 
-scope.onmessage = async ({ data }) => {
-  try {
-    say({ done: await answer(data) });
-  } catch (error) {
-    say(
-      error instanceof RefusedError
-        ? { refused: error.message }
-        : { error: errorText(error) },
-    );
-  }
-};
 say({ alive: undefined });

@@ -1,0 +1,45 @@
+/** Shows progress on stderr. */
+import process from "node:process";
+
+/** Moves to the start of the line, and clears it. */
+const CLEAR = "\r\x1b[K";
+/** The shortest time between two updates on a terminal, in ms. */
+const TERMINAL_MS = 100;
+
+/** A line that a terminal overwrites in place. */
+export class StatusLine {
+  readonly #intervalMs: number | undefined;
+  #shownAt = -Infinity;
+  /** The latest text, if it has not been printed. */
+  #unshown: string | undefined;
+
+  /** @param logMs The interval of lines if stderr is not a terminal. By default there are none. */
+  constructor(logMs?: number) {
+    this.#intervalMs = process.stderr.isTTY ? TERMINAL_MS : logMs;
+  }
+
+  show(text: string): void {
+    if (this.#intervalMs === undefined) return;
+    this.#unshown = text;
+    if (performance.now() - this.#shownAt >= this.#intervalMs) {
+      this.#print(text);
+    }
+  }
+
+  /** Clears the line on a terminal. A log gets the latest text. */
+  end(): void {
+    if (process.stderr.isTTY) process.stderr.write(CLEAR);
+    else if (this.#unshown !== undefined) this.#print(this.#unshown);
+  }
+
+  #print(text: string): void {
+    const { isTTY, columns } = process.stderr;
+    // A line that wraps can't be overwritten.
+    const line = isTTY
+      ? CLEAR + text.slice(0, (columns || 80) - 1)
+      : `${text}\n`;
+    process.stderr.write(line);
+    this.#shownAt = performance.now();
+    this.#unshown = undefined;
+  }
+}

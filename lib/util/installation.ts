@@ -1,0 +1,24 @@
+/** Locates Gyre's own files: `.ts` in a checkout, `.js` in the npm package and in the binary. */
+
+const own = import.meta.url;
+
+/** The URL of `lib/`. The binary's bundler moves this code, but only within `lib/`. */
+export const LIB: string = own.slice(0, own.lastIndexOf("/lib/") + 5);
+
+/** Whether Gyre runs from its TypeScript sources. */
+export const IS_SOURCE: boolean = own.endsWith(".ts");
+
+/** The modules that programs can import, by their name after `@gyre/node`. */
+export const EXPORTS: Readonly<Record<string, string>> = {
+  "": "mod",
+  "/journal": "raft/file_journal",
+  "/nats": "nats/node",
+  "/sim": "sim/mod",
+  "/stdio": "stdio/mod",
+  "/testing": "testing/mod",
+};
+
+/** Returns the URL of a module in `lib/`, from a path without extension such as "sim/mod". */
+export function moduleUrl(path: string): string {
+  return `${LIB}${path}${IS_SOURCE ? ".ts" : ".js"}`;
+}
