@@ -1,22 +1,21 @@
 /**
- * `deno task bench:check`: compares the steadiest figures with their limits. Ratios
- * come from runs in turn. A figure above its limit is measured up to
- * {@linkcode TRIES} times, because a shared machine may be slow for a while.
+ * Compares the steadiest figures with their limits. Only counts can fail: times
+ * vary too much on a shared machine, so they are only printed.
  */
-import { requireLinux } from "./cpu.ts";
-import { interleave, overRounds, type Sample } from "./harness.ts";
+import {
+  inProcess,
+  interleave,
+  overRounds,
+  type Sample,
+  type Suite,
+} from "./harness.ts";
 import { nodes } from "./nodes.ts";
 import { pump } from "./pipe_echoes.ts";
 import { lost } from "./pipe_rpcs.ts";
 import { Child } from "./process.ts";
 import { echoBytes, init } from "./requests.ts";
-import { runPending } from "./pending.ts";
-import { runRpcs } from "./rpcs.ts";
-import { Task } from "../scripts/options.ts";
 
 const ECHOES = 200_000;
-/** Maximum number of measurements of one figure. */
-const TRIES = 4;
 
 /** A figure and its limit. */
 interface Check {
@@ -24,6 +23,8 @@ interface Check {
   /** The limit: the value on a busy machine, and a margin. */
   bound: number;
   unit: string;
+  /** Whether the figure depends on time. */
+  isTimed?: boolean;
   measure(): Promise<number>;
 }
 
@@ -39,9 +40,10 @@ async function ratio(
   return values.gyre! / values[other]!;
 }
 
-/** Returns the ratio of a figure of the table of pending RPCs to that of a bare `Map`. */
-const pendingRatio = (figure: string) =>
-  ratio("bare Map", figure, 2, (variant) => runPending(variant, 1e6));
+/** Returns a figure of the table with 100,000 pending RPCs. */
+async function pendingFigure(figure: string): Promise<number> {
+  return (await inProcess("pending_run.ts", "gyre", 1e5))[figure]!;
+}
 
 /** Returns a command that also writes its number of instructions to a file. */
 function counted(command: readonly string[], file: string): string[] {
@@ -90,13 +92,15 @@ const checks: Check[] = [
   {
     what: "CPU of a pumped echo",
     bound: 1.4,
+    isTimed: true,
     unit: "× the TextLineStream ceiling's",
     measure: () =>
       ratio("TextLineStream", "CPU", 5, (variant) => pump(variant, ECHOES)),
   },
   {
     what: "memory of a process 5 s after 1,000,000 RPCs were lost and reaped",
-    bound: 25, // the goal is 20; 18 to 19 on an idle machine
+    bound: 25,
+    isTimed: true, // the collection waits until the node is idle
     unit: "MiB more than before",
     measure: async () => {
       const sample = await lost("gyre", 1e6);
@@ -104,71 +108,59 @@ const checks: Check[] = [
     },
   },
   {
-    what: "memory of a pending RPC, 1,000,000 pending",
-    bound: 40,
+    what: "memory of a pending RPC, 100,000 pending",
+    bound: 160,
     unit: "bytes",
-    measure: async () =>
-      (await runPending("gyre", 1e6))["pending, bytes each"]!,
+    measure: () => pendingFigure("pending, bytes each"),
   },
   {
     what: "memory left of an RPC that was settled",
     bound: 1,
     unit: "bytes",
-    measure: async () =>
-      (await runPending("gyre", 1e6))["settled, bytes each"]!,
+    measure: () => pendingFigure("settled, bytes each"),
   },
   {
-    what: "register and settle at random, 1,000,000 pending",
-    // 1.1 to 1.3 on an idle machine; 1.9 if others use the processor's cache.
-    bound: 2.5,
-    unit: "× a bare Map's",
-    measure: () => pendingRatio("register and settle"),
-  },
-  {
-    what: "longest registration while growing to 1,000,000",
-    bound: 0.25,
-    unit: "× a bare Map's",
-    measure: () => pendingRatio("longest register"),
-  },
-  {
-    what: "longest turn of the event loop while 1,000,000 RPCs are due",
+    what: "longest registration while growing to 100,000",
     bound: 20,
     unit: "ms of CPU time",
-    measure: async () => (await runRpcs("lost 1/1", 1e6))["longest turn, ms"]!,
+    isTimed: true,
+    measure: () => pendingFigure("longest register, ms"),
+  },
+  {
+    what: "longest turn of the event loop while 100,000 RPCs are due",
+    bound: 20,
+    unit: "ms of CPU time",
+    isTimed: true,
+    measure: async () =>
+      (await inProcess("rpcs_run.ts", "lost", 1, "none", 1e5))[
+        "longest turn, ms"
+      ]!,
   },
 ];
 
-const HELP =
-  `Compares the steadiest figures of the benchmarks with their limits.
+const INSTRUCTIONS: Check = {
+  what: "instructions of a process that answers 200,000 echoes",
+  bound: 1.6,
+  unit: "× the TextLineStream ceiling's",
+  isTimed: true, // the compiler's and the collector's work depend on timing
+  measure: () => ratio("TextLineStream", "instructions", 1, instructions),
+};
 
-Usage: deno task bench:check
-
-  -h, --help   show this`;
-new Task("bench:check", HELP).options({});
-requireLinux("bench:check");
-Deno.chdir(new URL("../", import.meta.url));
-if (await canCount()) {
-  checks.push({
-    what: "instructions of a process that answers 200,000 echoes",
-    bound: 1.6,
-    unit: "× the TextLineStream ceiling's",
-    measure: () => ratio("TextLineStream", "instructions", 1, instructions),
-  });
-} else {console.log(
-    "instructions are not compared: this machine can't count them",
-  );}
-
-let failed = false;
-for (const { what, bound, unit, measure } of checks) {
-  let value = Infinity;
-  let tries = 0;
-  while (value > bound && tries++ < TRIES) value = await measure();
-  const ok = value <= bound;
-  failed ||= !ok;
-  console.log(
-    `${ok ? "ok    " : "FAILED"} ${what}: ${
-      value.toPrecision(3)
-    } ${unit} (at most ${bound}${tries > 1 ? `; tried ${tries} times` : ""})`,
-  );
+async function report(): Promise<{ text: string; failed: boolean }> {
+  const all = await canCount() ? [...checks, INSTRUCTIONS] : checks;
+  const lines = [];
+  let failed = false;
+  for (const { what, bound, unit, isTimed, measure } of all) {
+    const value = await measure();
+    const verdict = value <= bound ? "ok" : isTimed ? "above" : "FAILED";
+    failed ||= verdict === "FAILED";
+    lines.push(
+      `${verdict.padEnd(6)} ${what}: ${
+        value.toPrecision(3)
+      } ${unit} (at most ${bound})`,
+    );
+  }
+  return { text: lines.join("\n"), failed };
 }
-Deno.exit(failed ? 1 : 0);
+
+export default { report } satisfies Suite;

@@ -34,12 +34,3 @@ export function processCpuMs(pid: number = Deno.pid): number {
 export function threadCpuMs(): number {
   return read(CLOCK_THREAD_CPUTIME_ID);
 }
-
-/** Ends a command with an error on other systems than Linux. */
-export function requireLinux(command: string): void {
-  if (Deno.build.os === "linux") return;
-  console.error(
-    `${command}: needs Linux, for CPU times and memory`,
-  );
-  Deno.exit(1);
-}

@@ -1,6 +1,4 @@
-// deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only the benchmarks download it
-/** `deno task bench:growth`: how messages and memory grow with the size of a cluster, in simulation. */
-import { markdownTable } from "npm:markdown-table@3.1.0";
+/** Measures how messages and memory grow with the size of a simulated cluster. */
 import {
   type AnyNode,
   broadcast,
@@ -18,8 +16,7 @@ import {
   Simulation,
   type Workload,
 } from "../lib/sim/mod.ts";
-import { Task } from "../scripts/options.ts";
-import { format } from "./report.ts";
+import type { Sample, Suite } from "./harness.ts";
 
 const SIZES = [10, 100, 1000];
 const DURATION_MS = 1000;
@@ -38,18 +35,8 @@ function heapUsed(): number {
   return Deno.memoryUsage().heapUsed;
 }
 
-const HELP =
-  `Measures how messages and memory grow with the size of simulated clusters. The
-largest ones take minutes.
-
-Usage: deno task bench:growth [WORKLOAD …]
-
-Workloads: ${Object.keys(workloads).join(", ")} (default: all)
-
-  -h, --help  show this`;
-
 /** Runs a cluster, and returns its figures. */
-async function measure(name: string, size: number): Promise<string[]> {
+async function measure(name: string, size: number): Promise<Sample> {
   const [setUp, workload] = workloads[name]!;
   let nodes: AnyNode[] = [];
   const run = async () => {
@@ -75,36 +62,19 @@ async function measure(name: string, size: number): Promise<string[]> {
   const full = heapUsed();
   nodes = [];
   const bytes = (full - heapUsed()) / size;
-  return [
-    name,
-    String(size),
-    format(perOperation),
-    format(bytes / 1024),
-  ];
+  return {
+    "messages between nodes/operation": perOperation,
+    "memory of a node, KiB": bytes / 1024,
+  };
 }
 
-const task = new Task("bench:growth", HELP);
-const chosen = task.arguments();
-for (const name of chosen) {
-  if (!Object.hasOwn(workloads, name)) {
-    task.usageError(`there is no workload '${name}' here`);
-  }
-}
-const names = chosen.length === 0 ? Object.keys(workloads) : chosen;
-const rows: string[][] = [];
-for (const name of names) {
-  for (const size of SIZES) {
-    const row = await measure(name, size);
-    console.error(row.join(", ")); // the largest take minutes
-    rows.push(row);
-  }
-}
-console.log(markdownTable([
-  [
-    "workload",
-    "nodes",
-    "messages between nodes/operation",
-    "memory of a node, KiB",
-  ],
-  ...rows,
-], { align: ["l", "r", "r", "r"] }));
+export default {
+  rounds: 1,
+  benchmarks: Object.fromEntries(
+    Object.keys(workloads).map((name) => [name, {
+      title: "Clusters of growing size. The largest take minutes.",
+      variants: SIZES.map((size) => `${size} nodes`),
+      run: (variant) => measure(name, parseInt(variant)),
+    }]),
+  ),
+} satisfies Suite;

@@ -2,13 +2,14 @@
  * Compares `gyre test` with Maelstrom: the same node, the same options, one after
  * the other.
  *
- * Usage: MAELSTROM=/path/to/maelstrom deno task bench:test
+ * MAELSTROM names Maelstrom's program.
  *
  * GYRE_BIN names the binary that runs the tests and the nodes; without it, both run
  * from source, which takes twice as long to start. NODE names another program that
  * answers broadcast and echo: then the CPU time is mostly that of the two tools.
  */
 import { fileURLToPath } from "node:url";
+import type { Sample, Suite } from "./harness.ts";
 
 const root = new URL("../", import.meta.url);
 const config = fileURLToPath(new URL("deno.json", root));
@@ -19,42 +20,25 @@ const gyre = binary === undefined
   : [Deno.realPathSync(binary)];
 const other = Deno.env.get("NODE");
 
-/** A test that both tools run. */
-interface Comparison {
-  name: string;
-  options: string;
-}
+const maelstrom = Deno.env.get("MAELSTROM");
 
-const COMPARISONS: readonly Comparison[] = [
-  {
-    name: "broadcast, 5 nodes, 20 s",
-    options: "-w broadcast --node-count 5 --time-limit 20 --rate 10",
-  },
-  {
-    name: "echo, 60 clients, 10 s",
-    options:
-      "-w echo --node-count 3 --concurrency 60 --time-limit 10 --rate 100000",
-  },
-];
+/** The command of each tool, and where its output has the number of requests. */
+const TOOLS: Record<string, [command: string[], requests: RegExp]> = {
+  gyre: [[...gyre, "test"], /(\d+) requests?,/],
+  ...maelstrom && { Maelstrom: [[maelstrom, "test"], /:count (\d+)/] },
+};
 
-/** What a run took. */
-interface Cost {
-  /** From start to end, in s. */
-  seconds: number;
-  /** CPU time of the tool and its nodes, in s. */
-  cpuSeconds: number;
-  requests: number;
-}
+const TESTS: Record<string, string> = {
+  broadcast: "-w broadcast --node-count 5 --time-limit 20 --rate 10",
+  echo: "-w echo --node-count 3 --concurrency 60 --time-limit 10 --rate 100000",
+};
 
 /** The last line of the shell's `times`: the CPU time of its children. */
 const TIMES = /(\d+)m([\d.]+)s (\d+)m([\d.]+)s\s*$/;
 
-/** Runs a program in a directory of its own, and measures it. */
-async function measure(
-  program: readonly string[],
-  options: string,
-  countRequests: (output: string) => number,
-): Promise<Cost> {
+/** Runs a test in a directory of its own. The CPU time includes that of the nodes. */
+async function measure(tool: string, options: string): Promise<Sample> {
+  const [program, requests] = TOOLS[tool]!;
   const [workload] = options.split(" ").slice(1) as [string];
   const [bin, ...args] = gyre as [string, ...string[]];
   const node = other === undefined
@@ -73,44 +57,20 @@ async function measure(
   const output = new TextDecoder().decode(stdout);
   const [, userMin, user, systemMin, system] = TIMES.exec(output)!.map(Number);
   return {
-    seconds,
-    cpuSeconds: 60 * (userMin! + systemMin!) + user! + system!,
-    requests: countRequests(output),
+    "time, s": seconds,
+    "CPU, s": 60 * (userMin! + systemMin!) + user! + system!,
+    "requests": Number(requests.exec(output)?.[1] ?? 0),
   };
 }
 
-const maelstrom = Deno.env.get("MAELSTROM");
-const tools = {
-  gyre: {
-    program: [...gyre, "test"],
-    requests: /(\d+) requests?,/,
-  },
-  ...maelstrom
-    ? { Maelstrom: { program: [maelstrom, "test"], requests: /:count (\d+)/ } }
-    : {},
-};
-for (const { name, options } of COMPARISONS) {
-  const costs: Cost[] = [];
-  for (const [tool, { program, requests }] of Object.entries(tools)) {
-    const cost = await measure(
-      program,
-      options,
-      (output) => Number(requests.exec(output)?.[1] ?? 0),
-    );
-    costs.push(cost);
-    console.log(
-      `${name}: ${tool} took ${cost.seconds.toFixed(1)} s and ${
-        cost.cpuSeconds.toFixed(1)
-      } s of CPU time for ${cost.requests} requests`,
-    );
-  }
-  const [own, maelstrom] = costs;
-  if (own === undefined || maelstrom === undefined) continue;
-  const cpu = maelstrom.cpuSeconds / own.cpuSeconds;
-  const rate = own.requests / maelstrom.requests;
-  console.log(
-    `  Maelstrom: ${cpu.toFixed(1)} times the CPU time; gyre test: ${
-      rate.toFixed(1)
-    } times the requests`,
-  );
-}
+export default {
+  rounds: 1,
+  benchmarks: Object.fromEntries(
+    Object.entries(TESTS).map(([name, options]) => [name, {
+      title: `\`${options}\`.`,
+      variants: Object.keys(TOOLS),
+      base: "gyre",
+      run: (tool) => measure(tool, options),
+    }]),
+  ),
+} satisfies Suite;

@@ -1,13 +1,13 @@
 // deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only the benchmarks download them
-/** Options, rounds and medians of the benchmark commands. */
-import { median, sum } from "npm:simple-statistics@7.12.1";
-import { parseOptions as parse, UsageError } from "../lib/util/command_line.ts";
-import { didYouMean } from "../lib/util/suggest.ts";
+/** The shape of a benchmark, and its rounds. */
+import { max, median, sum } from "npm:simple-statistics@7.12.1";
 
 const NEWLINE = 10;
 
 /** The unit of counts that are summed over the rounds. A median would hide rare events. */
 export const IN_ALL = "in all";
+/** The unit of times whose maximum over the rounds counts. */
+export const MS_AT_MOST = "ms at most";
 
 /** The samples of one figure, such as CPU time per message. */
 export interface Figure {
@@ -48,126 +48,61 @@ export async function interleave(
   return [...figures.values()];
 }
 
-/** Returns the median or sum of a figure over the rounds, by variant. */
+/** Returns the median, sum or maximum of a figure over the rounds, by variant. */
 export function overRounds({ unit, samples }: Figure): Record<string, number> {
-  const over = unit === IN_ALL ? sum : median;
+  const over = unit === IN_ALL ? sum : unit === MS_AT_MOST ? max : median;
   return Object.fromEntries(
     Object.entries(samples).map(([variant, values]) => [variant, over(values)]),
   );
 }
 
-/** Options of a benchmark command. */
-export interface Options {
-  /** Names of the benchmarks to run. */
-  benchmarks: string[];
-  /** Names of the variants to run. */
-  variants: string[];
-  /** Runs of each variant. */
-  rounds: number;
-  /** Factor for all numbers of messages or RPCs. */
-  scale: number;
-  /** Whether to write the results to `bench/results/`. */
-  save: boolean;
-  /** Whether to print only the help. */
-  help: boolean;
-}
-
-/** Describes the rounds and the scale. */
-export function roundsNote({ rounds, scale }: Options): string {
-  return `Rounds: ${rounds}.` +
-    (scale === 1 ? "" : ` Scale: ${scale}.`);
-}
-
-/** The benchmarks and variants of a command. */
-export interface Offer {
-  benchmarks: readonly string[];
-  /** The benchmarks that run if none is named. */
-  byDefault: readonly string[];
+/** A measurement that compares variants. */
+export interface Benchmark {
+  /** A description in a sentence or two. */
+  title: string;
   variants: readonly string[];
+  /** The variant that the others are compared with. */
+  base?: string;
+  notes?: readonly string[];
+  /** Whether it runs only if it is named. */
+  long?: boolean;
+  /** Runs one round of a variant, with all numbers of messages multiplied by `scale`. */
+  run(variant: string, scale: number): Promise<Sample>;
 }
 
-/**
- * Reads a benchmark command's arguments.
- *
- * @param args The arguments.
- * @param offer The benchmarks and variants.
- * @throws {UsageError} An argument is unknown or out of range.
- */
-export function parseOptions(args: string[], offer: Offer): Options {
-  const options = {
-    variants: { type: "string" },
-    rounds: { type: "string", default: "5" },
-    scale: { type: "string", default: "1" },
-    save: { type: "boolean", default: false },
-    help: { type: "boolean", short: "h", default: false },
-  } as const;
-  const { values, positionals } = parse(args, options, true);
-  const rounds = Number(values.rounds);
-  if (!(Number.isInteger(rounds) && rounds >= 1)) {
-    throw new UsageError(
-      `--rounds must be a positive integer, not '${values.rounds}'`,
-    );
-  }
-  const scale = Number(values.scale);
-  if (!(scale > 0 && scale <= 100)) {
-    throw new UsageError(
-      `--scale must be above 0 and at most 100, not '${values.scale}'`,
-    );
-  }
-  return {
-    benchmarks: chosen("benchmark", positionals, offer.benchmarks) ??
-      [...offer.byDefault],
-    variants: chosen("variant", values.variants?.split(","), offer.variants) ??
-      [...offer.variants],
-    rounds,
-    scale,
-    save: values.save,
-    help: values.help,
-  };
+/** The result of {@linkcode Suite.prepare}. */
+export interface Prepared {
+  /** The variants that can't run on this machine. */
+  missing?: string[];
+  /** The versions of the programs that take part. */
+  versions?: Record<string, string>;
+  end?(): Promise<void>;
 }
 
-/** Returns the named items in the order of `all`; `undefined` if there are none. */
-function chosen(
-  what: string,
-  names: string[] = [],
-  all: readonly string[],
-): string[] | undefined {
-  const unknown = names.find((name) => !all.includes(name));
-  if (unknown !== undefined) {
-    throw new UsageError(
-      `there is no ${what} '${unknown}'${didYouMean(unknown, all)}`,
-    );
-  }
-  return names.length > 0
-    ? all.filter((name) => names.includes(name))
-    : undefined;
+/** The default export of a file that `deno task bench` runs. */
+export interface Suite {
+  benchmarks?: Record<string, Benchmark>;
+  /** The default number of rounds. */
+  rounds?: number;
+  /** Builds or starts what some variants need. */
+  prepare?(variants: readonly string[]): Promise<Prepared>;
+  /** Measures figures that have no variants and rounds, and returns them as a page. */
+  report?(): Promise<{ text: string; failed?: boolean }>;
 }
 
-/**
- * Reads the arguments of this process. Ends it after `--help`, and with exit code 2
- * after an error.
- *
- * @param command The command's name.
- * @param help The text of `--help`.
- * @param offer The benchmarks and variants.
- * @param args The arguments.
- */
-export function optionsOrExit(
-  command: string,
-  help: string,
-  offer: Offer,
-  args: string[] = Deno.args,
-): Options {
-  try {
-    const options = parseOptions(args, offer);
-    if (!options.help) return options;
-    console.log(help);
-    Deno.exit(0);
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    console.error(`${command}: ${error.message} (try --help)`);
-    Deno.exit(2);
-  }
+/** Runs a file of `bench/` that prints a sample as JSON. Its process has no garbage or compiled code of other rounds. */
+export async function inProcess(
+  file: string,
+  ...args: (string | number)[]
+): Promise<Sample> {
+  const { success, stdout } = await new Deno.Command(Deno.execPath(), {
+    args: ["run", "-A", "--v8-flags=--expose-gc", `bench/${file}`, ...args].map(
+      String,
+    ),
+    stderr: "inherit",
+  }).output();
+  if (!success) throw new Error(`${file} ${args.join(" ")} failed`);
+  return JSON.parse(new TextDecoder().decode(stdout));
 }
 
 /** Counts newlines. */

@@ -1,4 +1,4 @@
-/** `deno task bench:nats`: echo over NATS, beside the NATS client's own `request`. */
+/** Measures echo over NATS, beside the NATS client's own `request`. */
 import { connect as connectRaw } from "@nats-io/transport-node";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { findProgram } from "../lib/process/program_file.ts";
@@ -6,15 +6,8 @@ import { Node } from "../lib/mod.ts";
 import { connect } from "../lib/nats/node.ts";
 import { startServer } from "../lib/nats/server.ts";
 import { processCpuMs } from "./cpu.ts";
-import {
-  interleave,
-  optionsOrExit,
-  roundsNote,
-  type Sample,
-} from "./harness.ts";
-import { machine, print, save } from "./report.ts";
+import type { Prepared, Sample, Suite } from "./harness.ts";
 
-const NAME = "nats";
 /** Requests in flight, and how many of them a round sends. */
 const LOADS = { 1: 1000, 64: 50_000 } as const;
 const variants = ["NATS request", "Gyre", "Gyre, started by gyre up"];
@@ -54,24 +47,13 @@ async function start(args: readonly string[], line: RegExp) {
   throw new Error(`${args} ended`);
 }
 
-async function main(): Promise<void> {
-  const options = optionsOrExit(
-    "bench:nats",
-    `Measures echo requests over NATS, with 1 and 64 in flight, beside the NATS
-client's own request from the same process. Needs nats-server in the PATH.
+/** Sends an echo request, by variant. */
+let requests: Record<string, (text: string) => Promise<unknown>>;
 
-Usage: deno task bench:nats [options]
-
-Options:
-  --variants A,B   only these: ${variants.join("; ")}
-  --rounds N       runs of each variant (default 5)
-  --scale X        multiply the number of requests (default 1)
-  --save           write the results to bench/results/
-  -h, --help       show this`,
-    { benchmarks: [NAME], byDefault: [NAME], variants },
-  );
+/** Starts the server, the processes that answer, and the clients. */
+async function prepare(chosen: readonly string[]): Promise<Prepared> {
   if (findProgram("nats-server") === undefined) {
-    console.error("bench:nats: there is no nats-server in the PATH");
+    console.error("bench: there is no nats-server in the PATH");
     Deno.exit(1);
   }
   const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
@@ -91,7 +73,7 @@ Options:
   const membership = await connect(client, { id: "c1", server: address, log });
   const ask = async (node: string, echo: string) =>
     (await client.rpc(node, { type: "echo", echo }))["echo"];
-  const requests: Record<string, (text: string) => Promise<unknown>> = {
+  requests = {
     "NATS request": async (echo) => {
       const body = JSON.stringify({ type: "echo", echo });
       return (await raw.request("echo", body)).json<{ echo: string }>().echo;
@@ -99,48 +81,47 @@ Options:
     "Gyre": (text) => ask("n1", text),
     "Gyre, started by gyre up": (text) => ask("n2", text),
   };
-  const measure = async (variant: string): Promise<Sample> => {
-    const sample: Sample = {};
-    for (const [inFlight, count] of Object.entries(LOADS)) {
-      const { perSecond, cpuUs } = await rate(
-        Number(inFlight),
-        Math.round(count * options.scale),
-        requests[variant]!,
-      );
-      sample[`${inFlight} in flight, per s`] = perSecond;
-      sample[`CPU with ${inFlight}, µs`] = cpuUs;
-    }
-    return sample;
+  for (const variant of chosen) await measure(variant, 0.2); // for the compiler
+  return {
+    async end() {
+      await membership.close();
+      await raw.close();
+      for (const other of others) {
+        other.kill();
+        await other.status;
+      }
+      await server.stop();
+    },
   };
-  for (const variant of options.variants) await measure(variant); // compiles
-  const result = {
-    name: NAME,
-    title:
-      "Echo requests per second over one NATS server, from one client process to another process.",
-    base: "NATS request",
-    charted: "64 in flight",
-    figures: await interleave(options.variants, options.rounds, measure),
-    notes: [
-      roundsNote(options),
-      "CPU: that of the client process for a request.",
-      "`NATS request`: the NATS client's own `request`, answered by a bare subscription. `Gyre`: `rpc` to a node that `@gyre/node/nats` connects. `gyre up` runs the node as a process of its own.",
-    ],
-    date: new Date().toISOString().slice(0, 10),
-    machine: machine({}),
-  };
-  await membership.close();
-  await raw.close();
-  for (const other of others) {
-    other.kill();
-    await other.status;
-  }
-  await server.stop();
-  print(result);
-  if (options.save) {
-    await save("nats", "Echo over NATS: multiples of request", [NAME], [
-      result,
-    ]);
-  }
 }
 
-await main();
+async function measure(variant: string, scale: number): Promise<Sample> {
+  const sample: Sample = {};
+  for (const [inFlight, count] of Object.entries(LOADS)) {
+    const { perSecond, cpuUs } = await rate(
+      Number(inFlight),
+      Math.round(count * scale),
+      requests[variant]!,
+    );
+    sample[`${inFlight} in flight, per s`] = perSecond;
+    sample[`CPU with ${inFlight}, µs`] = cpuUs;
+  }
+  return sample;
+}
+
+export default {
+  prepare,
+  benchmarks: {
+    nats: {
+      title:
+        "Echo requests per second over one NATS server, from one client process to another process.",
+      variants,
+      base: "NATS request",
+      notes: [
+        "CPU: that of the client process for a request.",
+        "`NATS request`: the NATS client's own `request`, answered by a bare subscription. `Gyre`: `rpc` to a node that `@gyre/node/nats` connects. `gyre up` runs the node as a process of its own.",
+      ],
+      run: measure,
+    },
+  },
+} satisfies Suite;

@@ -1,4 +1,4 @@
-/** The processes that `bench:pipe` compares, and how to build them. */
+/** The processes that `deno task bench pipe` compares, and how to build them. */
 import { fileURLToPath } from "node:url";
 import { DENO_VERSION } from "../scripts/denort.ts";
 
@@ -127,24 +127,19 @@ export const nodes: Record<string, NodeProgram> = {
   },
 };
 
-/**
- * Builds the programs.
- *
- * @param names Names of programs.
- * @returns The names of those that were built.
- */
+/** Builds programs. Returns the names of those that can't be built. */
 export async function build(names: readonly string[]): Promise<string[]> {
-  const able = [];
+  const missing = [];
   await Deno.mkdir(built, { recursive: true });
   for (const name of names) {
     try {
       await nodes[name]!.build?.();
-      able.push(name);
     } catch (error) {
+      missing.push(name);
       console.error(`skipped: ${name}: ${(error as Error).message}`);
     }
   }
-  return able;
+  return missing;
 }
 
 /** Returns the versions of the installed toolchains. */

@@ -59,6 +59,17 @@ function bytesInUse(): number {
   return heapUsed + external;
 }
 
+/** Calls a function `count` times. Returns the CPU time of the slowest group of calls, in ms. */
+function longest(call: (i: number) => void): number {
+  let longestMs = 0;
+  for (let i = 0; i < count;) {
+    const startMs = threadCpuMs();
+    for (const end = Math.min(i + GROUP, count); i < end; i++) call(i);
+    longestMs = Math.max(longestMs, threadCpuMs() - startMs);
+  }
+  return longestMs;
+}
+
 const table = variant === "gyre" ? gyre() : map();
 let id = 0;
 for (; id < 1000; id++) { // for the compiler
@@ -67,19 +78,12 @@ for (; id < 1000; id++) { // for the compiler
 }
 const before = bytesInUse();
 let cpuMs = -processCpuMs();
-let longestMs = 0;
 const first = id;
-for (const last = id + count; id < last;) {
-  const startMs = threadCpuMs();
-  for (const end = Math.min(id + GROUP, last); id < end; id++) {
-    table.register(id);
-  }
-  longestMs = Math.max(longestMs, threadCpuMs() - startMs);
-}
+const longestMs = longest((i) => table.register(first + i));
 cpuMs += processCpuMs();
 const full = bytesInUse();
 cpuMs -= processCpuMs();
-for (let i = 0; i < count; i++) table.settle(first + i * STEP % count);
+const longestSettleMs = longest((i) => table.settle(first + i * STEP % count));
 cpuMs += processCpuMs();
 const after = bytesInUse();
 const sample: Sample = {
@@ -87,5 +91,6 @@ const sample: Sample = {
   "settled, bytes each": (after - before) / count,
   "register and settle, ns": cpuMs * 1e6 / count,
   "longest register, ms": longestMs,
+  "longest settle, ms": longestSettleMs,
 };
 console.log(JSON.stringify(sample));

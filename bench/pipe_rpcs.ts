@@ -106,7 +106,8 @@ export async function answered(
   const { cpuMs, memory } = child;
   const driverMs = processCpuMs();
   const answerer = new Answerer();
-  let answers = "";
+  /** Replies to write. They are encoded early: encoding all at once would leave the pipe empty. */
+  const answers: Uint8Array[] = [];
   let rpcs = 0; // seen, and answered
   let others = 0; // replies to requests
   let sent = 0;
@@ -115,11 +116,9 @@ export async function answered(
   async function write(): Promise<void> {
     for (let done = 0; done < count;) {
       const most = Math.min(count, others + inFlight, sent + 500);
-      if (answers !== "" && (overtake || sent === most)) {
-        const bytes = encoder.encode(answers);
-        answers = "";
+      if (answers.length > 0 && (overtake || sent === most)) {
         done = rpcs;
-        await child.write(bytes);
+        for (const bytes of answers.splice(0)) await child.write(bytes);
       } else if (sent < most) {
         const from = sent * FIRE_FORGET_BYTES;
         sent = most;
@@ -135,7 +134,7 @@ export async function answered(
     const found = answerer.answer(chunk);
     rpcs += found.rpcs;
     others += found.others;
-    answers += found.answers;
+    if (found.rpcs > 0) answers.push(encoder.encode(found.answers));
     wake();
   }
   await writing;

@@ -1,11 +1,11 @@
 // deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only the benchmarks download it
 /** Benchmarks of timeouts: how late they are, and whether replies in time are missed. */
 import { quantile } from "npm:simple-statistics@7.12.1";
-import { IN_ALL, type Sample } from "./harness.ts";
+import { IN_ALL, MS_AT_MOST, type Sample } from "./harness.ts";
 import { load } from "./load.ts";
-import { run } from "./nodes.ts";
+import { nodes, run } from "./nodes.ts";
 import { Child } from "./process.ts";
-import { echo, fireForget, init, line } from "./requests.ts";
+import { echo, echoBytes, fireForget, init, line } from "./requests.ts";
 import { answered } from "./pipe_rpcs.ts";
 import { ask, sleep, started } from "./started.ts";
 
@@ -57,9 +57,6 @@ export async function lateness(load: string, probes: number): Promise<Sample> {
   return sample;
 }
 
-/** Reasons why a process does not run when a reply arrives. */
-export const hindrances = ["idle", "busy machine", "stopped"];
-
 /** The number of busy processes beside the node. */
 export const busyProcesses: Record<string, number> = {
   "idle machine": 0,
@@ -74,88 +71,134 @@ export async function busy(variant: string, count: number): Promise<Sample> {
     const { reaped } = await answered("gyre", count, { overtake: false });
     return {
       [`answered, but timed out, ${IN_ALL}`]: reaped!,
-      "timeout of 2 s without an answer, while echoes are pumped, s":
-        await timeToExpire(),
+      [`late with a full pipe, ${MS_AT_MOST}`]: await lateMs("gyre", fullPipe),
     };
   } finally {
     unload();
   }
 }
 
-/** Returns the seconds until an RPC without a reply expires while the pipe is kept full. */
-async function timeToExpire(): Promise<number> {
-  const child = await started("gyre");
-  const start = performance.now();
-  child.exchange(encoder.encode(fireForget(0))); // the RPC; the reply to its request may follow
-  const input = encoder.encode(
-    echo(0).repeat(2000) + line({ type: "stats", msg_id: 1 }),
+const TIMEOUT_MS = 300;
+
+/** Waits until a time, the last 2 ms without yielding the processor. */
+async function until(time: number): Promise<void> {
+  await sleep(time - performance.now() - 2);
+  while (performance.now() < time);
+}
+
+/** Sends an RPC. Returns its `msg_id`, and the earliest time that its deadline can have. */
+function sendRpc(
+  child: Child,
+  timeoutMs: number,
+): { id: number; deadline: number } {
+  const deadline = performance.now() + timeoutMs;
+  const output = decoder.decode(child.exchange(encoder.encode(fireForget(0))));
+  const [rpc, reply] = output.split("\n");
+  if (reply === "") child.exchange(new Uint8Array());
+  return { id: JSON.parse(rpc!).body.msg_id, deadline };
+}
+
+/** Acts on a node whose RPC has a deadline. Returns the time from which its last timeout is late. */
+type Disturbance = (child: Child, deadline: number) => Promise<number>;
+
+/** Writes text 10 ms before the deadline. */
+function writes(text: string): Disturbance {
+  const bytes = encoder.encode(text);
+  return async (child, deadline) => {
+    child.discardOutput();
+    await until(deadline - 10);
+    await child.write(bytes);
+    return deadline;
+  };
+}
+
+/** Keeps the pipe full until a time. */
+async function flood(child: Child, end: number, batch: number): Promise<void> {
+  const input = echoBytes(batch);
+  child.discardOutput();
+  while (performance.now() < end) await child.write(input);
+}
+
+/** A second RPC expires while the first one waits for the input. */
+const fullPipe: Disturbance = async (child) => {
+  await sleep(100);
+  const { deadline } = sendRpc(child, TIMEOUT_MS);
+  await flood(child, deadline + 4500, 10_000);
+  return deadline;
+};
+
+const DISTURBANCES: Record<string, Disturbance> = {
+  "nothing": writes(""),
+  "a large line": writes(
+    line({ type: "echo", msg_id: 1, echo: "x".repeat(60_000) }),
+  ),
+  "half a line": writes(echo(0).slice(0, 30)),
+  "a burst that has ended": async (child, deadline) => {
+    await flood(child, deadline - 10, 700);
+    return deadline;
+  },
+  "SIGSTOP": async (child, deadline) => {
+    child.signal("SIGSTOP");
+    await until(deadline + 500);
+    child.signal("SIGCONT");
+    return performance.now();
+  },
+  "a full pipe": fullPipe,
+};
+
+/** Returns the delay of a timeout. The reaper's log line shows it without further input. */
+async function lateMs(variant: string, disturb: Disturbance): Promise<number> {
+  let loggedAt = 0;
+  const child = await Child.start(
+    [...nodes[variant]!.command, `--rpc-timeout=${TIMEOUT_MS}`],
+    () => loggedAt = performance.now(),
   );
-  let expired = false;
-  async function write(): Promise<void> {
-    while (!expired) await child.write(input);
-  }
-  const writing = write().catch(() => {}); // the pipe breaks at the end
-  let tail = "";
-  while (!expired) {
-    const text = tail + decoder.decode(await child.read());
-    expired = text.includes('"reaped":1');
-    tail = text.slice(-20);
-  }
-  const ms = performance.now() - start;
-  child.signal("SIGKILL");
-  await writing;
-  await child.end();
-  return ms / 1000;
-}
-
-const now = () => performance.timeOrigin + performance.now();
-
-/** Waits without yielding the processor. */
-function waitUntil(time: number): void {
-  while (now() < time);
-}
-
-/** Counts RPCs that time out although their replies were readable 1 ms before their deadlines. */
-export async function inTime(variant: string, count: number): Promise<Sample> {
-  const [hindrance, reads] = variant.split(", ");
-  const child = await Child.start([
-    ...run,
-    "bench/timeouts.ts",
-    ...(reads === "threads" ? ["threads"] : []),
-  ]);
   child.exchange(init);
-  for (let i = 0; i < 600; i++) child.exchange(encoder.encode(echo(i)));
-  await sleep(200); // until stdin is read through a socket, where possible
-  const unload = hindrance === "busy machine"
-    ? load(navigator.hardwareConcurrency)
-    : () => {};
-  const readable = new Set<number>();
-  try {
-    for (let id = 0; id < count; id++) {
-      const request = line({ type: "ask", msg_id: id, id, delay: 20 });
-      const [rpc, answer] = decoder.decode(
-        child.exchange(encoder.encode(request)),
-      ).trim().split("\n").map((line) => JSON.parse(line));
-      const reply = encoder.encode(
-        line({ type: "echo_ok", in_reply_to: rpc.body.msg_id }, "n2"),
-      );
-      const { deadline } = answer.body;
-      if (hindrance === "stopped") child.signal("SIGSTOP");
-      waitUntil(deadline - 1 - Math.random() * 4);
-      await child.write(reply);
-      if (now() <= deadline - 1) readable.add(id);
-      await sleep(10 + Math.random() * 50);
-      if (hindrance === "stopped") child.signal("SIGCONT");
-      await sleep(20);
-    }
-  } finally {
-    unload();
-  }
-  const { missed } = ask<{ missed: number[] }>(child, "missed");
+  const from = await disturb(child, sendRpc(child, TIMEOUT_MS).deadline);
+  while (loggedAt < from) await sleep(10);
+  const ms = loggedAt - from;
   await child.end();
+  return ms;
+}
+
+/** Measures the delay of a timeout after each disturbance. */
+export async function onTime(variant: string): Promise<Sample> {
+  const sample: Sample = {};
+  for (const [name, disturb] of Object.entries(DISTURBANCES)) {
+    sample[`${name}, ${MS_AT_MOST}`] = await lateMs(variant, disturb);
+  }
+  return sample;
+}
+
+/** Counts RPCs that time out although their replies were readable 5 ms before their deadlines. */
+export async function inTime(variant: string, count: number): Promise<Sample> {
+  let [readable, missed] = [0, 0];
+  for (const state of ["cold", "warm", "stopped"]) {
+    const child = await started(variant, "--rpc-timeout=20");
+    for (let i = 0; state === "warm" && i < 600; i++) {
+      child.exchange(encoder.encode(echo(i)));
+    }
+    let reapedBefore = 0;
+    for (let i = 0; i < count; i++) {
+      const { id, deadline } = sendRpc(child, 20);
+      const reply = encoder.encode(
+        line({ type: "echo_ok", in_reply_to: id }, "n2"),
+      );
+      if (state === "stopped") child.signal("SIGSTOP");
+      await until(deadline - 5.5);
+      child.writeSync(reply);
+      const wasReadable = performance.now() <= deadline - 5;
+      await sleep(10 + Math.random() * 30);
+      if (state === "stopped") child.signal("SIGCONT");
+      const { reaped } = ask<{ reaped: number }>(child, "stats");
+      if (wasReadable) readable++;
+      if (wasReadable && reaped > reapedBefore) missed++;
+      reapedBefore = reaped;
+    }
+    await child.end();
+  }
   return {
-    [`readable in time, ${IN_ALL}`]: readable.size,
-    [`timed out all the same, ${IN_ALL}`]:
-      missed.filter((id) => readable.has(id)).length,
+    [`readable in time, ${IN_ALL}`]: readable,
+    [`timed out, ${IN_ALL}`]: missed,
   };
 }

@@ -1,6 +1,6 @@
-/** `deno task bench:playground`: measures frames and jumps in time of the page, in Chromium. */
+/** Measures frames and jumps in time of the page, in Chromium. */
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only who needs a browser downloads it
-import type { Page } from "npm:playwright-core@1.64.1";
+import type { Browser, Page } from "npm:playwright-core@1.64.1";
 import { encodeLink, type LinkedRun } from "../lib/sim/mod.ts";
 import { runOf } from "../playground/runs.ts";
 import { build } from "../scripts/playground/build.ts";
@@ -9,13 +9,7 @@ import {
   openPlayground,
   type Playground,
 } from "../tests/playground/playground.ts";
-import {
-  interleave,
-  optionsOrExit,
-  roundsNote,
-  type Sample,
-} from "./harness.ts";
-import { machine, print } from "./report.ts";
+import type { Sample, Suite } from "./harness.ts";
 
 /** Each node sends ten RPCs per second. With a latency of 1 s, 500 messages are in flight. */
 const BUSY = `
@@ -49,6 +43,9 @@ const long: LinkedRun = runOf("echo", {
   operations: 60_000,
   durationMs: 600_000,
 });
+
+const file = new URL("../dist/playground.html", import.meta.url);
+let browser: Browser;
 
 /** Opens a run in the page, uses it, and closes the page. */
 async function open<T>(
@@ -168,39 +165,23 @@ const variants: Record<string, () => Promise<Sample>> = {
   "25 nodes with 500 messages": playing,
   "100000 steps": back,
 };
-const names = Object.keys(variants);
-const NAME = "playground";
-const options = optionsOrExit(
-  "bench:playground",
-  `Measures the playground in Chromium: frames, and jumps back in time.
 
-Usage: deno task bench:playground [options]
-
-Options:
-  --variants A,B   only these: ${names.join(", ")}
-  --rounds N       runs of each variant (default 5)
-  -h, --help       show this`,
-  { benchmarks: [NAME], byDefault: [NAME], variants: names },
-);
-if (!hasBrowser) Deno.exit(1);
-const file = new URL("../dist/playground.html", import.meta.url);
-Deno.mkdirSync(new URL("./", file), { recursive: true });
-Deno.writeTextFileSync(file, (await build()).html);
-const browser = await launch();
-for (const variant of options.variants) {
-  print({
-    name: NAME,
-    title: variant,
-    base: variant,
-    charted: "",
-    figures: await interleave(
-      [variant],
-      options.rounds,
-      (variant) => variants[variant]!(),
-    ),
-    notes: [roundsNote(options)],
-    date: new Date().toISOString().slice(0, 10),
-    machine: machine({ Chromium: browser.version() }),
-  });
-}
-await browser.close();
+export default {
+  async prepare() {
+    if (!hasBrowser) Deno.exit(1);
+    Deno.mkdirSync(new URL("./", file), { recursive: true });
+    Deno.writeTextFileSync(file, (await build()).html);
+    browser = await launch();
+    return {
+      versions: { Chromium: browser.version() },
+      end: () => browser.close(),
+    };
+  },
+  benchmarks: {
+    playground: {
+      title: "Frames while a run plays, and jumps back in time.",
+      variants: Object.keys(variants),
+      run: (variant) => variants[variant]!(),
+    },
+  },
+} satisfies Suite;

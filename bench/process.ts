@@ -23,6 +23,7 @@ export class Child {
   readonly #stdin: Deno.FsFile;
   readonly #stdout: Deno.FsFile;
   readonly #buffer = new Uint8Array(READ_BYTES);
+  #discarding: Promise<void> | undefined;
 
   private constructor(
     process: Deno.ChildProcess,
@@ -34,12 +35,11 @@ export class Child {
     this.#stdout = stdout;
   }
 
-  /**
-   * Starts a process, and discards its stderr.
-   *
-   * @param command Program and arguments.
-   */
-  static async start(command: readonly string[]): Promise<Child> {
+  /** Starts a process. Its stderr is discarded, unless `logged` wants to know when it is written. */
+  static async start(
+    command: readonly string[],
+    logged?: () => void,
+  ): Promise<Child> {
     const dir = await Deno.makeTempDir({ prefix: "gyre-bench-" });
     try {
       const pipes = [`${dir}/stdin`, `${dir}/stdout`];
@@ -47,13 +47,15 @@ export class Child {
       const process = new Deno.Command("sh", {
         args: [
           "-c",
-          'in=$1 out=$2; shift 2; exec "$@" <"$in" >"$out" 2>/dev/null',
+          'in=$1 out=$2; shift 2; exec "$@" <"$in" >"$out"',
           "sh",
           ...pipes,
           ...command,
         ],
         stdin: "null",
+        stderr: logged ? "piped" : "null",
       }).spawn();
+      if (logged) process.stderr.pipeTo(new WritableStream({ write: logged }));
       // Each call waits for the shell to open the other end.
       const stdin = await Deno.open(pipes[0]!, { write: true });
       const stdout = await Deno.open(pipes[1]!, { read: true });
@@ -98,11 +100,22 @@ export class Child {
     }
   }
 
+  /** Reads and discards all further output. */
+  discardOutput(): Promise<void> {
+    return this.#discarding ??= (async () => {
+      while (await this.read() !== undefined);
+    })();
+  }
+
+  writeSync(bytes: Uint8Array): void {
+    for (let at = 0; at < bytes.length;) {
+      at += this.#stdin.writeSync(bytes.subarray(at));
+    }
+  }
+
   /** Writes a line and reads the reply, synchronously. */
   exchange(line: Uint8Array): Uint8Array {
-    for (let at = 0; at < line.length;) {
-      at += this.#stdin.writeSync(line.subarray(at));
-    }
+    this.writeSync(line);
     for (let length = 0;;) {
       const count = this.#stdout.readSync(this.#buffer.subarray(length));
       if (count === null) throw new Error("the process has ended");
@@ -120,7 +133,7 @@ export class Child {
   /** Ends the input and waits for the process. */
   async end(): Promise<void> {
     this.#stdin.close();
-    while (await this.read() !== undefined);
+    await this.discardOutput();
     this.#stdout.close();
     await this.#process.status;
   }

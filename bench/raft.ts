@@ -1,5 +1,5 @@
 // deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only the benchmarks download it
-/** `deno task bench:raft`: measures the latency, messages and downtime of `lin-kv` on Raft. */
+/** Measures the latency, messages and downtime of `lin-kv` on Raft. */
 import { markdownTable } from "npm:markdown-table@3.1.0";
 import { type AnyNode, linKv, Node } from "../lib/mod.ts";
 import { raftOf } from "../lib/raft/replica.ts";
@@ -10,20 +10,10 @@ import {
   Simulation,
   type SimulationOptions,
 } from "../lib/sim/mod.ts";
-import { Task } from "../scripts/options.ts";
 import { waits } from "./cluster.ts";
-import { requireLinux, threadCpuMs } from "./cpu.ts";
+import { threadCpuMs } from "./cpu.ts";
+import type { Suite } from "./harness.ts";
 import { format, machine } from "./report.ts";
-
-const HELP =
-  `Measures lin-kv by Raft: latencies, messages, how long nothing succeeds, and
-what that has to do with the election timeout.
-
-Usage: deno task bench:raft [options]
-
-  --save      write the results to bench/results/raft.md
-  -h, --help  show this
-`;
 
 /** The longest time until a cluster is ready, in ms. */
 const BEGUN_MS = 1000;
@@ -215,91 +205,104 @@ function goal(
   return [what, shown, format(atMost), ms <= atMost ? "yes" : "no"];
 }
 
-const task: Task = new Task("bench:raft", HELP);
-const { save } = task.options({ save: { type: "boolean", default: false } });
-requireLinux("bench:raft");
-
-const [leader, others] = await aboveEcho(); // first, while this process has no garbage
-const most = new Map([3, 5, 7].map((nodes) => [nodes, [] as number[][]]));
-for (let round = 0; round < ROUNDS; round++) {
-  for (const [nodes, rows] of most) rows.push(await throughput(nodes));
+/** Measures the most that clusters of 3, 5 and 7 nodes do. Returns the rounds by size. */
+async function throughputs(): Promise<Map<number, number[][]>> {
+  const most = new Map([3, 5, 7].map((nodes) => [nodes, [] as number[][]]));
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const [nodes, rows] of most) rows.push(await throughput(nodes));
+  }
+  return most;
 }
 
-const goals = [
-  goal("p50 at the leader, above an echo's", 2, leader!),
-  goal("p50 at the others, above an echo's", 2, others!),
-];
-const rates: string[][] = [];
-for (const nodes of [3, 5, 7]) {
-  for (const latencyMs of [0, 10, 100]) {
-    for (const rate of [30, 1000]) {
-      const { atLeader, atOthers, messages } = await healthy(
-        nodes,
-        latencyMs,
-        rate,
-      );
-      rates.push([
-        ...[nodes, latencyMs, rate].map(String),
-        spread(atLeader, 0.99),
-        spread(atOthers, 0.99),
-        format(messages),
-      ]);
-      if (nodes === 3 && latencyMs === 10 && rate === 1000) {
-        const what = "p50 at the others, latency 10: 2.2 round trips";
-        goals.push(goal(what, 2.2 * 2 * latencyMs, quantile(atOthers, 0.5)));
+/** Measures healthy clusters. Returns the rows of their table, and adds to `goals`. */
+async function latencies(goals: string[][]): Promise<string[][]> {
+  const rates: string[][] = [];
+  for (const nodes of [3, 5, 7]) {
+    for (const latencyMs of [0, 10, 100]) {
+      for (const rate of [30, 1000]) {
+        const { atLeader, atOthers, messages } = await healthy(
+          nodes,
+          latencyMs,
+          rate,
+        );
+        rates.push([
+          ...[nodes, latencyMs, rate].map(String),
+          spread(atLeader, 0.99),
+          spread(atOthers, 0.99),
+          format(messages),
+        ]);
+        if (nodes === 3 && latencyMs === 10 && rate === 1000) {
+          const what = "p50 at the others, latency 10: 2.2 round trips";
+          goals.push(goal(what, 2.2 * 2 * latencyMs, quantile(atOthers, 0.5)));
+        }
       }
     }
   }
+  return rates;
 }
 
-const split: Fault = {
-  kind: "partition",
-  shape: "apart",
-  at: AT_MS - 2000,
-  until: AT_MS,
-};
-const timeouts: string[][] = [];
-const healed: string[][] = [];
-for (
-  const [title, latency] of [
-    ["0", constant(0)],
-    ["10", constant(10)],
-    ["100", constant(100)],
-    ["100, exponential", { distribution: "exponential", meanMs: 100 }],
-  ] as const
-) {
-  for (const electionTimeoutMs of [100, 200, 300, DEFAULT_MS, 800]) {
-    const { times, elections } = await standstill(latency, electionTimeoutMs);
-    timeouts.push([
-      title,
-      String(electionTimeoutMs),
-      spread(times, 1),
-      format(elections / SEEDS),
-    ]);
-    if (electionTimeoutMs === DEFAULT_MS) {
-      const what = `no success after the leader's death, latency ${title}`;
-      const atMost = 2 * 2 * DEFAULT_MS;
-      goals.push(goal(what, atMost, Math.max(...times), spread(times, 1)));
+/** Measures downtimes. Returns the rows of their table, and adds to `goals`. */
+async function downtimes(goals: string[][]): Promise<string[][]> {
+  const split: Fault = {
+    kind: "partition",
+    shape: "apart",
+    at: AT_MS - 2000,
+    until: AT_MS,
+  };
+  const timeouts: string[][] = [];
+  const healed: string[][] = [];
+  for (
+    const [title, latency] of [
+      ["0", constant(0)],
+      ["10", constant(10)],
+      ["100", constant(100)],
+      ["100, exponential", { distribution: "exponential", meanMs: 100 }],
+    ] as const
+  ) {
+    for (const electionTimeoutMs of [100, 200, 300, DEFAULT_MS, 800]) {
+      const { times, elections } = await standstill(latency, electionTimeoutMs);
+      timeouts.push([
+        title,
+        String(electionTimeoutMs),
+        spread(times, 1),
+        format(elections / SEEDS),
+      ]);
+      if (electionTimeoutMs === DEFAULT_MS) {
+        const what = `no success after the leader's death, latency ${title}`;
+        const atMost = 2 * 2 * DEFAULT_MS;
+        goals.push(goal(what, atMost, Math.max(...times), spread(times, 1)));
+      }
     }
+    const { times } = await standstill(latency, DEFAULT_MS, split);
+    const what = `no success after a partition, latency ${title}`;
+    healed.push(goal(what, 1000, Math.max(...times), spread(times, 1)));
   }
-  const { times } = await standstill(latency, DEFAULT_MS, split);
-  const what = `no success after a partition, latency ${title}`;
-  healed.push(goal(what, 1000, Math.max(...times), spread(times, 1)));
+  goals.push(...healed);
+  return timeouts;
 }
 
-const text = `# Raft: lin-kv
+async function report(): Promise<{ text: string }> {
+  const [leader, others] = await aboveEcho(); // first, while this process has no garbage
+  const most = await throughputs();
+  const goals = [
+    goal("p50 at the leader, above an echo's", 2, leader!),
+    goal("p50 at the others, above an echo's", 2, others!),
+  ];
+  const rates = await latencies(goals);
+  const timeouts = await downtimes(goals);
+  const text = `# Raft: lin-kv
 
 ## Goals
 
 ${
-  markdownTable([["", "ms", "at most", "met"], ...goals, ...healed], {
-    align: ["l", "r", "r", "l"],
-  })
-}
+    markdownTable([["", "ms", "at most", "met"], ...goals], {
+      align: ["l", "r", "r", "l"],
+    })
+  }
 
 - 3 nodes; election timeouts are ${DEFAULT_MS} to ${
-  2 * DEFAULT_MS
-} ms, a heartbeat comes every 50 ms, as by default.
+    2 * DEFAULT_MS
+  } ms, a heartbeat comes every 50 ms, as by default.
 - Above an echo's: processes whose messages arrive at once, asked 1,000 times a second.
 - No success: the median of ${SEEDS} seeds, and the most, which counts. The partition has cut all nodes from each other. After a death two election timeouts are the goal.
 - Exponential: 100 ms on average, but one message in a hundred takes 460 ms or more. An election and its first entry take three round trips of such messages.
@@ -307,27 +310,29 @@ ${
 ## Latencies and messages
 
 ${
-  markdownTable([
-    [
-      "nodes",
-      "latency, ms",
-      "operations/s",
-      "at the leader, ms: p50 / p99",
-      "at the others, ms: p50 / p99",
-      "messages between nodes/operation",
-    ],
-    ...rates,
-  ], { align: "r" })
-}
+    markdownTable([
+      [
+        "nodes",
+        "latency, ms",
+        "operations/s",
+        "at the leader, ms: p50 / p99",
+        "at the others, ms: p50 / p99",
+        "messages between nodes/operation",
+      ],
+      ...rates,
+    ], { align: "r" })
+  }
 
 The most that they do, all in one thread, ${AT_ONCE} operations at a time, half of them writes:
 
 ${
-  markdownTable([
-    ["nodes", "operations/s", "ms: p50", "p99"],
-    ...[...most].map(([nodes, rows]) => [nodes, ...medians(rows)].map(format)),
-  ], { align: "r" })
-}
+    markdownTable([
+      ["nodes", "operations/s", "ms: p50", "p99"],
+      ...[...most].map(([nodes, rows]) =>
+        [nodes, ...medians(rows)].map(format)
+      ),
+    ], { align: "r" })
+  }
 
 - Latency is that of each message between nodes. A round trip takes twice as long: an operation takes one at the leader, and two at another node.
 - The most is by the thread's CPU time, as others use the machine, too.
@@ -335,24 +340,24 @@ ${
 ## The election timeout
 
 ${
-  markdownTable([
-    [
-      "latency, ms",
-      "election timeout, ms, and up to twice that",
-      "no success after the leader's death, ms: median / most",
-      "elections for no reason in 10 s",
-    ],
-    ...timeouts,
-  ], { align: "r" })
-}
+    markdownTable([
+      [
+        "latency, ms",
+        "election timeout, ms, and up to twice that",
+        "no success after the leader's death, ms: median / most",
+        "elections for no reason in 10 s",
+      ],
+      ...timeouts,
+    ], { align: "r" })
+  }
 
 - 3 nodes, ${SEEDS} seeds, 200 operations/s. The leader dies after 10 s in which nothing goes wrong: each election in them but the first is one for no reason.
 
-By \`deno task bench:raft\` on ${
-  machine({})
-}; all but the echo's and the most in simulation, so that every machine has the same figures. Clients' own messages take no time, as Maelstrom's. With a real Maelstrom: [maelstrom.md](maelstrom.md).
+By \`deno task bench raft\` on ${
+    machine({})
+  }; all but the echo's and the most in simulation, so that every machine has the same figures. Clients' own messages take no time, as Maelstrom's. With a real Maelstrom: [maelstrom.md](maelstrom.md).
 `;
-console.log(text);
-if (save) {
-  Deno.writeTextFileSync(new URL("results/raft.md", import.meta.url), text);
+  return { text };
 }
+
+export default { report } satisfies Suite;

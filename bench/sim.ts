@@ -1,12 +1,6 @@
-/** `deno task bench:sim`: measures the speed of the simulator. */
-import { processCpuMs, requireLinux } from "./cpu.ts";
-import {
-  interleave,
-  optionsOrExit,
-  roundsNote,
-  type Sample,
-} from "./harness.ts";
-import { machine, print, type Result, save } from "./report.ts";
+/** Measures the speed of the simulator. */
+import { processCpuMs } from "./cpu.ts";
+import type { Sample, Suite } from "./harness.ts";
 import { GROWING, growth } from "./sim_growth.ts";
 import { broadcast, callbacks, linKv } from "../lib/mod.ts";
 import {
@@ -145,94 +139,26 @@ const variants: Record<string, (scale: number) => Promise<Sample>> = {
   "quiet hour": quietHour,
   "100000 steps back": back,
 };
-const SPEED = "simulation";
-const GROWTH = "growth";
-const names = Object.keys(variants);
 
-const options = optionsOrExit(
-  "bench:sim",
-  `Measures the simulator.
-
-Usage: deno task bench:sim [benchmarks] [options]
-
-Benchmarks:
-  ${SPEED}   messages per second, and an hour without requests (default)
-  ${GROWTH}       CPU time of ten times the operations, for each workload. Long.
-
-Options:
-  --variants A,B   only these: ${names.join(", ")};
-                   with ${GROWTH}: ${GROWING.join(", ")}
-  --rounds N       runs of each variant (default 5)
-  --scale X        factor for all numbers of messages (default 1)
-  --save           write the results to bench/results/
-  -h, --help       show this`,
-  {
-    benchmarks: [SPEED, GROWTH],
-    byDefault: [SPEED],
-    variants: [...new Set([...names, ...GROWING])],
+export default {
+  benchmarks: {
+    simulation: {
+      title:
+        "Five simulated nodes and 50 clients, with all messages traced and checked. Also an hour without requests, with a timer every second in each node.",
+      variants: Object.keys(variants),
+      base: "JSON only",
+      notes: [
+        "`JSON only` encodes and decodes as many messages as `callbacks` sends, once each. The simulator encodes a message once and decodes it once or twice.",
+        `Short simulations have ${FEW_OPERATIONS} operations and 20 clients, with loss and partitions. The others have ${OPERATIONS}.`,
+      ],
+      run: (variant, scale) => variants[variant]!(scale),
+    },
+    growth: {
+      title:
+        "CPU time and messages of a simulation with ten times the operations, in ten times the simulated time.",
+      variants: GROWING,
+      long: true,
+      run: growth,
+    },
   },
-);
-requireLinux("bench:sim");
-
-/** Runs the chosen ones of these variants. */
-const figuresOf = (
-  all: readonly string[],
-  run: (variant: string) => Promise<Sample>,
-) =>
-  interleave(
-    options.variants.filter((variant) => all.includes(variant)),
-    options.rounds,
-    run,
-  );
-
-const shared = {
-  date: new Date().toISOString().slice(0, 10),
-  machine: machine({}),
-};
-const results: Result[] = [];
-if (options.benchmarks.includes(SPEED)) {
-  results.push({
-    name: SPEED,
-    title:
-      "Five simulated nodes and 50 clients, with all messages traced and checked. Also an hour without requests, with a timer every second in each node.",
-    base: "JSON only",
-    charted: "CPU",
-    figures: await figuresOf(
-      names,
-      (variant) => variants[variant]!(options.scale),
-    ),
-    notes: [
-      roundsNote(options),
-      "`JSON only` encodes and decodes as many messages as `callbacks` sends, once each. The simulator encodes a message once and decodes it once or twice.",
-      `Short simulations have ${
-        FEW_OPERATIONS.toLocaleString("en")
-      } operations and 20 clients, with loss and partitions. The others have ${
-        OPERATIONS.toLocaleString("en")
-      }.`,
-    ],
-    ...shared,
-  });
-}
-if (options.benchmarks.includes(GROWTH)) {
-  results.push({
-    name: GROWTH,
-    title:
-      "CPU time and messages of a simulation with ten times the operations, in ten times the simulated time.",
-    base: "",
-    figures: await figuresOf(
-      GROWING,
-      (variant) => growth(variant, options.scale),
-    ),
-    notes: [roundsNote(options)],
-    ...shared,
-  });
-}
-for (const result of results) print(result);
-if (options.save) {
-  await save(
-    "sim",
-    "The simulator: ratios to JSON only",
-    [SPEED, GROWTH],
-    results,
-  );
-}
+} satisfies Suite;

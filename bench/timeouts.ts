@@ -1,9 +1,7 @@
 /**
  * A node that measures its own timeouts. `probe` sends an RPC that gets no reply, and
  * sets a bare `setTimeout` of the same delay. `lateness` returns the delays of both in
- * ms. `ask` sends an RPC, and returns its deadline in ms since 1970. `missed` returns
- * the ids of those that timed out. With the argument `threads`, stdin is always read
- * by threads.
+ * ms.
  */
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { callbacks, Node } from "../lib/mod.ts";
@@ -13,7 +11,6 @@ const node = new Node({ log: () => {} }); // logging would distort the measureme
 callbacks(node);
 const rpc: number[] = [];
 const bare: number[] = [];
-const missed: number[] = [];
 
 node.on<{ delay: number }>("probe", ({ body: { delay } }) => {
   const deadline = performance.now() + delay;
@@ -23,16 +20,4 @@ node.on<{ delay: number }>("probe", ({ body: { delay } }) => {
 });
 node.on("lateness", () => ({ rpc, bare }));
 
-node.on<{ delay: number; id: number }>("ask", ({ body: { delay, id } }) => {
-  const deadline = performance.timeOrigin + performance.now() + delay;
-  node.rpc("n2", { type: "echo" }, (error) => {
-    if (error) missed.push(id);
-  }, { timeoutMs: delay });
-  return { deadline };
-});
-node.on("missed", () => ({ missed }));
-
-const input = Deno.args.includes("threads")
-  ? { read: (buffer: Uint8Array) => Deno.stdin.read(buffer) }
-  : Deno.stdin;
-Deno.exit(await serve(node, { lines: new TextLineStream(), input }));
+Deno.exit(await serve(node, { lines: new TextLineStream() }));

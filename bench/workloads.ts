@@ -1,5 +1,5 @@
 // deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only the benchmarks download it
-/** `deno task bench:workloads`: messages and latencies of the workloads in simulation, compared with published figures. */
+/** Measures messages and latencies of the workloads in simulation, compared with published figures. */
 import { markdownTable } from "npm:markdown-table@3.1.0";
 import {
   type AnyNode,
@@ -24,16 +24,8 @@ import {
   type Workload,
 } from "../lib/sim/mod.ts";
 import { lastingLogs } from "./lasting_logs.ts";
-import { Task } from "../scripts/options.ts";
+import type { Suite } from "./harness.ts";
 import { format } from "./report.ts";
-
-const HELP = `Measures the workloads in simulation: messages, latencies.
-
-Usage: deno task bench:workloads [options]
-
-  --save      write the results to bench/results/workloads.md
-  -h, --help  show this
-`;
 
 const DURATION_MS = 20_000;
 
@@ -163,31 +155,30 @@ async function cells(row: Row): Promise<string[]> {
   ];
 }
 
-const task: Task = new Task("bench:workloads", HELP);
-const { save } = task.options({ save: { type: "boolean", default: false } });
-const table = markdownTable([
-  [
-    "workload",
-    "nodes",
-    "latency, ms",
-    "operations/s",
-    "messages between nodes/operation",
-    "all messages/operation",
-    "availability",
-    "published",
-    "stable latency, or delay of polls, ms: median / p99 / max",
-    "goal: median, max",
-    "longest operation, ms",
-  ],
-  ...await Promise.all(rows.map(cells)),
-], { align: ["l", "r", "r", "r", "r", "r", "r", "l", "r", "l", "l"] });
-const text = `# The workloads: messages and latencies
+async function report(): Promise<{ text: string }> {
+  const table = markdownTable([
+    [
+      "workload",
+      "nodes",
+      "latency, ms",
+      "operations/s",
+      "messages between nodes/operation",
+      "all messages/operation",
+      "availability",
+      "published",
+      "stable latency, or delay of polls, ms: median / p99 / max",
+      "goal: median, max",
+      "longest operation, ms",
+    ],
+    ...await Promise.all(rows.map(cells)),
+  ], { align: ["l", "r", "r", "r", "r", "r", "r", "l", "r", "l", "l"] });
+  const text = `# The workloads: messages and latencies
 
 ${table}
 
-- Measured by \`deno task bench:workloads\` in simulation: ${
-  DURATION_MS / 1000
-} s of operations with seed 1, so the figures are the same on every machine. Messages of clients have no latency, as in Maelstrom.
+- Measured by \`deno task bench workloads\` in simulation: ${
+    DURATION_MS / 1000
+  } s of operations with seed 1, so the figures are the same on every machine. Messages of clients have no latency, as in Maelstrom.
 - Latency: the constant latency of messages between nodes.
 - All messages: including those of clients (two per operation) and services.
 - Availability: the share of operations that succeeded. An operation fails if a message of its client is lost. For \`kafka\`, Maelstrom also counts crashes of its own clients as failures.
@@ -196,10 +187,7 @@ ${table}
 - Published figures and goals come from Fly.io's challenges and from public write-ups of solutions. The settings of \`broadcast\` and \`kafka\` are those of the challenges.
 - Figures with a real Maelstrom: \`deno task maelstrom\`, see [docs/workloads.md](../../docs/workloads.md).
 `;
-console.log(text);
-if (save) {
-  Deno.writeTextFileSync(
-    new URL("results/workloads.md", import.meta.url),
-    text,
-  );
+  return { text };
 }
+
+export default { report } satisfies Suite;

@@ -10,8 +10,6 @@ import type { AnyNode, SendBody } from "../node/node.ts";
  * - `send_fire_forget` sends `payload` to the node `target` as an RPC, and replies
  *   without waiting for the result.
  * - `stats` replies with the node's statistics.
- *
- * @param node The node.
  */
 export function callbacks(node: AnyNode): void {
   node.on("echo", ({ body: { echo } }) => ({ echo }));
@@ -33,11 +31,13 @@ export function callbacks(node: AnyNode): void {
     if ((in_reply_to ?? undefined) !== undefined) {
       throw malformed("'payload' must be a request, but has 'in_reply_to'");
     }
-    node.rpc(target, payload as SendBody, () => {});
+    node.rpc(target, payload as SendBody, ignore);
     return { pending: node.pendingCount };
   });
   node.on("stats", () => node.stats());
 }
+
+function ignore(): void {}
 
 function malformed(text: string): RpcError {
   return new RpcError(

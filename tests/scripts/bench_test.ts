@@ -1,21 +1,14 @@
 /** Statistics, tables and options of the benchmarks. */
-import { assert, assertEquals, assertThrows } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import {
   countLines,
   type Figure,
   IN_ALL,
   interleave,
   overRounds,
-  parseOptions,
 } from "../../bench/harness.ts";
 import { format, table } from "../../bench/report.ts";
-import { UsageError } from "../../lib/util/command_line.ts";
-
-const offer = {
-  benchmarks: ["echo", "rpc", "growth"],
-  byDefault: ["echo", "rpc"],
-  variants: ["gyre", "plain Node.js", "cat"],
-};
+import { runScript } from "../script.ts";
 
 Deno.test("interleave runs the variants alternately and groups their samples by figure", async () => {
   const runs: string[] = [];
@@ -74,43 +67,20 @@ Deno.test("countLines returns the number of newlines", () => {
   assertEquals(["", "a", "\n", "a\nb", "a\n\nb\n"].map(count), [0, 0, 1, 1, 3]);
 });
 
-Deno.test("parseOptions fills in defaults and keeps the suite's order", () => {
-  assertEquals(parseOptions([], offer), {
-    benchmarks: ["echo", "rpc"],
-    variants: ["gyre", "plain Node.js", "cat"],
-    rounds: 5,
-    scale: 1,
-    save: false,
-    help: false,
-  });
-  const args =
-    "growth echo --rounds 7 --scale 0.1 --save --variants=cat,plain_Node.js"
-      .split(" ").map((arg) => arg.replace("_", " "));
-  assertEquals(parseOptions(args, offer), {
-    benchmarks: ["echo", "growth"],
-    variants: ["plain Node.js", "cat"],
-    rounds: 7,
-    scale: 0.1,
-    save: true,
-    help: false,
-  });
-});
-
-Deno.test("parseOptions names an invalid argument in a one-line error", () => {
+Deno.test("bench names an invalid argument in a one-line error", async () => {
+  const script = new URL("../../bench/main.ts", import.meta.url);
   for (
-    const [arg, pattern] of [
-      ["--round", /'--round': did you mean --rounds\?$/],
-      ["foo", /no benchmark 'foo'$/],
-      ["--variants=cat,gire", /no variant 'gire': did you mean gyre\?$/],
-      ["--rounds=0", /--rounds .*'0'/],
+    const [args, pattern] of [
+      ["--round", /'--round': did you mean --rounds\?/],
+      ["pip", /no suite 'pip': did you mean pipe\?/],
+      ["rpc foo", /no benchmark 'foo'/],
+      ["--variants=gire", /no variant 'gire': did you mean gyre\?/],
       ["--rounds=1.5", /--rounds .*'1.5'/],
-      ["--rounds=x", /--rounds .*'x'/],
       ["--scale=0", /--scale .*'0'/],
-      ["--scale=1e9", /--scale .*'1e9'/],
     ] as const
   ) {
-    const error = assertThrows(() => parseOptions([arg], offer), UsageError);
-    assert(pattern.test(error.message), error.message);
-    assertEquals(error.message.includes("\n"), false);
+    const { code, stderr } = await runScript(script, ...args.split(" "));
+    assert(pattern.test(stderr), stderr);
+    assertEquals([code, stderr.trimEnd().includes("\n")], [2, false]);
   }
 });

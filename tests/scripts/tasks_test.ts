@@ -7,11 +7,10 @@ import { root } from "../process.ts";
 /** Tasks that run Deno's own tools. */
 const OF_DENO = "check fmt lint ok test test:npm test:playground";
 /** Scripts of the project. `start` is tested in `binary_test.ts`, `setup` takes no options. */
-const SCRIPTS = "bench bench:check bench:pipe bench:playground bench:raft " +
-  "bench:rpc bench:sim bench:workloads compile coverage demo explore fuzz " +
+const SCRIPTS = "bench compile coverage demo explore fuzz " +
   "maelstrom mutants new npm playground runs sim site soak";
 
-const tasks: Record<string, { command: string }> = config.tasks;
+const tasks: Record<string, string | { command: string }> = config.tasks;
 
 Deno.test("deno.json has all tasks", () => {
   const names = `${OF_DENO} setup start ${SCRIPTS}`.split(" ");
@@ -23,7 +22,8 @@ Deno.test("every task prints its usage with --help", async () => {
   await Promise.all([names, names].map(async (queue) => { // two at a time
     for (let name; (name = queue.shift()) !== undefined;) {
       // Without `deno task setup`, which has run before the tests.
-      const [deno, ...args] = tasks[name]!.command.split(" && ").at(-1)!
+      const [deno, ...args] = (tasks[name] as { command: string }).command
+        .split(" && ").at(-1)!
         .split(" ");
       assertEquals(deno, "deno");
       const { code, stdout, stderr } = await outcome(
@@ -40,7 +40,7 @@ Deno.test("removed options are accepted with a message that they have no effect"
   for (
     const [script, args, told] of [
       ["scripts/mutants.ts", "--suite core --list", "--suite has no effect"],
-      ["bench/pending.ts", "steady --help", "no effect: steady"],
+      ["bench/main.ts", "steady --help", "no effect: steady"],
     ] as const
   ) {
     const { code, stderr } = await outcome(
