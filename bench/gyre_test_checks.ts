@@ -26,7 +26,7 @@ import { TestNetwork } from "../lib/runner/network.ts";
 import { reportPage } from "../lib/report/report.ts";
 import type { TestResult } from "../lib/runner/result.ts";
 import { verdictLines } from "../lib/report/verdict.ts";
-import { createWorkload, WORKLOAD_NAMES } from "../lib/runner/workloads.ts";
+import { createWorkload, WORKLOAD_NAMES } from "../lib/maelstrom/workloads.ts";
 
 const SEED = 1;
 /** The largest time that a node takes to reply, in µs. */

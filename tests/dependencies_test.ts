@@ -95,7 +95,6 @@ const LAYERS = [
   "lib/maelstrom",
   "lib/stdio",
   "lib/testing",
-  "lib/sim/workloads",
   "lib/sim/trace",
   "lib/sim/cluster",
   "lib/sim",

@@ -18,7 +18,7 @@ import {
 } from "../util/command_line.ts";
 import { COMMANDS } from "./commands.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
-import { WORKLOAD_NAMES } from "../runner/workloads.ts";
+import { WORKLOAD_NAMES, WORKLOADS } from "../maelstrom/workloads.ts";
 
 const COUNT = numberIn({ min: 1 });
 const AMOUNT = numberIn({ min: 0, whole: false });
@@ -195,8 +195,9 @@ export function readArguments(args: readonly string[]): TestCommand | "help" {
  * @throws {UsageError} An argument is wrong.
  */
 export function testCommandOf(parsed: Arguments<typeof FLAGS>): TestCommand {
-  const { values, given, positionals, rest } = parsed;
+  const { given, positionals, rest } = parsed;
   checkProgramArguments(parsed);
+  const values = forWorkload(parsed);
   const nodeIds = nodeIdsOf(values);
   return {
     testCount: values["test-count"],
@@ -224,6 +225,20 @@ export function testCommandOf(parsed: Arguments<typeof FLAGS>): TestCommand {
       seed: values.seed,
     },
   };
+}
+
+/** Applies the workload's own defaults, and refuses flags that it can't be checked with. */
+function forWorkload({ values, given }: Arguments<typeof FLAGS>): Values {
+  const { defaults = [], refused = [] } = WORKLOADS[values.workload]!;
+  const wrong = given.find((name) => refused.includes(name));
+  if (wrong !== undefined) {
+    throw new UsageError(
+      `-w ${values.workload} can't be checked with --${wrong}: leave it out`,
+    );
+  }
+  const own = parseFlags(TEST, defaults) as Arguments<typeof FLAGS>;
+  const chosen = given.map((name) => [name, values[name]]);
+  return { ...own.values, ...Object.fromEntries(chosen) };
 }
 
 /** Refuses arguments that look like the value of an option, and would go to the program. */

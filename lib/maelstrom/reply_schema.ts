@@ -30,6 +30,13 @@ export type ReplySchema = Readonly<Record<string, Schema>>;
 /** The schemas of replies, by the type of the request. */
 export type ReplySchemas = Readonly<Record<string, ReplySchema>>;
 
+/** A schema for each field of each reply of a protocol. */
+export type RepliesOf<Protocol> = {
+  readonly [T in keyof Protocol]: Protocol[T] extends { reply: infer Fields }
+    ? { readonly [Field in keyof Fields]: Schema }
+    : never;
+};
+
 /** The fields that every reply may have. */
 const COMMON: ReplySchema = {
   type: "string",

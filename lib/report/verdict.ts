@@ -4,6 +4,7 @@ import { plural } from "../util/plural.ts";
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import { summarize } from "../checkers/metrics.ts";
 import { hintsOn, messagesPerRequest } from "../explain/hints.ts";
+import { createWorkload } from "../maelstrom/workloads.ts";
 import { isComplete } from "../runner/load.ts";
 import type { Fault } from "../runner/network.ts";
 import type { TestOptions } from "../runner/options.ts";
@@ -51,10 +52,13 @@ export function verdictLines(
     : problemsOf(result);
   const wrongReply = findWrongReply(result);
   const cost = outcome === "valid" ? ` ${costOf(result, totalMs)}` : "";
-  const headline = outcome === "valid" ? praise(options, history) : first;
+  const workload = createWorkload(options.workload, options);
+  const headline = outcome === "valid" ? workload.summary(history) : first;
   return [
     `${HEADINGS[outcome]}: ${headline}.${cost}`,
-    ...outcome === "valid" ? latencyLines(options, history) : [],
+    ...outcome === "valid" && workload.hasStableLatencies
+      ? latencyLines(history)
+      : [],
     ...missing ? storyLines(missing, result) : indent(others),
     ...outcome === "valid" ? [] : mentioned(first, result),
     ...first.includes("no reply") ? reasonLines(result, wrongReply) : [],
@@ -130,53 +134,6 @@ function isCause({ check }: Finding): boolean {
   return check === "succeeded";
 }
 
-/** What a valid history proves. */
-function praise(
-  { workload, nodeIds, consistencyModels }: TestOptions,
-  history: readonly HistoryEntry[],
-): string {
-  const ok = history.filter(({ status, final }) => status === "ok" && !final);
-  const adds = ok.filter(({ f }) => f === "add").length;
-  const answers = history.filter(({ final, f, status }) =>
-    final && f === "read" && status === "ok"
-  );
-  const answered = new Set(answers.map(({ node }) => node)).size;
-  const nodes = nodeIds.length === 1
-    ? "the node"
-    : answered === nodeIds.length
-    ? `all ${answered} nodes`
-    : `${answered} of ${nodeIds.length} nodes`;
-  const verb = nodeIds.length === 1 ? "has" : "have";
-  switch (workload) {
-    case "broadcast":
-      return `${nodes} ${verb} all ${plural(adds, "message")}`;
-    case "g-set":
-      return `${nodes} ${verb} all ${plural(adds, "element")}`;
-    case "g-counter":
-    case "pn-counter": {
-      const sum = answers.at(-1)?.result;
-      return `${nodes} returned the sum of all ${plural(adds, "addition")}, ${
-        canonical(sum)
-      }`;
-    }
-    case "unique-ids":
-      return `all ${plural(ok.length, "id")} are different`;
-    case "echo":
-      return `all ${plural(ok.length, "reply")} are correct`
-        .replace("replys", "replies");
-    case "lin-kv":
-      return `${plural(ok.length, "operation")} are linearizable`;
-    case "kafka":
-      return `${
-        plural(ok.filter(({ f }) => f === "send").length, "message")
-      } were polled in order, and none was lost`;
-    default:
-      return `${plural(ok.length, "transaction")} are ${
-        consistencyModels.join(", ")
-      }`;
-  }
-}
-
 function costOf(result: TestResult, totalMs: number): string {
   const requests = result.history.filter(({ final }) => !final).length;
   const each = messagesPerRequest(result);
@@ -193,10 +150,8 @@ function costOf(result: TestResult, totalMs: number): string {
 
 /** How long it took until all nodes knew a value. */
 function latencyLines(
-  { workload }: TestOptions,
   history: readonly HistoryEntry[],
 ): string[] {
-  if (workload !== "broadcast" && workload !== "g-set") return [];
   if (!isComplete(history)) return [];
   const latencies = stableLatencies(history);
   if (latencies.length === 0) return [];

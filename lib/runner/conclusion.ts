@@ -5,7 +5,7 @@ import { problem } from "../checkers/finding.ts";
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import { isComplete, type Load } from "./load.ts";
 import type { MessageLog } from "./message_log.ts";
-import type { TestWorkload } from "./workloads.ts";
+import type { TestWorkload } from "../maelstrom/test_workload.ts";
 
 /** How long nodes may take to reach a valid state, in ms, as in Maelstrom. */
 const RECOVERY_MS = 10_000;
@@ -47,6 +47,11 @@ export async function conclude(context: ConclusionContext): Promise<Finding[]> {
   const count = history.length;
   const check = () => checkHistory(workload, history, context.availability);
   if ((workload.final?.(history) ?? []).length === 0) return check();
+  if (workload.recoveryMs !== undefined) {
+    await time.sleep(workload.recoveryMs);
+    await load.finish(Infinity);
+    return check();
+  }
   const deadlineUs = time.nowUs() + RECOVERY_MS * 1000;
   let waitMs = messages.hasStaleReads ? STALE_WAIT_MS : FIRST_WAIT_MS;
   for (;;) {

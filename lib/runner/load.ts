@@ -3,10 +3,10 @@ import type { Timeline } from "../util/timeline.ts";
 import type { Random } from "../util/random.ts";
 import { Client, type ClientWorld } from "../sim/cluster/client.ts";
 import type { HistoryEntry, Operation } from "../checkers/history.ts";
-import type { Workload } from "../sim/workloads/workload.ts";
+import type { Workload } from "../maelstrom/workload.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
-import type { TestWorkload } from "./workloads.ts";
+import type { TestWorkload } from "../maelstrom/test_workload.ts";
 
 /** The time that clients wait for a reply by default, in ms, as in Maelstrom. */
 const TIMEOUT_MS = 5000;

@@ -1,7 +1,7 @@
 /** What a test does. */
 import type { TopologyShape } from "../maelstrom/topology.ts";
 import type { Latency } from "../maelstrom/latency.ts";
-import type { WorkloadOptions } from "./workloads.ts";
+import type { WorkloadOptions } from "../maelstrom/test_workload.ts";
 
 /** A kind of fault that a test causes. */
 export type NemesisFault = "partition" | "kill" | "pause";
@@ -21,8 +21,6 @@ export interface TestOptions extends WorkloadOptions {
   bin: string;
   /** The program's arguments. */
   args: readonly string[];
-  /** The nodes' ids. */
-  nodeIds: readonly string[];
   /** The number of clients. */
   concurrency: number;
   /** How long clients send requests, in ms. */
@@ -45,6 +43,4 @@ export interface TestOptions extends WorkloadOptions {
   logNetSend: boolean;
   /** Whether messages are printed when they arrive. */
   logNetRecv: boolean;
-  /** The seed of all random choices. */
-  seed: number;
 }

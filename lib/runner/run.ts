@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { LineProcess, type ProcessExit } from "../process/line_process.ts";
 import { RealTime } from "../process/real_time.ts";
 import type { Finding } from "../checkers/history.ts";
+import type { Message } from "../rpc/message.ts";
 import { Random } from "../util/random.ts";
 import { maelstromServices } from "../maelstrom/services.ts";
 import { SetUp } from "../sim/cluster/set_up.ts";
@@ -19,7 +20,9 @@ import type { TestOptions } from "./options.ts";
 import type { TestResult } from "./result.ts";
 import { SetUpClient } from "./set_up_client.ts";
 import { whyUninitialized } from "./unanswered.ts";
-import { createWorkload, type TestWorkload } from "./workloads.ts";
+import type { TestWorkload } from "../maelstrom/test_workload.ts";
+import { createWorkload } from "../maelstrom/workloads.ts";
+import { checkSamples } from "./samples.ts";
 
 /** How long nodes may take to answer `init` and `topology`, in ms, as in Maelstrom. */
 const SET_UP_MS = 10_000;
@@ -109,6 +112,14 @@ export class TestRun {
       },
       isReady: (node) => this.#setUp.isReady(node),
     });
+    const { peer } = this.#workload;
+    if (peer) {
+      const send = (reply: Message) => this.#network.send(reply);
+      this.#network.clients.set(
+        peer.id,
+        (message) => peer.receive(message, this.#time, send),
+      );
+    }
     const setUpClient = new SetUpClient(
       this.#network,
       (reply) => this.#setUp.receive(reply),
@@ -121,6 +132,7 @@ export class TestRun {
       },
       nodeIds,
       this.#workload.prepare?.(topology(options.topology, nodeIds)),
+      peer ? [...nodeIds, peer.id] : nodeIds,
     );
     this.#load = new Load(options, {
       time: this.#time,
@@ -197,6 +209,12 @@ export class TestRun {
     let messagesBetweenNodes = 0;
     let idleTraffic = 0;
     try {
+      const { samples = [] } = this.#workload;
+      const ofSamples = await checkSamples(
+        samples,
+        this.#options,
+        this.#output.logDirectory,
+      );
       await this.#orFailed(this.#prepare());
       this.#messages.clear();
       this.#startUs = this.#time.nowUs();
@@ -227,6 +245,7 @@ export class TestRun {
         messages: this.#messages,
         availability: this.#options.availability,
       }));
+      findings.push(...ofSamples);
     } catch (error) {
       if (!(error instanceof TestFailure)) throw error;
       failure = error.message;

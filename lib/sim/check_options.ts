@@ -8,7 +8,8 @@ import {
   NODE_OPTIONS,
 } from "../testing/check_options.ts";
 import type { Finding } from "../checkers/history.ts";
-import type { Workload } from "./workloads/workload.ts";
+import * as WORKLOADS from "./workloads.ts";
+import type { Workload } from "../maelstrom/workload.ts";
 import { SIMULATION_DEFAULTS, type SimulationOptions } from "./options.ts";
 import { type Fault, FAULT_KINDS, SHAPES } from "./trace/fault.ts";
 import { DISTRIBUTIONS, type Latency } from "../maelstrom/latency.ts";
@@ -60,21 +61,6 @@ export const BYTES_OPTIONS: Names<BytesOptions> = {
   lines: true,
   maxLineBytes: true,
   maxOutputBytes: true,
-};
-
-/** The exported workloads. */
-const WORKLOADS: Names<typeof import("./workloads/workloads.ts")> = {
-  echoWorkload: true,
-  uniqueIdsWorkload: true,
-  broadcastWorkload: true,
-  gSetWorkload: true,
-  gCounterWorkload: true,
-  pnCounterWorkload: true,
-  kafkaWorkload: true,
-  txnListAppendWorkload: true,
-  txnRwRegisterWorkload: true,
-  linKvWorkload: true,
-  callbacksWorkload: true,
 };
 
 /** Maximum values. More would exhaust the memory. */

@@ -192,10 +192,10 @@ export {
   checkTransactions,
   type TransactionsOptions,
 } from "../checkers/transactions.ts";
-export type { Workload, WorkloadClient } from "./workloads/workload.ts";
+export type { Workload, WorkloadClient } from "../maelstrom/workload.ts";
 export type {
   ReplySchema,
   ReplySchemas,
   Schema,
 } from "../maelstrom/reply_schema.ts";
-export * from "./workloads/workloads.ts";
+export * from "./workloads.ts";

@@ -9,7 +9,7 @@ import type { Intervention } from "./cluster/intervention.ts";
 import type { NetworkOptions } from "./cluster/network.ts";
 import type { BytesOptions } from "./cluster/bytes_options.ts";
 import type { Fault, FaultKind } from "./trace/fault.ts";
-import type { Workload } from "./workloads/workload.ts";
+import type { Workload } from "../maelstrom/workload.ts";
 
 /** A line of a node's log. */
 export interface LogEntry {

@@ -13,7 +13,7 @@ import type { Failure } from "../failure.ts";
 import type { Frame } from "../frame.ts";
 import type { Intervened, Point, Session } from "../protocol.ts";
 import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
-import { workloadOf } from "../../lib/sim/workloads/workload.ts";
+import { workloadOf } from "../../lib/maelstrom/workload.ts";
 import { endOf, isReplicated } from "../runs.ts";
 import { askedByHand } from "./asked.ts";
 import { operationIn } from "./cause.ts";

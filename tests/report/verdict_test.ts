@@ -9,7 +9,7 @@ import {
 import type { SentMessage } from "../../lib/runner/network.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
 import { verdictLines } from "../../lib/report/verdict.ts";
-import { createWorkload } from "../../lib/runner/workloads.ts";
+import { createWorkload } from "../../lib/maelstrom/workloads.ts";
 import type { HistoryEntry } from "../../lib/checkers/history.ts";
 
 /** The result of a poll of two logs with one message each. */

@@ -15,7 +15,7 @@ import {
   type Violation,
 } from "../../sim/mod.ts";
 import { latenciesOf } from "../../checkers/metrics.ts";
-import { workloadOf } from "../../sim/workloads/workload.ts";
+import { workloadOf } from "../../maelstrom/workload.ts";
 import { byImportance } from "../../sim/shrink.ts";
 import { optionsOf, withFewerKinds } from "../../sim/scenarios/linked_run.ts";
 import { REPLICATED, seededReplicas } from "../../sim/scenarios/replicas.ts";

@@ -4,7 +4,7 @@ import type { Body, Message } from "../../rpc/message.ts";
 import { malformedReply } from "../../maelstrom/reply_schema.ts";
 import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
-import type { Workload, WorkloadClient } from "../workloads/workload.ts";
+import type { Workload, WorkloadClient } from "../../maelstrom/workload.ts";
 import { type HandledRequest, silenceOf } from "./observed_node.ts";
 import type { Timeline } from "../../util/timeline.ts";
 

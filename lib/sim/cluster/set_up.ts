@@ -68,15 +68,17 @@ export class SetUp {
    * @param world Its environment.
    * @param nodeIds The nodes' ids.
    * @param prepare The workload's request to each node, if there is one.
+   * @param clusterIds The ids that `init` lists, if there are nodes that need no set-up.
    */
   constructor(
     world: SetUpWorld,
     nodeIds: readonly string[],
     prepare: SendBody | undefined,
+    clusterIds: readonly string[] = nodeIds,
   ) {
     this.#world = world;
     this.#requests = [
-      (node_id) => ({ type: "init", node_id, node_ids: nodeIds }),
+      (node_id) => ({ type: "init", node_id, node_ids: clusterIds }),
       ...prepare === undefined ? [] : [() => prepare],
     ];
     this.#progress = new Map(

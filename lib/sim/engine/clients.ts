@@ -13,7 +13,7 @@ import {
   usesClient,
   type Workload,
   type WorkloadClient,
-} from "../workloads/workload.ts";
+} from "../../maelstrom/workload.ts";
 import type { Recorder } from "./recorder.ts";
 import type { VirtualTimeline } from "./timeline.ts";
 

@@ -39,7 +39,7 @@ import {
 } from "../options.ts";
 import type { SimulationCounts, SimulationResult } from "../result.ts";
 import type { Fault } from "../trace/fault.ts";
-import { type Workload, workloadOf } from "../workloads/workload.ts";
+import { type Workload, workloadOf } from "../../maelstrom/workload.ts";
 import { ActiveFaults } from "./active_faults.ts";
 import { Clients } from "./clients.ts";
 import { Delivery } from "./delivery.ts";

@@ -3,7 +3,7 @@ import { checkSucceeded } from "../../checkers/succeeded.ts";
 import type { Finding, HistoryEntry } from "../../checkers/history.ts";
 import { checkFindings } from "../check_options.ts";
 import type { Outcome, Violation } from "../result.ts";
-import type { Workload } from "../workloads/workload.ts";
+import type { Workload } from "../../maelstrom/workload.ts";
 
 /** The finding of a simulation without a workload and without checks. */
 const NOTHING_CHECKED: Finding = {

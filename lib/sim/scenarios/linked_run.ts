@@ -6,7 +6,7 @@ import {
   type Workload,
 } from "../mod.ts";
 import { callbacks } from "../../workloads/callbacks.ts";
-import { usesClient } from "../workloads/workload.ts";
+import { usesClient } from "../../maelstrom/workload.ts";
 import { replica, REPLICATED, seededReplicas } from "./replicas.ts";
 import type { Scenario } from "./scenario.ts";
 import { SCENARIOS } from "./scenarios.ts";

@@ -1,14 +1,10 @@
 /** Workloads: they generate the requests of clients, and check the history. */
-import type { Body } from "../../rpc/message.ts";
-import type { SendBody } from "../../node/node.ts";
-import type { ReplySchemas } from "../../maelstrom/reply_schema.ts";
-import type {
-  Finding,
-  HistoryEntry,
-  Operation,
-} from "../../checkers/history.ts";
-import type { Random } from "../../util/random.ts";
-import type { Topology } from "../../maelstrom/topology.ts";
+import type { Body } from "../rpc/message.ts";
+import type { SendBody } from "../node/node.ts";
+import type { ReplySchemas } from "./reply_schema.ts";
+import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
+import type { Random } from "../util/random.ts";
+import type { Topology } from "./topology.ts";
 
 /** A client, as seen by the workload that generates its operations. */
 export interface WorkloadClient {

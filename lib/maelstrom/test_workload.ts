@@ -1,0 +1,100 @@
+/** A workload as `gyre test` runs it, and helpers for the files that define one. */
+import type { ConsistencyModel } from "../checkers/consistency.ts";
+import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
+import type { Message } from "../rpc/message.ts";
+import type { Timeline } from "../util/timeline.ts";
+import type { Workload } from "./workload.ts";
+
+/** Options that change which operations are generated, and how they are checked. */
+export interface WorkloadOptions {
+  nodeIds: readonly string[];
+  /** The seed of all random choices. */
+  seed: number;
+  /** The consistency models that transactions must keep to. */
+  consistencyModels: readonly ConsistencyModel[];
+  /** The number of keys that transactions use at a time. */
+  keyCount: number;
+  /** The largest number of operations in a transaction. */
+  maxTxnLength: number;
+  /** The largest number of writes to a key. Then a new key replaces it. */
+  maxWritesPerKey: number;
+}
+
+/** The messages that a new process gets, and exactly those that it must send. */
+export interface Sample {
+  input: readonly Message[];
+  output: readonly Message[];
+}
+
+/** A further node of the cluster that the test itself plays. */
+export interface PlayedPeer {
+  id: string;
+  receive(
+    message: Message,
+    time: Timeline,
+    send: (reply: Message) => void,
+  ): void;
+}
+
+/** A workload of one test. It may have state. */
+export interface TestWorkload extends Workload {
+  /**
+   * Operations whose clients stay when they get no answer: those that change
+   * nothing, or all. Other clients are replaced, so a late reply to them can't be
+   * delivered.
+   */
+  keepsClient(operation: Operation): boolean;
+  /** Checks more than Maelstrom does. Called after `check`, with the same history. */
+  checkMore?(history: readonly HistoryEntry[]): Finding[];
+  /** Says what a valid history shows, such as "all 7 ids are different". */
+  summary(history: readonly HistoryEntry[]): string;
+  /** Whether a test measures how long values take to reach all nodes. */
+  hasStableLatencies?: boolean;
+  /** A fixed wait before the final requests, in ms. */
+  recoveryMs?: number;
+  /** Conversations that are checked before the test. */
+  samples?: readonly Sample[];
+  peer?: PlayedPeer;
+}
+
+/** Splits checks into those that Maelstrom makes, too, and the others. */
+export function lenient(
+  check: Workload["check"],
+  others: readonly string[],
+): Pick<TestWorkload, "check" | "checkMore"> {
+  const isOther = ({ check }: Finding) => others.includes(check);
+  let more: Finding[] = [];
+  return {
+    check(history) {
+      const findings = check(history);
+      more = findings.filter(isOther);
+      return findings.filter((one) => !isOther(one));
+    },
+    checkMore: () => more,
+  };
+}
+
+/** Counts the operations that succeeded before the final ones, of one kind or of all. */
+export function acknowledged(
+  history: readonly HistoryEntry[],
+  kind?: string,
+): number {
+  return history.filter(({ f, status, final }) =>
+    status === "ok" && !final && f === (kind ?? f)
+  ).length;
+}
+
+/** Names the nodes that answered a final request, such as "all 5 nodes". */
+export function finalReaders(
+  history: readonly HistoryEntry[],
+  nodeIds: readonly string[],
+): string {
+  if (nodeIds.length === 1) return "the node";
+  const answers = history.filter(({ final, status }) =>
+    final && status === "ok"
+  );
+  const { size } = new Set(answers.map(({ node }) => node));
+  return size === nodeIds.length
+    ? `all ${size} nodes`
+    : `${size} of ${nodeIds.length} nodes`;
+}

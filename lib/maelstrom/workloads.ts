@@ -1,0 +1,52 @@
+/** The registry of the workloads that `gyre test` runs. Each has a file in `workloads/`. */
+import type { TestWorkload, WorkloadOptions } from "./test_workload.ts";
+import { broadcastTest } from "./workloads/broadcast.ts";
+import { CALLBACKS_FLAGS, callbacksTest } from "./workloads/callbacks.ts";
+import { echoTest } from "./workloads/echo.ts";
+import { gCounterTest } from "./workloads/g_counter.ts";
+import { gSetTest } from "./workloads/g_set.ts";
+import { kafkaTest } from "./workloads/kafka.ts";
+import { linKvTest } from "./workloads/lin_kv.ts";
+import { pnCounterTest } from "./workloads/pn_counter.ts";
+import { txnListAppendTest } from "./workloads/txn_list_append.ts";
+import { txnRwRegisterTest } from "./workloads/txn_rw_register.ts";
+import { uniqueIdsTest } from "./workloads/unique_ids.ts";
+
+/** The flags of `gyre test` that a workload treats in its own way. */
+export interface WorkloadFlags {
+  /** Arguments that replace the defaults. */
+  defaults?: readonly string[];
+  /** The names of flags that it can't be checked with. */
+  refused?: readonly string[];
+}
+
+/** A workload of the registry. */
+export interface WorkloadEntry extends WorkloadFlags {
+  create(options: WorkloadOptions): TestWorkload;
+}
+
+/** The workloads, by name. */
+export const WORKLOADS: Readonly<Record<string, WorkloadEntry>> = {
+  "broadcast": { create: broadcastTest },
+  "callbacks": { create: callbacksTest, ...CALLBACKS_FLAGS },
+  "echo": { create: echoTest },
+  "g-counter": { create: gCounterTest },
+  "g-set": { create: gSetTest },
+  "kafka": { create: kafkaTest },
+  "lin-kv": { create: linKvTest },
+  "pn-counter": { create: pnCounterTest },
+  "txn-list-append": { create: txnListAppendTest },
+  "txn-rw-register": { create: txnRwRegisterTest },
+  "unique-ids": { create: uniqueIdsTest },
+};
+
+/** The names of all workloads. */
+export const WORKLOAD_NAMES: readonly string[] = Object.keys(WORKLOADS);
+
+/** Creates the workload of one test. `name` is one of {@linkcode WORKLOAD_NAMES}. */
+export function createWorkload(
+  name: string,
+  options: WorkloadOptions,
+): TestWorkload {
+  return WORKLOADS[name]!.create(options);
+}

@@ -1,0 +1,20 @@
+/** The workload `g-counter`. */
+import type { Workload } from "../workload.ts";
+import type { TestWorkload, WorkloadOptions } from "../test_workload.ts";
+import { pnCounterTest, pnCounterWorkload } from "./pn_counter.ts";
+
+/** The workload `g-counter`: a counter that only grows. At the end, every node must have the right sum. */
+export const gCounterWorkload: Workload = {
+  ...pnCounterWorkload,
+  generate: (random) =>
+    random.chance(0.5) ? { f: "add", value: random.int(5) } : { f: "read" },
+};
+
+/** The workload as `gyre test` runs it. */
+export function gCounterTest(options: WorkloadOptions): TestWorkload {
+  return {
+    ...pnCounterTest(options),
+    generate: (random) =>
+      random.chance(0.5) ? { f: "read" } : { f: "add", value: random.int(5) },
+  };
+}

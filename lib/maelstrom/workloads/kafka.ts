@@ -1,0 +1,181 @@
+/** The workload `kafka`. */
+import { checkLogs, pollsBehind } from "../../checkers/kafka.ts";
+import { problem } from "../../checkers/finding.ts";
+import type {
+  Finding,
+  HistoryEntry,
+  Operation,
+} from "../../checkers/history.ts";
+import type { KafkaProtocol } from "../../node/protocols.ts";
+import { canonical } from "../../util/canonical.ts";
+import { plural } from "../../util/plural.ts";
+import type { Random } from "../../util/random.ts";
+import type { RepliesOf } from "../reply_schema.ts";
+import type { Workload, WorkloadClient } from "../workload.ts";
+import { acknowledged, lenient, type TestWorkload } from "../test_workload.ts";
+import { type KeyUse, partsOf, PROBED } from "./keys.ts";
+
+/** The largest number of logs in one request. */
+const MAX_LOGS = 4;
+/** A client stops its final polls after this many in a row without a new message. */
+const EMPTY_POLLS = 3;
+const LOGS: KeyUse = { atOnce: 4, operations: 30 };
+
+const REPLIES: RepliesOf<KafkaProtocol> = {
+  send: { offset: "integer" },
+  poll: { msgs: { mapOf: { listOf: { tuple: ["integer", "any"] } } } },
+  commit_offsets: {},
+  list_committed_offsets: { offsets: { mapOf: "integer" } },
+};
+
+/** Returns one of the logs in use when an operation is generated. They are replaced one at a time, as in Maelstrom. */
+function pickLog(random: Random, index: number): string {
+  const { atOnce, operations } = LOGS;
+  const slot = random.int(atOnce);
+  const age = index + slot * operations;
+  return String(Math.floor(age / (atOnce * operations)) * atOnce + slot);
+}
+
+/** Offsets by log. */
+type Offsets = Record<string, number>;
+
+/** The last offset of each log that a poll returned messages of. */
+function lastPolled({ status, result }: HistoryEntry): [string, number][] {
+  if (status !== "ok") return [];
+  const logs = Object.entries(result as Record<string, [number][] | null>);
+  return logs.flatMap(([key, messages]): [string, number][] => {
+    const last = messages?.at(-1);
+    return last === undefined ? [] : [[key, last[0]]];
+  });
+}
+
+/** The offsets from which a client goes on after a poll. */
+function positionsAfter(poll: HistoryEntry): Offsets {
+  const positions = { ...poll.value as Offsets };
+  for (const [key, last] of lastPolled(poll)) {
+    positions[key] = Math.max(positions[key] ?? 0, last + 1);
+  }
+  return positions;
+}
+
+/** Whether a client's last polls, all from the same offsets, returned nothing. */
+function hasPolledInVain({ history }: WorkloadClient): boolean {
+  const last = history.slice(-EMPTY_POLLS);
+  return last.length === EMPTY_POLLS &&
+    last.every((poll) =>
+      poll.f === "poll" && poll.final &&
+      canonical(poll.value) === canonical(last[0]!.value)
+    );
+}
+
+/**
+ * The workload `kafka`: logs that lose, duplicate and skip no message. A client
+ * polls a few logs, starting after its last poll, and then commits the offsets.
+ */
+export const kafkaWorkload: Workload = {
+  generate(random, index, _nodes, client) {
+    const log = () => pickLog(random, index);
+    if (random.chance(0.5)) return { f: "send", key: log(), value: index };
+    if (random.chance(0.2)) {
+      return { f: "committed", value: [...new Set([log(), log()])] };
+    }
+    const before = client?.history.findLast(({ f }) => f === "poll");
+    const positions = before ? positionsAfter(before) : {};
+    if (random.chance(0.6)) return { f: "poll", value: positions };
+    const logs = [log(), log()];
+    return {
+      f: "poll",
+      value: Object.fromEntries(logs.map((key) => [key, positions[key] ?? 0])),
+    };
+  },
+  request({ f, key, value }) {
+    if (f === "send") return { type: f, key, msg: value };
+    if (f === "poll") return { type: f, offsets: value };
+    return f === "commit"
+      ? { type: "commit_offsets", offsets: value }
+      : { type: "list_committed_offsets", keys: value };
+  },
+  replies: REPLIES,
+  result: ({ f }, { offset, msgs, offsets }) =>
+    f === "send" ? offset : f === "poll" ? msgs : offsets,
+  followUp(entry, client) {
+    if (entry.f === "send" && entry.probe && entry.status === "ok") {
+      // A probe's poll may return nothing yet, and so leave nothing to commit.
+      const value = { [entry.key as string]: entry.result };
+      return [{ f: "commit", value }];
+    }
+    if (entry.f !== "poll") return [];
+    if (entry.final) {
+      return hasPolledInVain(client)
+        ? []
+        : [{ f: "poll", value: positionsAfter(entry) }];
+    }
+    const polled = lastPolled(entry);
+    return polled.length === 0
+      ? []
+      : [{ f: "commit", value: Object.fromEntries(polled) }];
+  },
+  probe(_, number) {
+    const key = String(PROBED + number);
+    return [
+      { f: "send", key, value: PROBED + number },
+      { f: "poll", value: { [key]: 0 } },
+      { f: "committed", value: [key] },
+    ];
+  },
+  final(history = []) {
+    const sent = history.filter(({ f, probe }) => f === "send" && !probe)
+      .map(({ key }) => key as string);
+    const parts = partsOf([...new Set(sent)], MAX_LOGS);
+    return parts.flatMap((keys): Operation[] => [
+      { f: "poll", value: Object.fromEntries(keys.map((key) => [key, 0])) },
+      { f: "committed", value: keys },
+    ]);
+  },
+  latencies: (history) => ({ "polls behind": pollsBehind(history) }),
+  check: (history) => checkLogs(history),
+};
+
+/** The workload as `gyre test` runs it. */
+export function kafkaTest(): TestWorkload {
+  return {
+    ...kafkaWorkload,
+    keepsClient: () => false,
+    ...lenient((history) => [...checkLogs(history), ...checkPolled(history)], [
+      "committed",
+      "unrequested",
+    ]),
+    summary: (history) =>
+      `polls returned all ${
+        plural(acknowledged(history, "send"), "message")
+      } in order`,
+  };
+}
+
+/** Checks that each acknowledged message of a log was returned by a poll, as Maelstrom does. */
+function checkPolled(history: readonly HistoryEntry[]): Finding[] {
+  const polled = new Set<string>();
+  for (const { f, status, result } of history) {
+    if (f !== "poll" || status !== "ok") continue;
+    for (const [key, messages] of Object.entries(result as Polled)) {
+      for (const [offset] of messages ?? []) polled.add(`${offset} ${key}`);
+    }
+  }
+  const unseen = history.filter(({ f, status, key, result }) =>
+    f === "send" && status === "ok" && !polled.has(`${result} ${key}`)
+  );
+  const [first] = unseen;
+  if (first === undefined) return [];
+  const text = `no poll returned ${
+    plural(unseen.length, "acknowledged message")
+  }, for example ${first.value} of key "${first.key}": they are lost, or the last polls took more than 10 s`;
+  const facts = { keys: [first.key], values: [first.value] };
+  return [{
+    check: "unseen",
+    outcome: "fail",
+    ...problem("missing-values", [first], text, facts),
+  }];
+}
+
+/** By key: the offsets and messages that a poll returned. */
+type Polled = Record<string, [offset: number, message: unknown][] | null>;

@@ -1,0 +1,56 @@
+/** The workload `pn-counter`. */
+import { checkCounter } from "../../checkers/counter.ts";
+import type { CounterProtocol } from "../../node/protocols.ts";
+import { canonical } from "../../util/canonical.ts";
+import { plural } from "../../util/plural.ts";
+import type { RepliesOf } from "../reply_schema.ts";
+import type { Workload } from "../workload.ts";
+import {
+  acknowledged,
+  finalReaders,
+  type TestWorkload,
+  type WorkloadOptions,
+} from "../test_workload.ts";
+
+const REPLIES: RepliesOf<CounterProtocol> = {
+  add: {},
+  read: { value: "integer" },
+};
+
+/** The workload `pn-counter`: a counter with positive and negative additions. At the end, every node must have the right sum. */
+export const pnCounterWorkload: Workload = {
+  generate: (random) =>
+    random.chance(0.8)
+      ? { f: "add", value: random.int(11) - 5 }
+      : { f: "read" },
+  request: ({ f, value }) =>
+    f === "add" ? { type: "add", delta: value } : { type: "read" },
+  replies: REPLIES,
+  probe: () => [{ f: "add", value: 1 }, { f: "read" }],
+  final: () => [{ f: "read" }],
+  check: (history) => checkCounter(history),
+};
+
+/** The workload as `gyre test` runs it. Maelstrom checks only the final reads. */
+export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
+  return {
+    ...pnCounterWorkload,
+    generate: (random) =>
+      random.chance(0.5)
+        ? { f: "read" }
+        : { f: "add", value: random.int(10) - 5 },
+    keepsClient: () => false,
+    check: (history) =>
+      checkCounter(history.filter(({ f, final }) => f === "add" || final)),
+    checkMore: (history) => checkCounter(history, { ownWrites: true }),
+    summary(history) {
+      const last = history.findLast(({ final, status }) =>
+        final && status === "ok"
+      );
+      const additions = plural(acknowledged(history, "add"), "addition");
+      return `${
+        finalReaders(history, nodeIds)
+      } returned the sum of all ${additions}, ${canonical(last?.result)}`;
+    },
+  };
+}

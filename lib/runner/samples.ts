@@ -1,0 +1,88 @@
+/** Checks a program against a workload's sample cases, each with a process of its own. */
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { finding, type Problem } from "../checkers/finding.ts";
+import type { Finding } from "../checkers/history.ts";
+import type { Sample } from "../maelstrom/test_workload.ts";
+import { LineProcess } from "../process/line_process.ts";
+import { canonical } from "../util/canonical.ts";
+import { deferred } from "../util/deferred.ts";
+import type { TestOptions } from "./options.ts";
+
+/** The time limit of a sample case, in ms. */
+const TIMEOUT_MS = 5000;
+/** The maximum length of a wrong line in a finding. */
+const MAX_SHOWN = 200;
+
+type Program = Pick<TestOptions, "bin" | "args">;
+
+/** Runs all sample cases. The output must have the same JSON values, in the same order. */
+export async function checkSamples(
+  samples: readonly Sample[],
+  program: Program,
+  logDirectory: string,
+): Promise<Finding[]> {
+  if (samples.length === 0) return [];
+  const problems = await Promise.all(samples.map(async (sample, i) => {
+    const logFile = join(logDirectory, `sample-${i + 1}.log`);
+    const lines = await outputOf(sample, program, logFile);
+    return firstDifference(`sample case ${i + 1}`, sample, lines) ?? [];
+  }));
+  return finding("samples", problems.flat(), `${samples.length} sample cases`);
+}
+
+/** Returns the lines that a program prints until it has printed enough, ends, or runs out of time. */
+async function outputOf(
+  { input, output }: Sample,
+  { bin, args }: Program,
+  logFile: string,
+): Promise<string[]> {
+  const lines: string[] = [];
+  const { promise: isOver, resolve } = deferred<void>();
+  const process = await LineProcess.start({
+    file: bin,
+    args,
+    cwd: tmpdir(),
+    logFile,
+    onLine(line) {
+      if (lines.length < output.length) lines.push(line);
+      if (lines.length === output.length) resolve();
+    },
+    onExit: () => resolve(),
+  }).catch(() => undefined); // the test itself reports why
+  if (process === undefined) return [];
+  const timer = setTimeout(resolve, TIMEOUT_MS);
+  for (const message of input) process.send(JSON.stringify(message));
+  await isOver;
+  clearTimeout(timer);
+  const inTime = [...lines];
+  await process.stop();
+  return inTime;
+}
+
+function firstDifference(
+  name: string,
+  { output }: Sample,
+  lines: readonly string[],
+): Problem | undefined {
+  const at = output.findIndex((message, i) =>
+    canonical(message) !== canonicalOf(lines[i])
+  );
+  if (at === -1) return undefined;
+  const actual = lines[at]?.slice(0, MAX_SHOWN) ?? "missing";
+  return {
+    kind: "wrong-value",
+    values: [lines[at], output[at]],
+    text: `${name}: line ${at + 1} of the output must be ${
+      JSON.stringify(output[at])
+    }, but is ${actual}`,
+  };
+}
+
+function canonicalOf(line = ""): string | undefined {
+  try {
+    return canonical(JSON.parse(line));
+  } catch {
+    return undefined;
+  }
+}
