@@ -823,7 +823,7 @@ Deno.test("Simulation rejects unknown options, wrong types and indexes that don'
     ],
     [
       { workload: "x" },
-      "'workload' must be an object, such as the export broadcastWorkload, callbacksWorkload, broadcastWorkload, ",
+      "'workload' must be an object, such as the export broadcastWorkload, callbacksWorkload, ",
     ],
     [
       { topology: "ring" },
