@@ -12,7 +12,7 @@ function dropPermissions(): void {
   }
 }
 
-function self(): Self {
+function self(): Omit<Self, "version"> {
   const file = Deno.execPath();
   if (Deno.build.standalone) return { name: "gyre", file, args: [] };
   const args = ["run", "-A", import.meta.filename!];

@@ -1,18 +1,20 @@
-/** A program as few modules, for a binary: one that has many starts later. */
-import { basename, join } from "node:path";
+/** Bundles programs for a binary, which starts faster with fewer modules. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { runBundler } from "./bundler.ts";
 
 /**
- * Bundles a program: one module, and one for each part that it loads when that
- * is needed. Beside each module is its source map, with which errors name the
- * lines of the source. Within the module, it would have to be read at each start.
+ * Bundles a program into `dir`: one module, and one for each part that it loads
+ * on demand. Their source maps let errors name the lines of the
+ * source. The maps are separate files, so that they are not read at each start.
  *
- * @param entry The program's file.
- * @param dir Where to write the modules.
- * @returns The file of the program's module.
- * @throws {Error} The bundler fails, such as where it can't be downloaded.
+ * @returns The paths of the source maps.
+ * @throws {Error} The bundler fails, for example because it can't be downloaded.
  */
-export async function bundled(entry: string, dir: string): Promise<string> {
+export async function bundle(
+  entry: string,
+  dir: string,
+): Promise<string[]> {
   await runBundler([
     "--platform=deno",
     "--code-splitting",
@@ -20,14 +22,14 @@ export async function bundled(entry: string, dir: string): Promise<string> {
     `--outdir=${dir}`,
     entry,
   ]);
-  for (const { name } of Deno.readDirSync(dir)) {
-    if (!name.endsWith(".map")) continue;
-    const file = join(dir, name);
+  const maps = readdirSync(dir)
+    .filter((name) => name.endsWith(".map")).map((name) => join(dir, name));
+  for (const file of maps) {
     // Lines need only the names of the sources, not their text.
     const { sourcesContent: _, ...map } = JSON.parse(
       Deno.readTextFileSync(file),
     );
     Deno.writeTextFileSync(file, JSON.stringify(map));
   }
-  return join(dir, basename(entry).replace(/\.\w+$/, ".js"));
+  return maps;
 }

@@ -1,17 +1,44 @@
 /** Reads the options of tasks, and reports wrong ones. */
 import {
+  type Arguments,
+  type CommandLine,
+  type Flags,
+  helpOf,
   type NumberRange,
   type OptionsConfig,
   type OptionValues,
+  parseFlags,
   parseNumber,
   parseOptions,
+  UsageError,
 } from "../lib/util/command_line.ts";
 import { didYouMean } from "../lib/util/suggest.ts";
+
+/** Prints an error to stderr, and ends the task with exit code 2. */
+export function usageError(line: { name: string }, reason: string): never {
+  console.error(`${line.name}: ${reason} (try --help)`);
+  Deno.exit(2);
+}
+
+/** Reads the command line of a task. `--help` and errors end the task. */
+export function readTask<const T extends Flags>(
+  line: CommandLine<T>,
+): Arguments<T> {
+  try {
+    const parsed = parseFlags(line, Deno.args);
+    if (parsed !== "help") return parsed;
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    usageError(line, error.message);
+  }
+  console.log(helpOf(line));
+  Deno.exit(0);
+}
 
 /** Maximum number of accepted words that an error message lists. */
 const LISTED = 7;
 
-/** A task of `deno task`. */
+/** @deprecated Use {@linkcode readTask}. */
 export class Task {
   readonly #name: string;
   readonly #help: string;

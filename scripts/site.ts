@@ -5,19 +5,12 @@ import { fileURLToPath } from "node:url";
 import { Marked } from "npm:marked@18.2.1";
 // deno-lint-ignore no-import-prefix
 import { gfmHeadingId } from "npm:marked-gfm-heading-id@4.1.4";
-import { Task } from "./options.ts";
+import { nonEmpty } from "../lib/util/command_line.ts";
+import { readTask } from "./options.ts";
 import { build } from "./playground/build.ts";
 
-const HELP =
-  `Builds the static site: the playground, and the documents as pages.
-
-Usage: deno task site [options]
-
-  --output DIR   where it is written (default: dist/site)
-  -h, --help     show this`;
-
 const root = fileURLToPath(new URL("../", import.meta.url));
-/** What is on the site: documents, and what they show. */
+/** The documents and pictures of the site. */
 const CONTENTS = [
   "README.md",
   "CONTRIBUTING.md",
@@ -27,7 +20,7 @@ const CONTENTS = [
   "bench/results",
   "tests/verdicts/README.md",
 ];
-/** What is named like this is the page of its folder. */
+/** Matches the documents that become the index of their folder. */
 const README = /(^|\/)README\.md$/;
 const STYLE = `
 :root { color-scheme: light dark; }
@@ -46,12 +39,18 @@ table { border-collapse: collapse; } th, td { padding: .3rem .7rem; text-align: 
 a { color: light-dark(#2f4bc7, #91a7ff); }
 `;
 
-const task: Task = new Task("site", HELP);
-const { output } = task.options({
-  output: { type: "string", default: join(root, "dist/site") },
+const { values } = readTask({
+  name: "deno task site",
+  does: "builds the static site: the playground, and the documents as pages",
+  flags: {
+    output: {
+      value: "DIR",
+      help: "the site's folder (default: dist/site)",
+      parse: nonEmpty,
+    },
+  },
 });
-if (output === "") task.usageError("--output must name a folder");
-const site = resolve(output);
+const site = resolve(values.output ?? join(root, "dist/site"));
 
 /** All files of a file or folder, as paths from the project's root. */
 function filesOf(path: string): string[] {
@@ -60,14 +59,14 @@ function filesOf(path: string): string[] {
     .flatMap(({ name }) => filesOf(`${path}/${name}`));
 }
 
-/** Where a document's page is. */
+/** Returns the path of a document's page. */
 function pageOf(path: string): string {
   return README.test(path)
     ? path.replace(README, "$1index.html")
     : path.replace(/\.md$/, ".html");
 }
 
-/** What a document's link leads to on the site. */
+/** Returns the target of a document's link on the site. */
 function onSite(href: string): string {
   if (/^[a-z]+:|^#/.test(href)) return href;
   const [file, anchor] = href.split("#");
@@ -88,7 +87,7 @@ function render(path: string, markdown: string): string {
   const to = (page: string) => relative(dirname(path), page) || ".";
   const marked = new Marked(gfmHeadingId(), {
     renderer: {
-      // What is in the project, but not on the site, is named only.
+      // Folders are not on the site, so their links become text.
       link({ href, tokens }) {
         const text = this.parser.parseInline(tokens);
         const isOnlyNamed = !/^[a-z]+:|^#/.test(href) && isFolder(path, href);
@@ -128,7 +127,7 @@ function write(path: string, contents: string | Uint8Array): void {
   else Deno.writeFileSync(file, contents);
 }
 
-/** What pages refer to on the site that is not there. */
+/** Returns the dead links of the pages. */
 function missing(pages: ReadonlyMap<string, string>): string[] {
   return [...pages].flatMap(([page, html]) =>
     Array.from(html.matchAll(/ (?:href|src)="([^"]+)"/g), ([, href]) => href!)

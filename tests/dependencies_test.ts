@@ -54,12 +54,16 @@ const PACKAGES: Record<string, string[]> = {
   "./sim/cli": [
     "node:console",
     "node:fs",
+    "node:net",
     "node:os",
     "node:path",
     "node:process",
     "node:stream",
+    "node:tty",
     "node:url",
     "node:util",
+    "node:v8",
+    "node:vm",
     "node:worker_threads",
     "sucrase",
   ],
@@ -111,11 +115,6 @@ const LAYERS = [
   "playground",
 ];
 
-/** Imports that break the rules and are still there. Remove the entry with the import. */
-const EXCEPTIONS = [
-  "scripts/maelstrom/verdicts.ts imports tests/verdicts/variants.ts",
-];
-
 /** The static imports of each file below some folders, types included. */
 function importsByFile(...folders: string[]): Map<string, string[]> {
   const files = folders.flatMap((folder) =>
@@ -128,8 +127,7 @@ function importsByFile(...folders: string[]): Map<string, string[]> {
     const targets = [...code(url).matchAll(STATIC_IMPORTS)]
       .map(([, from, alone]) => (from ?? alone)!)
       .filter((specifier) => /^\..*\.tsx?$/.test(specifier))
-      .map((specifier) => new URL(specifier, url).href.slice(root.href.length))
-      .filter((target) => !EXCEPTIONS.includes(`${file} imports ${target}`));
+      .map((specifier) => new URL(specifier, url).href.slice(root.href.length));
     return [file, targets];
   }));
 }

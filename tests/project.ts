@@ -46,7 +46,21 @@ export class Project implements AsyncDisposable {
     return this.deno(["run", "--no-config", "--quiet", "-A", path, ...args]);
   }
 
-  /** Adds the counter of the docs to a project that `deno task new` made. */
+  /** Runs `gyre new` of the checkout. */
+  create(...args: string[]): Promise<Outcome> {
+    const main = new URL("main.ts", root).href;
+    return this.deno([
+      "run",
+      "--no-config",
+      "--quiet",
+      "-A",
+      main,
+      "new",
+      ...args,
+    ]);
+  }
+
+  /** Adds the counter of the docs to a project that `gyre new` made. */
   addCounter(below: string): void {
     this.write(
       `${below}/counter.ts`,
@@ -54,12 +68,12 @@ export class Project implements AsyncDisposable {
     );
     this.write(
       `${below}/main.ts`,
-      documented("scripts/new/README.md", "#!/usr/bin/env"),
+      documented("templates/deno/README.md", "#!/usr/bin/env"),
     );
   }
 
   /**
-   * Writes the files of docs/getting-started.md to a project that `deno task new`
+   * Writes the files of docs/getting-started.md to a project that `gyre new`
    * made, and removes its other test. Returns their names.
    */
   addGettingStarted(below: string): string[] {

@@ -35,7 +35,7 @@ for (
 
 Deno.test("a new project with the documented counter passes its 'ok' task and long simulations", async () => {
   await using project = new Project();
-  await project.script("new.ts", "node");
+  await project.create("node");
   project.addCounter("node");
   const task = (...args: string[]) =>
     project.deno(["task", ...args], { below: "node" });
@@ -53,7 +53,7 @@ Deno.test("a new project with the documented counter passes its 'ok' task and lo
 
 Deno.test("the documented first project type checks", async () => {
   await using project = new Project();
-  await project.script("new.ts", "node");
+  await project.create("node");
   project.addGettingStarted("node");
   const test = await project.deno(["task", "test"], { below: "node" });
   assertStringIncludes(test.stdout, "1 passed | 0 failed", test.stderr);

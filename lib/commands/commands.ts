@@ -7,6 +7,8 @@
 export const COMMANDS = {
   test: "tests nodes in any language with Maelstrom's exercises",
   sim: "simulates clusters with faults, seed by seed",
+  new: "creates a project with a node, its tests and types",
+  playground: "shows a simulated cluster in your browser",
   up: "runs a cluster over NATS, on one or several machines",
   ask: "sends a request to a node of gyre up",
 } as const;
@@ -15,6 +17,7 @@ export const COMMANDS = {
 export interface Self {
   /** The program as the user types it, such as "npx gyre". */
   name: string;
+  version: string;
   /** The executable that starts it again. */
   file: string;
   /** The executable's arguments before a command or a workload. */

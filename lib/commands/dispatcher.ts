@@ -9,7 +9,7 @@ export interface Host {
   /** The URL of the main module. `lib/` is beside it, with the same file extension. */
   main: string;
   /** Describes the running program. A node never calls it. */
-  self(): Self;
+  self(): Omit<Self, "version">;
   /** Prepares the process for a node, and returns its streams. */
   beforeNode?(): Promise<Pick<RunOptions, "input" | "lines" | "output">>;
 }
@@ -28,7 +28,7 @@ export async function dispatch(
     const module: { main: Command } = await import(
       new URL(file, host.main).href
     );
-    return await module.main(rest, host.self());
+    return await module.main(rest, { ...host.self(), version: host.version });
   }
   return await run(SUBCOMMANDS, {
     name: "gyre",

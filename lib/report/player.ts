@@ -1,20 +1,15 @@
 /** The player in a report: it shows the messages of a test in an animated picture of the network. */
-import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
+import { readAsset } from "../process/assets.ts";
 import type { SentMessage } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { traceOf } from "../runner/trace.ts";
 
-/**
- * Where the player is: beside this module in the binary, and in `dist/` of a
- * checkout. `deno task compile` builds it from `playground/replay/`.
- */
-const PLACES = ["./player.txt", "../../dist/player.txt"];
 /** The largest number of messages in the player. */
 const MAX_MESSAGES = 20_000;
 /** The largest number of characters of these messages. */
 const MAX_CHARACTERS = 10_000_000;
-/** How long before the time to start at a recording begins at the latest, in µs. */
+/** The lead of a shortened recording before its start time, in µs. */
 const BEFORE_US = 1_000_000;
 
 /** Fills the player's page with the recording, and shows it. */
@@ -31,22 +26,16 @@ const SCRIPT = `(async () => {
     .replace("RECORDING", () => recording);
 })();`;
 
-/**
- * The player as HTML.
- *
- * @param result The test's result.
- * @param nodeIds The nodes' ids.
- * @param startMs The time at which it starts.
- */
+/** Returns the player as HTML. It opens at `startMs`. */
 export function playerPart(
   { messages, messageCount, causedFaults }: TestResult,
   nodeIds: readonly string[],
   startMs: number,
 ): string {
-  const page = readPlayer();
   if (messages.length === 0) return "<p>No messages were sent.</p>";
+  const page = readPlayer();
   if (page === undefined) {
-    return "<p>The player is missing: build it by <code>deno task compile</code>.</p>";
+    return "<p>The player could not be built. In a checkout, the first build needs access to an npm registry.</p>";
   }
   const part = partOf(messages, startMs * 1000);
   const trace = traceOf(part, causedFaults);
@@ -67,16 +56,14 @@ export function playerPart(
 <script>${SCRIPT}</script>`;
 }
 
-/** The player's page, compressed; `undefined` if it wasn't built. */
+/** Returns the player's compressed page. A report is still useful without it. */
 function readPlayer(): string | undefined {
-  for (const place of PLACES) {
-    try {
-      return readFileSync(new URL(place, import.meta.url), "utf8");
-    } catch {
-      // It is at the next place, or it wasn't built.
-    }
+  try {
+    return readAsset("player.txt").toString();
+  } catch (error) {
+    console.error(`The report has no player: ${(error as Error).message}`);
+    return undefined;
   }
-  return undefined;
 }
 
 /** The messages that fit into a report, from shortly before a time. */

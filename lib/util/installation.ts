@@ -8,6 +8,9 @@ export const LIB: string = own.slice(0, own.lastIndexOf("/lib/") + 5);
 /** Whether Gyre runs from its TypeScript sources. */
 export const IS_SOURCE: boolean = own.endsWith(".ts");
 
+/** Whether Gyre runs from its npm package. */
+export const IS_PACKAGE: boolean = LIB.endsWith("/dist/npm/lib/");
+
 /** The modules that programs can import, by their name after `@gyre/node`. */
 export const EXPORTS: Readonly<Record<string, string>> = {
   "": "mod",

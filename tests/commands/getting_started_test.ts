@@ -4,7 +4,7 @@ import { Project } from "../project.ts";
 
 Deno.test("getting started: the documented files pass their test and a simulation", async () => {
   await using project = new Project();
-  assertEquals((await project.script("new.ts", "node")).code, 0);
+  assertEquals((await project.create("node")).code, 0);
   const names = project.addGettingStarted("node");
   assertEquals(names, ["node.ts", "node_test.ts"]);
 

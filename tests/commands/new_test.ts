@@ -1,4 +1,4 @@
-/** `deno task new`: created projects and error messages. */
+/** `gyre new` in a checkout: created projects and error messages. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { cpSync, readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -14,13 +14,14 @@ Deno.test("new: the tasks of a new project work, also with the documented second
   await using project = new Project();
   // A name with characters that are special in a shell.
   const name = `it's $HOME & all`;
-  const { code, stdout, stderr } = await project.script("new.ts", name);
+  const { code, stdout, stderr } = await project.create(name);
   assertEquals([code, stderr], [0, ""]);
   assertStringIncludes(stdout, "deno task test");
-  const files = readdirSync(new URL("scripts/new/", root));
+  const files = readdirSync(new URL("templates/deno/", root));
   assertEquals(
     readdirSync(`${project.dir}/${name}`).sort(),
-    files.filter((file) => file !== "vendor" && file !== "dist").sort(),
+    files.filter((file) => file !== "vendor" && file !== "dist")
+      .map((file) => file.replace("gitignore", ".gitignore")).sort(),
   );
 
   /** Runs a task of the project. */
@@ -65,11 +66,20 @@ Deno.test("new: the tasks of a new project work, also with the documented second
 Deno.test("new: works from a checkout with special characters in its path", async () => {
   await using project = new Project();
   const checkout = `${project.dir}/it's $HOME & all`;
-  for (const name of ["lib", "scripts", "deno.json", "playground/deno.json"]) {
+  for (
+    const name of [
+      "lib",
+      "scripts",
+      "templates",
+      "main.ts",
+      "deno.json",
+      "playground/deno.json",
+    ]
+  ) {
     cpSync(new URL(name, root), `${checkout}/${name}`, { recursive: true });
   }
-  const script = `${checkout}/scripts/new.ts`;
-  const run = ["run", "--no-config", "--quiet", "-A", script, "node"];
+  const script = `${checkout}/main.ts`;
+  const run = ["run", "--quiet", "-A", script, "new", "node"];
   assertEquals((await project.deno(run)).code, 0);
   const setup = await project.deno(["task", "setup"], { below: "node" });
   assertStringIncludes(setup.stderr, "using stand-ins");
@@ -89,6 +99,7 @@ Deno.test("new: invalid directories and options cause an error and change no fil
     [2, "DIR is missing", ""],
     [2, "expected one DIR, got 'a' 'b'", "a", "b"],
     [2, "new: Unknown option '--force' (try --help)", "--force"],
+    [2, "--runtime must be one of deno, node", "a", "--runtime=go"],
     [1, "full is not empty", "full"],
     [1, "file is not a directory", "file"],
     [1, "below", "file/below"],
@@ -97,14 +108,14 @@ Deno.test("new: invalid directories and options cause an error and change no fil
     [1, "is inside Gyre's checkout", `${gyre}/lib/new`],
   ];
   await Promise.all(cases.map(async ([code, reason, ...args]) => {
-    const said = await project.script("new.ts", ...args);
+    const said = await project.create(...args);
     assertEquals([said.code, said.stdout], [code, ""], `${args}`);
-    assert(/^new: [^\n]*\n$/.test(said.stderr), said.stderr);
+    assert(/^gyre new: [^\n]*\n$/.test(said.stderr), said.stderr);
     assertStringIncludes(said.stderr, reason);
   }));
-  const help = await project.script("new.ts", "-h");
+  const help = await project.create("-h");
   assertEquals([help.code, help.stderr], [0, ""]);
-  assertStringIncludes(help.stdout, "deno task new DIR");
+  assertStringIncludes(help.stdout, "gyre new DIR");
   assertEquals(readdirSync(project.dir).sort(), ["file", "full"]);
   assertEquals(project.read("full/file"), "mine");
 });

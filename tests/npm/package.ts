@@ -11,47 +11,22 @@ import { hasBrowser, launch } from "../browser.ts";
 import { outcome } from "../command.ts";
 import { exportAll, LOOSEST, STRICTEST } from "../consumer.ts";
 import { everywhere } from "./everywhere.js";
+import {
+  archive as file,
+  installed as project,
+  node,
+  npm,
+  npx,
+  run,
+} from "./installed.ts";
+import "./commands.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
-/** `GYRE_NODE` overrides the Node.js in PATH. */
-const node = Deno.env.get("GYRE_NODE") ?? "node";
-const npx = Deno.build.os === "windows" ? "npx.cmd" : "npx";
-const npm = Deno.build.os === "windows" ? "npm.cmd" : "npm";
-const TYPESCRIPT = "typescript@5.9.3";
 
-/** Runs a program in a directory and returns its stdout. Fails if the exit code is not 0. */
-async function run(
-  command: [string, ...string[]],
-  cwd: string,
-  input = "",
-): Promise<string> {
-  const { code, stdout, stderr } = await outcome(command, { cwd, input });
-  assertEquals(code, 0, `${command}: ${stdout}${stderr}`);
-  return stdout;
-}
-
-const project = Deno.makeTempDirSync({ prefix: "gyre-npm-" });
-addEventListener("unload", () => Deno.removeSync(project, { recursive: true }));
-/** The package. `GYRE_PACKAGE` names one that is built already. */
-const file = Deno.env.get("GYRE_PACKAGE") ?? `${project}/package.tgz`;
 function write(name: string, text: string): void {
   Deno.writeTextFileSync(`${project}/${name}`, text);
 }
 
-if (!Deno.env.has("GYRE_PACKAGE")) {
-  const build = ["run", "-A", "scripts/npm.ts", "--output", file];
-  await run([Deno.execPath(), ...build], root);
-}
-write("package.json", JSON.stringify({ private: true, type: "module" }));
-await run([
-  npm,
-  "install",
-  "--no-audit",
-  "--no-fund",
-  file,
-  TYPESCRIPT,
-  "@types/node@20",
-], project);
 Deno.copyFileSync(
   new URL("everywhere.js", import.meta.url),
   `${project}/everywhere.js`,
@@ -107,7 +82,7 @@ for (
       assertEquals(compiled(dir), compiled(project));
       const lines = await run([npx, "gyre", "echo"], dir, INIT + ECHO);
       assertEquals(types(lines), ["init_ok", "echo_ok"]);
-      const code = Object.keys(manifest.exports)
+      const code = entries.filter((entry) => entry !== "./sim/cli")
         .map((entry) => `await import("@gyre/node${entry.slice(1)}");`);
       await run([node, "--input-type=module", "-e", code.join("\n")], dir);
       await run([npm, "install", "--no-audit", "--no-fund", ...NATS], dir);
@@ -142,9 +117,9 @@ Deno.test("npx gyre --journal creates the directory", async () => {
   assertEquals(Deno.statSync(`${project}/journal`).isDirectory, true);
 });
 
-Deno.test("the package has all exports except ./sim/cli, which needs Deno", () => {
+Deno.test("the package has all exports", () => {
   assertEquals(
-    [...entries, "./sim/cli"].sort(),
+    entries.toSorted(),
     Object.keys(config.exports).sort(),
   );
 });

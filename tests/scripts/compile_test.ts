@@ -1,6 +1,6 @@
 /** The build script, without network access. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
-import { bundled } from "../../scripts/bundle.ts";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { bundle } from "../../scripts/bundle.ts";
 import { elfSize } from "../../scripts/denort.ts";
 import { outcome } from "../command.ts";
 
@@ -10,11 +10,17 @@ function compile(args: string[], env: Record<string, string> = {}) {
   return outcome([Deno.execPath(), ...script, ...args], { cwd, env });
 }
 
+/** Checks that a text names the official runtime first, and the one from npm as a fallback. */
+function assertLeadsWithOfficialRuntime(text: string): void {
+  const order = /official runtime .*closed network.*third party's/s;
+  assert(order.test(text.replace(/[\s,]+/g, " ")), text);
+}
+
 Deno.test("compile: an invalid option prints one line that names it and --help", async () => {
   for (
     const [arg, reason] of [
       ["--nope", "Unknown option '--nope'"],
-      ["--runtime=jsr", "--runtime must be npm, not 'jsr'"],
+      ["--runtime=jsr", "--runtime must be one of npm, not 'jsr'"],
       ["gyre", "Unexpected argument 'gyre'"],
     ] as const
   ) {
@@ -28,7 +34,7 @@ Deno.test("compile: an invalid option prints one line that names it and --help",
 Deno.test("compile --help prints to stdout", async () => {
   const { code, stdout, stderr } = await compile(["--help"]);
   assertEquals([code, stderr], [0, ""]);
-  assertStringIncludes(stdout, "--runtime=npm");
+  assertLeadsWithOfficialRuntime(stdout);
 });
 
 Deno.test({
@@ -60,6 +66,7 @@ async function withoutRuntime(env: Record<string, string>, reason: string) {
   assertStringIncludes(stderr, `compile: no runtime: ${reason}`);
   assertStringIncludes(stderr, "DENORT_BIN");
   assertStringIncludes(stderr, "deno task compile --runtime=npm");
+  assertLeadsWithOfficialRuntime(stderr);
   assertEquals(/backtrace|^\s+at /m.test(stderr), false);
 }
 
@@ -102,7 +109,8 @@ Deno.test("bundled code has one module per dynamic import, and its errors name s
     "  };",
   );
   await write("text.ts", 'export const text: string = "oops";');
-  const module = await bundled(`${dir}/main.ts`, `${dir}/out`);
+  await bundle(`${dir}/main.ts`, `${dir}/out`);
+  const module = `${dir}/out/main.js`;
   const { stderr } = await outcome([Deno.execPath(), "run", module]);
   const files = [...Deno.readDirSync(`${dir}/out`)].map(({ name }) => name);
   const map = await Deno.readTextFile(`${module}.map`);

@@ -8,8 +8,8 @@ import {
 import { Node, type SendBody } from "../../lib/mod.ts";
 import type { RpcCallback } from "../../lib/rpc/pending_rpcs.ts";
 import { type Explorable, explore, replay } from "../../lib/sim/mod.ts";
-import { type NodeClass, Rpcs } from "../../scripts/explore/rpcs.ts";
-import { WORLDS } from "../../scripts/explore/worlds.ts";
+import { type NodeClass, Rpcs } from "../explore/rpcs.ts";
+import { WORLDS } from "../explore/worlds.ts";
 import { runScript } from "../script.ts";
 
 /** Words from letters in any order, each up to a maximum number; `wrong` is a problem. */
@@ -181,7 +181,7 @@ for (const [what, Class, found] of WRONG) {
 }
 
 const task = (...args: string[]) =>
-  runScript(new URL("../../scripts/explore.ts", import.meta.url), ...args);
+  runScript(new URL("../explore/main.ts", import.meta.url), ...args);
 
 Deno.test("deno task explore prints the number of states", async () => {
   const { code, stdout, stderr } = await task("rpcs", "--depth", "3");

@@ -1,6 +1,6 @@
 /** Compares the simulator's verdicts on the nodes in `tests/verdicts/` with those of Maelstrom. */
 import { assert, assertEquals } from "@std/assert";
-import { report, type Table } from "../../scripts/maelstrom/verdicts.ts";
+import { report, type Table } from "../real_maelstrom/verdicts.ts";
 import { simulate } from "./simulate.ts";
 import table from "./table.json" with { type: "json" };
 import { BY_NAME, VARIANTS } from "./variants.ts";

@@ -1,9 +1,10 @@
 /** Loads a user's module for `--node`. */
 import process from "node:process";
 import { pathToFileURL } from "node:url";
-import { LIB } from "../../util/installation.ts";
 import { stripVTControlCharacters } from "node:util";
 import type { SimulationOptions } from "../../sim/mod.ts";
+import { currentProcess } from "../../stdio/current_process.ts";
+import { LIB } from "../../util/installation.ts";
 
 /** The exports of a node's module. */
 export interface NodeModule {
@@ -41,23 +42,21 @@ export async function load(url: string): Promise<NodeModule> {
  *
  * @param refused Called with the problem and the fix. It must not return.
  */
-export function forbidProcess(refused: (why: string) => never): void {
+export async function forbidProcess(
+  refused: (why: string) => never,
+): Promise<void> {
   const refuse = (tried: string) =>
     refused(
       `${tried}, which is impossible in a simulation: start the node under 'if (import.meta.main) { … }'`,
     );
   const reads = () => refuse("reads stdin");
-  const exit = (owner: string) => ({
-    exit: (code = 0) => refuse(`calls ${owner}.exit(${code})`),
-  });
   const { Deno: deno } = globalThis as { Deno?: { stdin: object } };
-  if (deno === undefined) {
-    Object.assign(process, exit("process"));
-    Object.defineProperty(process, "stdin", { get: reads });
-    return;
-  }
-  Object.assign(deno, exit("Deno"));
-  Object.defineProperties(deno.stdin, {
+  const [name, runtime] = deno ? ["Deno", deno] : ["process", process];
+  Object.assign(runtime, {
+    exit: (code = 0) => refuse(`calls ${name}.exit(${code})`),
+  });
+  if (!deno) Object.defineProperty(process, "stdin", { get: reads });
+  Object.defineProperties(deno?.stdin ?? (await currentProcess()).stdin, {
     read: { value: reads },
     readable: { get: reads },
   });

@@ -96,7 +96,9 @@ function javaScriptOf(file: string): string {
       loc?: { line: number; column: number };
     };
     const place = `${pathToFileURL(file)}:${loc?.line}:${loc?.column}`;
-    throw new Error(`SyntaxError: ${message}\n    at ${place}`);
+    throw new Error(
+      `SyntaxError: ${message.replace(/ \(\d+:\d+\)$/, "")}\n    at ${place}`,
+    );
   }
 }
 

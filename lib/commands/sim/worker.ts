@@ -10,6 +10,7 @@ import { joinParent } from "./threads.ts";
 
 const say = joinParent<Ask, Answer>(async (ask) => {
   try {
+    await forbidden;
     say({ done: await answer(ask) });
   } catch (error) {
     say(
@@ -20,7 +21,7 @@ const say = joinParent<Ask, Answer>(async (ask) => {
   }
 });
 
-forbidProcess((why) => {
+const forbidden = forbidProcess((why) => {
   say({ forbidden: why });
   throw new Error(`the node ${why}`);
 });

@@ -24,7 +24,8 @@ const TASK: [string, ...string[]] = [
   Deno.execPath(),
   "run",
   "-A",
-  fileURLToPath(new URL("scripts/playground.ts", root)),
+  fileURLToPath(new URL("main.ts", root)),
+  "playground",
 ];
 
 Deno.test("deno task playground: --help, and wrong options, which exit with 2", async () => {
@@ -37,7 +38,7 @@ Deno.test("deno task playground: --help, and wrong options, which exit with 2", 
     const [args, said] of [
       [["--port", "65536"], "--port"],
       [["--build", "--port", "1"], "nothing is served"],
-      [["--output", ""], "must name a file"],
+      [["--output", ""], "has an empty value"],
       [["--open"], "--open"],
     ] as const
   ) {

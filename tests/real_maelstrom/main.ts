@@ -2,16 +2,10 @@
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import {
-  commandLine,
-  figures,
-  type Run,
-  RUNS,
-  title,
-} from "./maelstrom/runs.ts";
-import { Task } from "./options.ts";
+import { commandLine, figures, type Run, RUNS, title } from "./runs.ts";
+import { Task } from "../../scripts/options.ts";
 
-const root = fileURLToPath(new URL("../", import.meta.url));
+const root = fileURLToPath(new URL("../../", import.meta.url));
 const names = [...new Set(RUNS.map(({ workload }) => workload))];
 
 /** The version of Maelstrom behind the table of verdicts. */
@@ -100,7 +94,7 @@ async function check(maelstrom: string, run: Run): Promise<string> {
 /** Runs the nodes in `tests/verdicts/`. Returns the exit code. */
 async function judgeNodes(): Promise<number> {
   const { judge, nodesNamed, verdictCommand } = await import(
-    "./maelstrom/verdicts.ts"
+    "./verdicts.ts"
   );
   const again = positionals.flatMap((name) => {
     const found = nodesNamed(name);

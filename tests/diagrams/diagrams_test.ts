@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { drawRuns } from "../../scripts/runs.ts";
+import { drawRuns } from "./main.ts";
 
 const folder = new URL("../../docs/runs/", import.meta.url);
 
@@ -17,7 +17,7 @@ Deno.test("runs: the drawings in docs/runs are up to date (update them with deno
 });
 
 Deno.test("runs: --trace prints the messages of a drawing", async () => {
-  const script = new URL("../../scripts/runs.ts", import.meta.url).href;
+  const script = new URL("./main.ts", import.meta.url).href;
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "--allow-read", script, "--trace", "raft-conflict"],
   }).output();

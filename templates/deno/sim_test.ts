@@ -1,6 +1,6 @@
 /** Tests of simulated clusters, with faults. */
+import assert from "node:assert/strict";
 import { echoWorkload, Simulation, type Workload } from "@gyre/node/sim";
-import { assertEquals } from "@std/assert";
 import { setUp } from "./node.ts";
 
 /** Like `echo`, but n0 answers all requests. */
@@ -19,6 +19,6 @@ Deno.test("relay: replies are correct under faults", async () => {
       needs: 3, // no node makes progress without n0
       faults: ["loss", "duplication", "partition", "pause", "crash"],
     }).run();
-    assertEquals(outcome, "pass", `seed ${seed}: ${reasons.join("; ")}`);
+    assert.deepEqual(outcome, "pass", `seed ${seed}: ${reasons.join("; ")}`);
   }
 });

@@ -1,15 +1,11 @@
 /** `deno task maelstrom` as a process, with a fake Maelstrom. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { SUBCOMMANDS } from "../../lib/commands/nodes.ts";
-import {
-  answers,
-  recoveriesMs,
-  silencesMs,
-} from "../../scripts/maelstrom/history.ts";
-import { figures, RUNS } from "../../scripts/maelstrom/runs.ts";
+import { answers, recoveriesMs, silencesMs } from "./history.ts";
+import { figures, RUNS } from "./runs.ts";
 import { BY_NAME } from "../verdicts/variants.ts";
 
-const script = new URL("../../scripts/maelstrom.ts", import.meta.url).href;
+const script = new URL("./main.ts", import.meta.url).href;
 const directory = Deno.makeTempDirSync();
 globalThis.addEventListener("unload", () => {
   Deno.removeSync(directory, { recursive: true });

@@ -3,9 +3,9 @@ import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only this script downloads it
 import ts from "npm:typescript@5.9.3";
-import config from "../deno.json" with { type: "json" };
+import config from "../../deno.json" with { type: "json" };
 
-const root = fileURLToPath(new URL("../", import.meta.url));
+const root = fileURLToPath(new URL("../../", import.meta.url));
 const dir = join(root, "dist/node");
 const PROGRAMS = [
   "tests/stdio/faulty_node.ts",

@@ -7,10 +7,7 @@ import { Replica } from "../../lib/raft/replica.ts";
 import { Sessions } from "../../lib/raft/sessions.ts";
 import { RaftStorage } from "../../lib/raft/storage.ts";
 import { explore, replay, walk } from "../../lib/sim/mod.ts";
-import {
-  Elections,
-  type ElectionsOptions,
-} from "../../scripts/explore/elections.ts";
+import { Elections, type ElectionsOptions } from "./elections.ts";
 import { RAFT_FAULTS } from "../../scripts/raft_faults.ts";
 
 /** Runs a function while a fault is planted. */

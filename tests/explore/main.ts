@@ -1,9 +1,14 @@
 /** Explores every order of events in a small system: see docs/exploring.md. */
-import { plural } from "../lib/util/plural.ts";
-import { type Counterexample, explore, replay, walk } from "../lib/sim/mod.ts";
-import { type World, WORLDS } from "./explore/worlds.ts";
-import { didYouMean } from "../lib/util/suggest.ts";
-import { Task } from "./options.ts";
+import { plural } from "../../lib/util/plural.ts";
+import {
+  type Counterexample,
+  explore,
+  replay,
+  walk,
+} from "../../lib/sim/mod.ts";
+import { type World, WORLDS } from "./worlds.ts";
+import { didYouMean } from "../../lib/util/suggest.ts";
+import { Task } from "../../scripts/options.ts";
 
 const NAMES = Object.keys(WORLDS);
 /** The default of `--seconds`. */

@@ -2,7 +2,7 @@
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { BY_NAME, VARIANTS } from "../../tests/verdicts/variants.ts";
+import { BY_NAME, VARIANTS } from "../verdicts/variants.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 

@@ -5,12 +5,12 @@ import {
   type Fault,
   partitionDrops,
   type SimulationOptions,
-} from "../lib/sim/mod.ts";
-import type { ReplicaOptions } from "../lib/raft/replica.ts";
-import { Task } from "./options.ts";
-import { describe, KINDS, roles } from "./runs/raft.ts";
-import { replica } from "../lib/sim/scenarios/replicas.ts";
-import { plan, runPlanned } from "../lib/commands/sim/plan.ts";
+} from "../../lib/sim/mod.ts";
+import type { ReplicaOptions } from "../../lib/raft/replica.ts";
+import { Task } from "../../scripts/options.ts";
+import { describe, KINDS, roles } from "./raft.ts";
+import { replica } from "../../lib/sim/scenarios/replicas.ts";
+import { plan, runPlanned } from "../../lib/commands/sim/plan.ts";
 
 const HELP = `
 Draws the runs in docs/workloads.md and docs/raft.md anew.
@@ -169,7 +169,7 @@ if (import.meta.main) {
   const name = task.word("trace", values.trace, Object.keys(RUNS));
   if (name === undefined) {
     for (const [file, drawing] of await drawRuns()) {
-      const path = new URL(`../docs/runs/${file}`, import.meta.url);
+      const path = new URL(`../../docs/runs/${file}`, import.meta.url);
       Deno.writeTextFileSync(path, drawing);
     }
   } else {

@@ -1,6 +1,6 @@
 /** Tests of single messages, on a virtual clock. */
+import assert from "node:assert/strict";
 import { TestNode } from "@gyre/node/testing";
-import { assertEquals } from "@std/assert";
 import { setUp } from "./node.ts";
 
 Deno.test("echo", async () => {
@@ -10,8 +10,8 @@ Deno.test("echo", async () => {
     body: { type: "echo", msg_id: 1, echo: "hi" },
   });
   const [reply] = test.sent();
-  assertEquals(reply?.dest, "c1");
-  assertEquals(reply?.body.echo, "hi");
+  assert.deepEqual(reply?.dest, "c1");
+  assert.deepEqual(reply?.body.echo, "hi");
 });
 
 Deno.test("relay: times out after 500 ms", async () => {
@@ -20,10 +20,10 @@ Deno.test("relay: times out after 500 ms", async () => {
     src: "c1",
     body: { type: "relay", msg_id: 1, node: "n2", echo: "hi" },
   });
-  assertEquals(test.sent()[0]?.dest, "n2"); // it never replies
+  assert.deepEqual(test.sent()[0]?.dest, "n2"); // it never replies
   await test.advance(499);
-  assertEquals(test.sent(), []);
+  assert.deepEqual(test.sent(), []);
   await test.advance(1);
-  assertEquals(test.sent()[0]?.body.text, "no reply from n2 within 500 ms");
-  assertEquals(test.node.pendingCount, 0);
+  assert.deepEqual(test.sent()[0]?.body.text, "no reply from n2 within 500 ms");
+  assert.deepEqual(test.node.pendingCount, 0);
 });

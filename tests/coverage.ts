@@ -1,5 +1,5 @@
 /** `deno task coverage`: runs the tests, and `deno coverage` with a threshold. */
-import { Task } from "./options.ts";
+import { Task } from "../scripts/options.ts";
 
 const HELP = `Runs the tests and reports how much of lib/ they cover.
 Exits with 1 below the threshold.

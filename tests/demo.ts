@@ -4,7 +4,7 @@
  * should be.
  */
 import { TextLineStream } from "@std/streams/text-line-stream";
-import { Task } from "./options.ts";
+import { Task } from "../scripts/options.ts";
 
 const HELP =
   `Plays a conversation with a real node and shows an RPC being reaped.

@@ -1,0 +1,128 @@
+/** `gyre new`: creates a project with a node, its tests and its tasks. */
+import { readdirSync } from "node:fs";
+import { isAbsolute, relative, resolve, sep } from "node:path";
+import process from "node:process";
+import { writeFiles } from "../process/files.ts";
+import {
+  type CommandLine,
+  type Flags,
+  oneOf,
+  runCommand,
+  UsageError,
+} from "../util/command_line.ts";
+import { quoted } from "../util/shell.ts";
+import { COMMANDS, type Self } from "./commands.ts";
+import {
+  CHECKOUT,
+  projectFiles,
+  type Runtime,
+  RUNTIMES,
+} from "./new/project.ts";
+
+const FLAGS = {
+  runtime: {
+    value: RUNTIMES.join("|"),
+    help:
+      "TypeScript on Deno, or type-checked JavaScript on Node.js 20 and later (default: node with npx, otherwise deno)",
+    parse: oneOf(RUNTIMES),
+  },
+} as const satisfies Flags;
+
+const NEW: CommandLine<typeof FLAGS> = {
+  name: "gyre new",
+  does: COMMANDS.new,
+  about:
+    "DIR must be new or empty. The project gets a copy of Gyre in DIR/gyre, except that a project for Deno links to the checkout that creates it.",
+  usage: ["DIR [options]"],
+  flags: FLAGS,
+  notes: [
+    "Exit code: 0 if the project was created, 1 if not, 2 for a wrong argument.",
+  ],
+  positionals: true,
+};
+
+/** The first commands in a project, and the file with its node. */
+const NEXT: Readonly<Record<Runtime, { steps: string[]; node: string }>> = {
+  deno: {
+    steps: [
+      "deno task test   # without Deno: npx -y deno@2.9.6 task test",
+      "deno task sim",
+    ],
+    node: "node.ts",
+  },
+  node: { steps: ["npm install", "npm test", "npm run sim"], node: "node.js" },
+};
+
+/** Runs `gyre new`, and returns its exit code. */
+export function main(args: readonly string[], self: Self): Promise<number> {
+  return runCommand(NEW, args, ({ values, positionals, rest }) => {
+    const names = [...positionals, ...rest];
+    if (!names[0]) {
+      throw new UsageError("DIR is missing, as in: gyre new my-node");
+    }
+    if (names.length > 1) {
+      throw new UsageError(`expected one DIR, got '${names.join("' '")}'`);
+    }
+    const { runtime = "Deno" in globalThis ? "deno" : "node" } = values;
+    const dir = resolve(userDirectory(), names[0]);
+    const problem = create(dir, runtime, self.version);
+    if (problem !== undefined) {
+      console.error(`gyre new: ${problem}`);
+      return 1;
+    }
+    const { steps, node } = NEXT[runtime];
+    const enter = `cd ${quoted(relative(userDirectory(), dir) || ".")}`;
+    console.log(`Created ${dir}. Next:
+
+  ${[enter, ...steps].join("\n  ")}
+
+The node is in ${node}. README.md explains the other files.`);
+    return 0;
+  });
+}
+
+/** Returns the directory in which the user typed the command. `deno task` leaves it for the checkout's root. */
+function userDirectory(): string {
+  const cwd = process.cwd();
+  const isInRoot = CHECKOUT !== undefined && relative(CHECKOUT, cwd) === "";
+  return isInRoot ? process.env["INIT_CWD"] ?? cwd : cwd;
+}
+
+/** Creates the project, or returns why it can't. */
+function create(
+  dir: string,
+  runtime: Runtime,
+  version: string,
+): string | undefined {
+  if (CHECKOUT !== undefined && contains(CHECKOUT, dir)) {
+    return `${dir} is inside Gyre's checkout: choose a directory beside it, such as ../my-node`;
+  }
+  try {
+    if (contents(dir).length > 0) {
+      return `${dir} is not empty: choose another directory, or empty it first`;
+    }
+    writeFiles(dir, projectFiles(dir, runtime, version));
+    return undefined;
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    return code === "ENOTDIR"
+      ? `${dir} is not a directory: choose another name`
+      : `can't create ${dir}: ${message}`;
+  }
+}
+
+/** Whether `other` is `dir` or inside it. */
+function contains(dir: string, other: string): boolean {
+  const path = relative(dir, other);
+  return path.split(sep)[0] !== ".." && !isAbsolute(path);
+}
+
+/** Returns the names in a directory; none if it does not exist. */
+function contents(dir: string): string[] {
+  try {
+    return readdirSync(dir);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+    throw error;
+  }
+}

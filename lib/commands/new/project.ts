@@ -1,0 +1,109 @@
+/** Fills in the templates of new projects. */
+import { Buffer } from "node:buffer";
+import { isAbsolute, join, relative, sep } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { type Files, readFiles } from "../../process/files.ts";
+import { EXPORTS, IS_SOURCE, LIB } from "../../util/installation.ts";
+import { quoted } from "../../util/shell.ts";
+import { ownPackage } from "./package.ts";
+
+/** The runtimes that have a template. */
+export const RUNTIMES = ["deno", "node"] as const;
+export type Runtime = typeof RUNTIMES[number];
+
+/** The path of the checkout; `undefined` in the binary and in the npm package. */
+export const CHECKOUT: string | undefined = IS_SOURCE
+  ? fileURLToPath(new URL("../", LIB))
+  : undefined;
+
+/** The path to Gyre in the templates. */
+const UP = "../..";
+/** The folder of a project's copy of the package. */
+const COPY = "gyre";
+
+/** The parts of the template's `deno.json` that depend on where Gyre is. */
+interface DenoConfig {
+  imports: Record<string, string>;
+  links?: string[];
+  exclude: string[];
+  tasks: Record<string, { description: string; command: string }>;
+}
+
+/**
+ * Returns the files of a project in `dir`. A project for Deno links to the checkout,
+ * if there is one. All others get a copy of the package.
+ */
+export function projectFiles(
+  dir: string,
+  runtime: Runtime,
+  version: string,
+): Files {
+  if (runtime === "deno" && CHECKOUT !== undefined) {
+    const path = pathTo(CHECKOUT, dir);
+    const templates = readFiles(CHECKOUT, ["templates"]);
+    return fill(templates, runtime, path, (config) => linkTo(path, config));
+  }
+  const own = ownPackage(version);
+  const files = fill(own, runtime, COPY, useCopy);
+  for (const [path, bytes] of own) files.set(join(COPY, path), bytes);
+  return files;
+}
+
+/** Picks a runtime's template from `files`, and inserts the path to Gyre. */
+function fill(
+  files: Files,
+  runtime: Runtime,
+  gyre: string,
+  adapt: (config: DenoConfig) => void,
+): Files {
+  const filled: Files = new Map();
+  for (const [path, bytes] of files) {
+    const [, owner, name] = /^templates\/(\w+)\/([^/]+)$/.exec(path) ?? [];
+    if (owner !== runtime || name === undefined) continue;
+    let text = bytes.toString();
+    if (name === "deno.json") {
+      const config = JSON.parse(text);
+      adapt(config);
+      text = `${JSON.stringify(config, null, 2)}\n`;
+    } else text = text.replaceAll(UP, () => gyre);
+    // npm drops files named .gitignore from packages.
+    filled.set(name === "gitignore" ? ".gitignore" : name, Buffer.from(text));
+  }
+  return filled;
+}
+
+/** Returns the relative path from `dir` to a file, with slashes, or its URL if it is on another drive. */
+function pathTo(file: string, dir: string): string {
+  const path = relative(dir, file);
+  return isAbsolute(path)
+    ? pathToFileURL(file).href.replace(/\/$/, "")
+    : path.replaceAll(sep, "/");
+}
+
+function linkTo(checkout: string, config: DenoConfig): void {
+  config.links = [checkout];
+  for (const task of Object.values(config.tasks)) {
+    task.command = task.command.replace(
+      /\.\.\/\.\.(\/\S+)/,
+      (_, script) => quoted(checkout + script),
+    );
+  }
+}
+
+/** Imports Gyre from the copy, and replaces the scripts that only a checkout has. */
+function useCopy(config: DenoConfig): void {
+  const { imports, tasks } = config;
+  const built = `./${COPY}/dist/npm`;
+  const modules = { ...EXPORTS, "/sim/cli": "commands/sim/cli" };
+  for (const [name, path] of Object.entries(modules)) {
+    imports[`@gyre/node${name}`] = `${built}/lib/${path}.js`;
+  }
+  delete config.links;
+  config.exclude.push(`${COPY}/`);
+  delete tasks["setup"];
+  tasks["gyre"]!.command = `deno run -A --config deno.json ${built}/gyre.js`;
+  tasks["compile"]!.command = "deno compile --output dist/node main.ts";
+  for (const task of Object.values(tasks)) {
+    task.command = task.command.replace("deno task --quiet setup && ", "");
+  }
+}

@@ -1,0 +1,11 @@
+/** Lists the modules that a build must include although no import names them. */
+import { COMMANDS } from "../lib/commands/commands.ts";
+import { EXPORTS } from "../lib/util/installation.ts";
+
+/** The modules that the commands load by computed names, as paths in `lib/` without extension. */
+export const ENTRIES: readonly string[] = [
+  ...Object.keys(COMMANDS).map((name) => `commands/${name}`),
+  "commands/sim/translate",
+  "commands/sim/worker",
+  ...Object.values(EXPORTS),
+];

@@ -1,0 +1,140 @@
+/** Compiles `lib/` to JavaScript with declarations, in `dist/npm/`. */
+import { Buffer } from "node:buffer";
+import { chmodSync, cpSync, existsSync, readdirSync, rmSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import config from "../../deno.json" with { type: "json" };
+import manifest from "../../package.json" with { type: "json" };
+import { runBundler } from "../bundler.ts";
+import { ENTRIES } from "../entries.ts";
+
+const NATS = "@nats-io/transport-node";
+const root = fileURLToPath(new URL("../../", import.meta.url));
+/** The compiled package, which `package.json` refers to. */
+const built = join(root, "dist/npm");
+const INLINE_MAP =
+  /\/\/# sourceMappingURL=data:application\/json;base64,([\w+/=]+)\s*$/;
+
+/** The only module that imports a package which is not optional. */
+const STRIP_TYPES = "lib/commands/sim/strip_types";
+
+/** All files below a folder. */
+function filesOf(dir: string): string[] {
+  return readdirSync(dir, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name));
+}
+
+/** Runs a program, and throws its stderr if it fails. */
+export async function runTool(
+  program: string,
+  args: string[],
+  cwd: string,
+): Promise<void> {
+  const { success, stderr } = await new Deno.Command(program, {
+    args,
+    cwd,
+    env: { NO_COLOR: "1" },
+    stdin: "null",
+    stdout: "null",
+    stderr: "piped",
+  }).output();
+  if (!success) throw new Error(new TextDecoder().decode(stderr).trim());
+}
+
+/** Writes the sources: `lib/`, a module per export that refers to it, and the command. */
+function writeSources(dir: string): void {
+  cpSync(join(root, "lib"), join(dir, "lib"), { recursive: true });
+  const command = Deno.readTextFileSync(join(root, "scripts/npm/gyre.ts"));
+  Deno.writeTextFileSync(
+    join(dir, "gyre.ts"),
+    command.replaceAll('"../../lib/', '"./lib/')
+      // Node.js 20 warns about JSON modules.
+      .replace(
+        /^import config .*$/m,
+        `const config = { version: "${config.version}" };`,
+      ),
+  );
+  const exports: Record<string, string> = { "./gyre": "./gyre.ts" };
+  for (const path of ENTRIES) exports[`./lib/${path}`] = `./lib/${path}.ts`;
+  for (const [name, path] of Object.entries(manifest.exports)) {
+    const source = config.exports[name as keyof typeof config.exports];
+    const module = `./${basename(path, ".js")}.ts`;
+    Deno.writeTextFileSync(join(dir, module), `export * from "${source}";\n`);
+    exports[name] = module;
+  }
+  const { name, version, license, compilerOptions } = config;
+  Deno.writeTextFileSync(
+    join(dir, "deno.json"),
+    JSON.stringify({
+      name,
+      version,
+      license,
+      exports,
+      compilerOptions,
+      // An optional package, for `gyre up`.
+      imports: { [NATS]: config.imports[NATS] },
+    }),
+  );
+}
+
+/** Moves the source map of a compiled file into a file of its own, without the paths of this machine. */
+function moveMap(file: string): void {
+  const code = Deno.readTextFileSync(file);
+  const map = JSON.parse(
+    Buffer.from(INLINE_MAP.exec(code)![1]!, "base64").toString(),
+  );
+  const name = basename(file);
+  map.sources = [name.replace(/js$/, "ts")];
+  Deno.writeTextFileSync(`${file}.map`, JSON.stringify(map));
+  // Deno needs this comment outside `node_modules`. It adds no line, so the map holds.
+  const types = name.replace(/js$/, "d.ts");
+  const hasTypes = existsSync(join(dirname(file), types)) &&
+    !code.startsWith("#!");
+  Deno.writeTextFileSync(
+    file,
+    (hasTypes ? `/* @ts-self-types="./${types}" */ ` : "") +
+      code.replace(INLINE_MAP, `//# sourceMappingURL=${name}.map\n`),
+  );
+}
+
+/** Replaces the module that strips types with a bundle, so that the package has no dependencies. */
+async function bundleStripTypes(compiled: string): Promise<void> {
+  const code = await runBundler(["--minify", `${STRIP_TYPES}.ts`], root);
+  const notice =
+    "// Contains sucrase and its dependencies: https://www.npmjs.com/package/sucrase (MIT licence)";
+  const file = join(compiled, `${STRIP_TYPES}.js`);
+  Deno.writeTextFileSync(file, `${notice}\n${code}\n`);
+  Deno.removeSync(`${file}.map`);
+}
+
+/**
+ * Compiles the package.
+ *
+ * @param assets The paths of the built files that it contains.
+ * @throws {Error} The compiler or the bundler fails.
+ */
+export async function compilePackage(assets: readonly string[]): Promise<void> {
+  const stage = Deno.makeTempDirSync({ prefix: "gyre-npm-" });
+  try {
+    writeSources(stage);
+    const args = ["pack", "--quiet", "--allow-dirty", "--output", "packed.tgz"];
+    await runTool(Deno.execPath(), args, stage);
+    await runTool("tar", ["-xzf", "packed.tgz"], stage);
+    const compiled = join(stage, "package");
+    for (const file of filesOf(compiled)) {
+      if (file.endsWith(".js")) moveMap(file);
+      else if (!file.endsWith(".d.ts")) Deno.removeSync(file);
+    }
+    await bundleStripTypes(compiled);
+    for (const asset of assets) {
+      cpSync(asset, join(compiled, "lib/assets", basename(asset)));
+    }
+    // npm sets this only at `npm install`, not when a linked checkout is built again.
+    chmodSync(join(compiled, "gyre.js"), 0o755);
+    rmSync(built, { recursive: true, force: true });
+    cpSync(compiled, built, { recursive: true });
+  } finally {
+    Deno.removeSync(stage, { recursive: true });
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * The commands work the same from a checkout, from the npm package on Node.js and
+ * from the binary. `package.ts` imports this file. It tests the binary if
+ * `GYRE_BIN` names one. `tests/nats/` has the tests of clusters.
+ */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { existsSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { COMMANDS } from "../../lib/commands/commands.ts";
+import { type Outcome, outcome } from "../command.ts";
+import { root } from "../process.ts";
+import { Project } from "../project.ts";
+import { installed, node, npm, run } from "./installed.ts";
+
+type Program = readonly [string, ...string[]];
+
+const deno = Deno.execPath();
+const main = fileURLToPath(new URL("main.ts", root));
+const binary = Deno.env.get("GYRE_BIN");
+const CHECKOUT: Program = [deno, "run", "--quiet", "-A", main];
+const BUILT: Record<string, Program> = {
+  npm: [node, `${installed}/node_modules/@gyre/node/dist/npm/gyre.js`],
+  ...binary !== undefined && { binary: [binary] },
+};
+
+/** A node in two TypeScript modules. Its reply to the fourth request is wrong. */
+const NODE = `import { type Node, RpcError } from "@gyre/node";
+import { isUnlucky } from "./luck.ts";
+export const workload = "echo";
+export function setUp(node: Node): void {
+  node.on("echo", ({ body: { echo } }) => {
+    if (String(echo).endsWith(" 1")) throw new RpcError(11, "later");
+    if (String(echo).endsWith(" 2")) throw new Error("oops");
+    return { echo: isUnlucky(echo) ? "wrong" : echo };
+  });
+}`;
+const LUCK =
+  `export const isUnlucky = (x: unknown): boolean => String(x).endsWith(" 3");`;
+
+/** Removes what may differ from the output: the program's name, and the columns of stack frames. */
+function comparable({ code, stdout }: Outcome): [number, string] {
+  const text = stdout.replace(/(?<=Run it: ).*(?= sim )/g, "gyre")
+    .replace(/^ +at .*\/(\w+\.ts:\d+):\d+\)?$/gm, "at $1");
+  return [code, text];
+}
+
+for (const [name, gyre] of Object.entries(BUILT)) {
+  Deno.test(`${name}: every command has the same help and errors as in a checkout`, async () => {
+    for (const command of Object.keys(COMMANDS)) {
+      for (const flag of ["--help", "--nope"]) {
+        const [built, source] = await Promise.all(
+          [gyre, CHECKOUT].map((one) => outcome([...one, command, flag])),
+        );
+        assertEquals(built, source);
+        assertStringIncludes(built!.stdout + built!.stderr, `gyre ${command}`);
+      }
+    }
+  });
+
+  Deno.test(`${name}: sim --node reports a TypeScript node as a checkout does`, async () => {
+    await using project = new Project();
+    project.write("node.ts", NODE);
+    project.write("luck.ts", LUCK);
+    const args = "sim --node node.ts --seed 1 --ops 10 --faults none".split(
+      " ",
+    );
+    const [built, source] = await Promise.all([gyre, CHECKOUT].map(
+      async (one) =>
+        comparable(await outcome([...one, ...args], { cwd: project.dir })),
+    ));
+    assertEquals(built, source);
+    const [code, text] = built!;
+    assertEquals(code, 1);
+    assertStringIncludes(text, "failed: Error: oops\nat node.ts:7\n");
+    assertStringIncludes(text, "--only-ops 3\n");
+  });
+
+  Deno.test(`${name}: sim runs seeds in parallel, ends endless loops, and refuses wrong modules`, async () => {
+    await using project = new Project();
+    const sim = (text: string, ...args: string[]) => {
+      project.write("node.ts", text);
+      const flags = ["--node", "node.ts", "--workload", "echo", "--ops", "10"];
+      return outcome([...gyre, "sim", ...flags, ...args], { cwd: project.dir });
+    };
+    const many = await sim(
+      'export { echo as setUp } from "@gyre/node";',
+      "--seed=1",
+      "--seeds=4",
+    );
+    assertStringIncludes(many.stdout, "4 seeds in ", many.stderr);
+    assertEquals(many.code, 0, many.stdout);
+    const loop = await sim(
+      "export const setUp = () => {}; for (;;);",
+      "--stall-seconds=0.5",
+    );
+    assertStringIncludes(loop.stderr, "nothing happened for 0.5 s");
+    const invalid = await sim("const\n  = 5;");
+    assert(
+      /SyntaxError: .*node\.ts:2:3\n/s.test(invalid.stderr),
+      invalid.stderr,
+    );
+    const serves = await sim(`import { Node } from "@gyre/node";
+      import { serve } from "@gyre/node/stdio";
+      export const setUp = () => {};
+      await serve(new Node());`);
+    assertStringIncludes(
+      serves.stderr,
+      "node.ts reads stdin, which is impossible",
+    );
+    assertEquals([loop.code, invalid.code, serves.code], [2, 2, 2]);
+  });
+
+  Deno.test(`${name}: new creates a project for Deno that passes its checks`, async () => {
+    await using project = new Project();
+    await run([...gyre, "new", "my node", "--runtime=deno"], project.dir);
+    const dir = `${project.dir}/my node`;
+    assertStringIncludes(await run([deno, "task", "ok"], dir), "3 passed");
+    const sim = await run([deno, "task", "sim", "--seed", "1"], dir);
+    assertStringIncludes(sim, "\npass; ");
+    assertStringIncludes(
+      await run([deno, "task", "gyre", "--version"], dir),
+      "gyre ",
+    );
+  });
+}
+
+for (const [name, gyre] of Object.entries({ checkout: CHECKOUT, ...BUILT })) {
+  Deno.test(`${name}: new creates a project for Node.js that passes its checks, and gyre test with a player`, async () => {
+    await using project = new Project();
+    await run([...gyre, "new", "my node", "--runtime=node"], project.dir);
+    const dir = `${project.dir}/my node`;
+    await run([npm, "install", "--no-audit", "--no-fund"], dir);
+    assertStringIncludes(await run([npm, "run", "ok"], dir), "pass 3");
+    const sim = await run([npm, "run", "sim", "--", "--seed", "1"], dir);
+    assertStringIncludes(sim, "\npass; ");
+    assert(existsSync(`${dir}/.gitignore`));
+    assert(existsSync(`${dir}/gyre/docs/getting-started.md`));
+
+    const test = [
+      "-w",
+      "echo",
+      "--node-count",
+      "1",
+      "--time-limit",
+      "1",
+      "--rate",
+      "20",
+    ];
+    await run(
+      [...gyre, "test", ...test, "--bin", node, "--", `${dir}/main.js`],
+      dir,
+    );
+    const report = project.read("my node/store/latest/index.html");
+    assert(/id="player-page">H4sI/.test(report), "the report has no player");
+  });
+
+  Deno.test(`${name}: playground serves the page that it writes`, async () => {
+    await using project = new Project();
+    const [program, ...args] = gyre;
+    await using child = new Deno.Command(program, {
+      args: [...args, "playground", "--port", "0", "--output", "page.html"],
+      cwd: project.dir,
+      stdout: "piped",
+    }).spawn();
+    let said = "";
+    for await (
+      const text of child.stdout.pipeThrough(new TextDecoderStream())
+    ) {
+      said += text;
+      if (said.includes("Ctrl+C")) break;
+    }
+    const [url, port] = /http:\/\/127\.0\.0\.1:(\d+)\//.exec(said)!;
+    const page = await (await fetch(url)).text();
+    assertStringIncludes(page, 'id="worker-code"');
+    assert(page === project.read("page.html"));
+    const second = await outcome([...gyre, "playground", "--port", port!]);
+    assertEquals(second.code, 1);
+    assertStringIncludes(second.stderr, `port ${port} is taken`);
+  });
+}

@@ -1,0 +1,58 @@
+/** A temporary project that has installed the npm package. */
+import { assertEquals } from "@std/assert";
+import { outcome } from "../command.ts";
+import { root } from "../process.ts";
+
+/** `GYRE_NODE` overrides the Node.js in PATH. */
+export const node: string = Deno.env.get("GYRE_NODE") ??
+  (await outcome(["node", "-p", "process.execPath"])).stdout.trim();
+export const npx: string = Deno.build.os === "windows" ? "npx.cmd" : "npx";
+export const npm: string = Deno.build.os === "windows" ? "npm.cmd" : "npm";
+
+/** Runs a program in a directory and returns its stdout. Fails if the exit code is not 0. */
+export async function run(
+  command: readonly [string, ...string[]],
+  cwd: string | URL,
+  input = "",
+): Promise<string> {
+  const { code, stdout, stderr } = await outcome(command, { cwd, input });
+  assertEquals(code, 0, `${command}: ${stdout}${stderr}`);
+  return stdout;
+}
+
+/** The project's directory. */
+export const installed: string = Deno.makeTempDirSync({ prefix: "gyre-npm-" });
+addEventListener(
+  "unload",
+  () => Deno.removeSync(installed, { recursive: true }),
+);
+/** The package's archive. `GYRE_PACKAGE` names one that is built already. */
+export const archive: string = Deno.env.get("GYRE_PACKAGE") ??
+  `${installed}/package.tgz`;
+
+if (!Deno.env.has("GYRE_PACKAGE")) {
+  await run([
+    Deno.execPath(),
+    "run",
+    "-A",
+    "scripts/npm.ts",
+    "--output",
+    archive,
+  ], root);
+}
+Deno.writeTextFileSync(
+  `${installed}/package.json`,
+  JSON.stringify({ private: true, type: "module" }),
+);
+await run(
+  [
+    npm,
+    "install",
+    "--no-audit",
+    "--no-fund",
+    archive,
+    "typescript@5.9.3",
+    "@types/node@20",
+  ],
+  installed,
+);
