@@ -3,7 +3,8 @@ import { fileURLToPath } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
 import { markdownTable } from "npm:markdown-table@3.1.0";
 import { Simulation } from "../lib/sim/mod.ts";
-import { Task } from "./options.ts";
+import { numberIn } from "../lib/util/usage.ts";
+import { readTask, usageError } from "./options.ts";
 import { RAFT_FAULTS } from "./raft_faults.ts";
 import { plan } from "../lib/commands/sim/plan.ts";
 
@@ -13,33 +14,37 @@ const SEEDS = 2000;
 const SEEDS_WITHOUT = 20;
 const RESULTS = new URL("../bench/results/mutants-raft.md", import.meta.url);
 
-const HELP =
-  `Plants faults in Raft, one at a time, and simulates lin-kv until a check fails.
-Exits with 1 if simulation misses a fault.
-
-Usage: deno task mutants [options]
-
-  --fault TEXT plant only faults whose names contain this
-  --limit N    plant at most N faults (default: all)
-  --seed N     the first seed (default 0)
-  --list       list the faults without planting them
-  --save       write the results to bench/results/mutants-raft.md
-  -h, --help   show this
-
---suite and --file are accepted, but have no effect.`;
-
-const task: Task = new Task("mutants", HELP);
-const values = task.options({
-  suite: { type: "string" },
-  fault: { type: "string" },
-  save: { type: "boolean" },
-  limit: { type: "string" },
-  seed: { type: "string" },
-  file: { type: "string" },
-  list: { type: "boolean" },
-});
-const limit = task.number("limit", values.limit, { min: 1 }) ?? Infinity;
-const firstSeed = task.number("seed", values.seed, { min: 0 }) ?? 0;
+const TASK = {
+  name: "deno task verify mutants",
+  does:
+    "plants faults in Raft, one at a time, and simulates lin-kv until a check fails",
+  flags: {
+    fault: {
+      value: "TEXT",
+      help: "plant only faults whose names contain this",
+    },
+    limit: {
+      value: "N",
+      help: "plant at most N faults (default: all)",
+      parse: numberIn({ min: 1 }),
+    },
+    seed: {
+      value: "N",
+      help: "the first seed",
+      default: 0,
+      parse: numberIn({ min: 0 }),
+    },
+    list: { help: "list the faults without planting them" },
+    save: { help: "write the results to bench/results/mutants-raft.md" },
+    suite: { value: "NAME" },
+    file: { value: "FILE" },
+  },
+  notes: [
+    "Exits with 1 if simulation misses a fault. --suite and --file have no effect.",
+  ],
+} as const;
+const { values } = readTask(TASK);
+const { limit = Infinity, seed: firstSeed } = values;
 for (const name of ["suite", "file"] as const) {
   if (values[name] === undefined || values[name] === "raft") continue;
   console.error(
@@ -50,10 +55,10 @@ const faults = Object.entries(RAFT_FAULTS)
   .filter(([name]) => name.includes(values.fault ?? ""))
   .slice(0, limit);
 if (faults.length === 0) {
-  task.usageError(`no fault's name contains '${values.fault}'`);
+  usageError(TASK, `no fault's name contains '${values.fault}'`);
 }
 if (values.save && faults.length < Object.keys(RAFT_FAULTS).length) {
-  task.usageError("--save needs all faults: leave out --fault and --limit");
+  usageError(TASK, "--save needs all faults: leave out --fault and --limit");
 }
 if (values.list) {
   for (const [name] of faults) console.log(name);

@@ -1,31 +1,33 @@
-/** `deno task coverage`: runs the tests, and `deno coverage` with a threshold. */
-import { Task } from "../scripts/options.ts";
-
-const HELP = `Runs the tests and reports how much of lib/ they cover.
-Exits with 1 below the threshold.
-
-Usage: deno task coverage [options]
-
-  --threshold N  least coverage of lines, branches and functions, in per cent
-                 (default 90)
-  -h, --help     show this
-
---lines N and --branches N also set the threshold: the lowest counts.`;
+/** Runs the tests, and `deno coverage` with a threshold. */
+import { numberIn } from "../lib/util/usage.ts";
+import { readTask } from "../scripts/options.ts";
 
 /** Tests of other processes, whose coverage isn't counted. */
 const IGNORED = ["nodes", "programs"].map((name) =>
   `tests/all/${name}_test.ts`
 );
 
-const task: Task = new Task("coverage", HELP);
-const values = task.options({
-  threshold: { type: "string" },
-  lines: { type: "string" },
-  branches: { type: "string" },
+const PERCENT = {
+  value: "N",
+  parse: numberIn({ min: 0, max: 100, whole: false }),
+};
+const { values } = readTask({
+  name: "deno task verify coverage",
+  does: "runs the tests, and reports how much of lib/ they cover",
+  flags: {
+    threshold: {
+      ...PERCENT,
+      help:
+        "fail if lines, branches or functions are covered less, in per cent (default 90)",
+    },
+    lines: PERCENT,
+    branches: PERCENT,
+  },
+  notes: [
+    "--lines N and --branches N also set the threshold: the lowest counts.",
+  ],
 });
-const percent = { min: 0, max: 100, whole: false };
-const given = Object.entries(values)
-  .flatMap(([name, text]) => task.number(name, text, percent) ?? []);
+const given = Object.values(values).filter((value) => value !== undefined);
 const threshold = given.length > 0 ? Math.min(...given) : 90;
 
 /** Runs Deno in the project's directory; ends this process if that fails. */

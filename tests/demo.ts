@@ -1,18 +1,12 @@
-/**
- * Starts the real node as a process, plays a conversation with it over its
- * pipes and explains what is seen. Exits with 1 when anything is not as it
- * should be.
- */
+/** Talks to a node's process, and explains each step. Exits with 1 if a reply is wrong. */
 import { TextLineStream } from "@std/streams/text-line-stream";
-import { Task } from "../scripts/options.ts";
+import { readTask } from "../scripts/options.ts";
 
-const HELP =
-  `Plays a conversation with a real node and shows an RPC being reaped.
-
-Usage: deno task demo
-
-  -h, --help   show this`;
-new Task("demo", HELP).options({});
+readTask({
+  name: "deno task demo",
+  does: "talks to a real node, and shows how its RPCs time out",
+  flags: {},
+});
 
 // deno-lint-ignore no-explicit-any
 type Json = any;
@@ -46,7 +40,7 @@ const startedAt = performance.now();
 const time = () =>
   `${((performance.now() - startedAt) / 1000).toFixed(3).padStart(7)} s`;
 
-/** Settled once the node has said on stderr that a reap left nothing pending. */
+/** Resolves when the node logs that no callback is pending. */
 const reaped = Promise.withResolvers<void>();
 const logged = (async () => {
   for await (const line of lines(child.stderr)) {
@@ -89,7 +83,7 @@ async function request(body: Json): Promise<Json> {
   return await receive();
 }
 
-/** Has the node send an RPC; returns the RPC and what the client is told. */
+/** Makes the node send an RPC. Returns the RPC and the reply to the client. */
 async function fireForget(target: string, echo: string): Promise<[Json, Json]> {
   const payload = { type: "echo", echo };
   const rpc = await request({ type: "send_fire_forget", target, payload });

@@ -37,10 +37,10 @@ jobs:
       - name: Tests
         run: npx -y deno@${{ matrix.deno }} task test
       - name: Projects that use Gyre
-        run: npx -y deno@${{ matrix.deno }} task test:projects
+        run: npx -y deno@${{ matrix.deno }} task verify projects
       - name: Coverage
         if: matrix.deno == '2.9.6' && matrix.os == 'ubuntu-latest'
-        run: npx -y deno@${{ matrix.deno }} task coverage
+        run: npx -y deno@${{ matrix.deno }} task verify coverage
       - name: Binary
         if: matrix.deno == '2.9.6'
         run: npx -y deno@${{ matrix.deno }} task compile

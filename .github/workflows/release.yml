@@ -56,6 +56,10 @@ jobs:
           chmod +x "$FILE"
           "./$FILE" test -w broadcast --bin "$FILE" --node-count 3 --rate 20 --time-limit 3 -- broadcast
           grep -rlq player-page store
+      - name: It creates a project, and simulates its node
+        run: |
+          "./$FILE" new my-node
+          "./$FILE" sim --node my-node/node.ts --seeds 4
   publish:
     needs: try
     if: github.ref_type == 'tag'

@@ -1,4 +1,4 @@
-/** `deno task runs`: draws the diagrams in docs/. Each shows a seed of `deno task sim`, some with other faults. */
+/** Draws the diagrams in docs/. Each shows a seed of `deno task sim`, some with other faults. */
 import {
   diagram,
   type DiagramOptions,
@@ -7,21 +7,11 @@ import {
   type SimulationOptions,
 } from "../../lib/sim/mod.ts";
 import type { ReplicaOptions } from "../../lib/raft/replica.ts";
-import { Task } from "../../scripts/options.ts";
+import { oneOf } from "../../lib/util/usage.ts";
+import { readTask } from "../../scripts/options.ts";
 import { describe, KINDS, roles } from "./raft.ts";
 import { replica } from "../../lib/sim/scenarios/replicas.ts";
 import { plan, runPlanned } from "../../lib/commands/sim/plan.ts";
-
-const HELP = `
-Draws the runs in docs/workloads.md and docs/raft.md anew.
-
-  deno task runs [options]
-
-  --trace NAME  print what happens in docs/runs/NAME.svg instead, an event a
-                line: "send" has all that the message says (see "Trace" in
-                docs/simulator-api.md)
-  -h, --help    show this
-`;
 
 /** A run to draw. */
 interface Run {
@@ -164,9 +154,18 @@ export async function drawRuns(): Promise<Map<string, string>> {
 }
 
 if (import.meta.main) {
-  const task: Task = new Task("runs", HELP);
-  const values = task.options({ trace: { type: "string" } });
-  const name = task.word("trace", values.trace, Object.keys(RUNS));
+  const { values: { trace: name } } = readTask({
+    name: "deno task verify runs",
+    does: "draws the runs in docs/workloads.md and docs/raft.md again",
+    flags: {
+      trace: {
+        value: "NAME",
+        help:
+          'print the events of docs/runs/NAME.svg instead, one per line: see "Trace" in docs/simulator-api.md',
+        parse: oneOf(Object.keys(RUNS)),
+      },
+    },
+  });
   if (name === undefined) {
     for (const [file, drawing] of await drawRuns()) {
       const path = new URL(`../../docs/runs/${file}`, import.meta.url);

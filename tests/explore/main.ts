@@ -8,45 +8,50 @@ import {
 } from "../../lib/sim/mod.ts";
 import { type World, WORLDS } from "./worlds.ts";
 import { didYouMean } from "../../lib/util/suggest.ts";
-import { Task } from "../../scripts/options.ts";
+import { numberIn } from "../../lib/util/usage.ts";
+import { readTask, usageError } from "../../scripts/options.ts";
 
 const NAMES = Object.keys(WORLDS);
 /** The default of `--seconds`. */
 const DEFAULT_SECONDS = 60;
-const HELP =
-  `Explores every order of events in a small system: messages arrive, get lost or
-are duplicated, and timeouts expire. Checks the invariants after each action.
-
-Usage: deno task explore [WORLD…] [options]
-
-Worlds (default: all):
-${NAMES.map((name) => `  ${name.padEnd(21)}${WORLDS[name]!.title}`).join("\n")}
-
-  --seconds N        time limit for each world (default ${DEFAULT_SECONDS}, or none with --depth)
-  --depth N          maximum number of actions in a schedule; length of a random
-                     walk
-  --replay SCHEDULE  run one schedule and print what happens. A schedule is a world
-                     and its actions, such as rpcs:send,deliver-0,time
-  -h, --help         show this help
-
-Exit code: 0 if all invariants hold, 1 if one is violated, 2 for a wrong option.
-`;
-
-const task: Task = new Task("explore", HELP);
-const { values, positionals } = task.both({
-  seconds: { type: "string" },
-  depth: { type: "string" },
-  replay: { type: "string" },
-});
-const depth = task.number("depth", values.depth, { min: 1, max: 1000 });
-const seconds =
-  task.number("seconds", values.seconds, { min: 1, max: 86_400 }) ??
-    (depth === undefined ? DEFAULT_SECONDS : Infinity);
+const TASK = {
+  name: "deno task verify explore",
+  does: "tries every order of events in a small system",
+  about:
+    "Messages arrive, get lost or are duplicated, and timeouts expire. The invariants are checked after each action.",
+  usage: ["[WORLD…] [options]"],
+  flags: {
+    seconds: {
+      value: "N",
+      help:
+        `time limit for each world (default ${DEFAULT_SECONDS}, or none with --depth)`,
+      parse: numberIn({ min: 1, max: 86_400 }),
+    },
+    depth: {
+      value: "N",
+      help: "maximum number of actions in a schedule; length of a random walk",
+      parse: numberIn({ min: 1, max: 1000 }),
+    },
+    replay: {
+      value: "SCHEDULE",
+      help:
+        "run one schedule and print what happens. A schedule is a world and its actions, such as rpcs:send,deliver-0,time",
+    },
+  },
+  notes: [
+    ...NAMES.map((name) => `World ${name}: ${WORLDS[name]!.title}`),
+    "Without a WORLD, all run. Exit code: 0 if all invariants hold, 1 if one is violated, 2 for a wrong option.",
+  ],
+  positionals: true,
+} as const;
+const { values, positionals } = readTask(TASK);
+const { depth, seconds = depth === undefined ? DEFAULT_SECONDS : Infinity } =
+  values;
 
 function worldOf(name: string): World {
   const world = NAMES.includes(name) ? WORLDS[name] : undefined;
   return world ??
-    task.usageError(`there is no world '${name}'${didYouMean(name, NAMES)}`);
+    usageError(TASK, `there is no world '${name}'${didYouMean(name, NAMES)}`);
 }
 
 /** Runs a schedule and prints what happens. Returns whether all invariants hold. */
@@ -67,7 +72,7 @@ function replayed(text: string): boolean {
   try {
     return show(name, actions === "" ? [] : actions.split(","));
   } catch (error) { // an impossible action
-    task.usageError(`--replay: ${(error as Error).message}`);
+    usageError(TASK, `--replay: ${(error as Error).message}`);
   }
 }
 
@@ -127,7 +132,7 @@ function explain(name: string, { schedule }: Counterexample): void {
 
 if (values.replay !== undefined) {
   if (positionals.length > 0) {
-    task.usageError("--replay takes no WORLD argument: the schedule names it");
+    usageError(TASK, "--replay takes no WORLD argument: the schedule names it");
   }
   Deno.exit(replayed(values.replay) ? 0 : 1);
 }

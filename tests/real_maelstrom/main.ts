@@ -3,7 +3,8 @@ import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { commandLine, figures, type Run, RUNS, title } from "./runs.ts";
-import { Task } from "../../scripts/options.ts";
+import { numberIn } from "../../lib/util/usage.ts";
+import { readTask, usageError } from "../../scripts/options.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const names = [...new Set(RUNS.map(({ workload }) => workload))];
@@ -11,52 +12,65 @@ const names = [...new Set(RUNS.map(({ workload }) => workload))];
 /** The version of Maelstrom behind the table of verdicts. */
 const RELEASE = "0.2.5-SNAPSHOT";
 
-const HELP = `Runs the workloads with a real Maelstrom on the compiled binary.
-
-Usage: MAELSTROM=/path/to/maelstrom deno task maelstrom [workload…] [options]
-       MAELSTROM=/path/to/maelstrom deno task maelstrom --verdicts [node…]
-
-Workloads: ${names.join(", ")} (default: all)
-
-  --bin FILE     the binary (default: dist/gyre, which deno task compile builds)
-  --seconds N    for how long clients ask, 1 to 3600 (default: 20)
-  --store DIR    where Maelstrom keeps what it says and finds
-                 (default: dist/maelstrom)
-  --save         write the lines to bench/results/maelstrom.md
-  --list         show the command lines, and run nothing
-  --verdicts     judge the nodes in tests/verdicts/ instead, and update the
-                 table of verdicts: those that are missing there or have
-                 changed, or those named, such as echo/extra-field or echo
-  --table FILE   the table (default: tests/verdicts/table.json)
-  --release NAME Maelstrom's version, for the table (default: ${RELEASE})
-  -h, --help     show this
-
-Exit code: 0 when Maelstrom found every run valid, 1 when not, 2 for a wrong option.
-With --verdicts: 1 when a node's verdict changes from run to run.
-`;
-
 const HOW_TO_GET = `MAELSTROM must be the path of Maelstrom's program, as in
   MAELSTROM=../maelstrom/maelstrom deno task maelstrom
 It is in maelstrom.tar.bz2 of https://github.com/jepsen-io/maelstrom/releases
 and needs Java 11 or newer; graphviz and gnuplot are for its pictures only.`;
 
-const task: Task = new Task("maelstrom", HELP);
-const { values, positionals } = task.both({
-  bin: { type: "string", default: join(root, "dist/gyre") },
-  seconds: { type: "string", default: "20" },
-  store: { type: "string", default: join(root, "dist/maelstrom") },
-  save: { type: "boolean", default: false },
-  list: { type: "boolean", default: false },
-  verdicts: { type: "boolean", default: false },
-  table: { type: "string", default: join(root, "tests/verdicts/table.json") },
-  release: { type: "string", default: RELEASE },
-});
+const TASK = {
+  name: "deno task verify maelstrom",
+  does: "runs the workloads with a real Maelstrom on the binary",
+  about:
+    `MAELSTROM must be the path of Maelstrom's program. The workloads are ${
+      names.join(", ")
+    } (default: all).`,
+  usage: ["[WORKLOAD…] [options]", "--verdicts [NODE…]"],
+  flags: {
+    bin: {
+      value: "FILE",
+      help: "the binary, which deno task compile builds",
+      default: "dist/gyre",
+    },
+    seconds: {
+      value: "N",
+      help: "how long clients send requests",
+      default: 20,
+      parse: numberIn({ min: 1, max: 3600 }),
+    },
+    store: {
+      value: "DIR",
+      help: "the folder for Maelstrom's results",
+      default: "dist/maelstrom",
+    },
+    save: { help: "write the lines to bench/results/maelstrom.md" },
+    list: { help: "show the command lines, and run nothing" },
+    verdicts: {
+      help:
+        "judge the nodes in tests/verdicts/ instead, and update the table of verdicts: those that are missing there or have changed, or those named, such as echo/extra-field or echo",
+    },
+    table: {
+      value: "FILE",
+      help: "the table of verdicts",
+      default: "tests/verdicts/table.json",
+    },
+    release: {
+      value: "NAME",
+      help: "Maelstrom's version, for the table",
+      default: RELEASE,
+    },
+  },
+  notes: [
+    "Exit code: 0 if Maelstrom found every run valid, 1 if not, 2 for a wrong option. With --verdicts: 1 if a node's verdict changes from run to run.",
+  ],
+  positionals: true,
+} as const;
+const { values, positionals } = readTask(TASK);
 for (const name of values.verdicts ? [] : positionals) {
   if (!names.includes(name)) {
-    task.usageError(`there is no workload '${name}': ${names.join(", ")}`);
+    usageError(TASK, `there is no workload '${name}': ${names.join(", ")}`);
   }
 }
-const seconds = task.number("seconds", values.seconds, { min: 1, max: 3600 })!;
+const { seconds } = values;
 const bin = resolve(values.bin);
 const store = resolve(values.store);
 const chosen = RUNS.filter(({ workload }) =>
@@ -99,7 +113,7 @@ async function judgeNodes(): Promise<number> {
   const again = positionals.flatMap((name) => {
     const found = nodesNamed(name);
     if (found.length > 0) return found;
-    task.usageError(`there is no node or workload '${name}'`);
+    usageError(TASK, `there is no node or workload '${name}'`);
   });
   if (values.list) {
     const listed = again.length > 0 ? again : names.flatMap(nodesNamed);

@@ -3,37 +3,69 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
 import { outcome } from "../command.ts";
 import { root } from "../process.ts";
-
-/** Tasks that run Deno's own tools. */
-const OF_DENO = "check fmt lint ok test test:npm test:playground";
-/** Scripts of the project. `start` is tested in `binary_test.ts`, `setup` takes no options. */
-const SCRIPTS = "bench compile coverage demo explore fuzz " +
-  "maelstrom mutants new npm playground runs sim site soak";
+import { CHECKS } from "../verify.ts";
 
 const tasks: Record<string, string | { command: string }> = config.tasks;
 
-Deno.test("deno.json has all tasks", () => {
-  const names = `${OF_DENO} setup start ${SCRIPTS}`.split(" ");
-  assertEquals(names.filter((name) => !(name in tasks)), []);
+Deno.test("deno task describes 15 tasks, after the old names, which it can't hide", () => {
+  const isDescribed = Object.values(tasks).map((task) =>
+    typeof task !== "string"
+  );
+  assertEquals(isDescribed.length - isDescribed.indexOf(true), 15);
+  assertEquals(isDescribed.filter(Boolean).length, 15);
 });
 
-Deno.test("every task prints its usage with --help", async () => {
-  const names = SCRIPTS.split(" ");
-  await Promise.all([names, names].map(async (queue) => { // two at a time
-    for (let name; (name = queue.shift()) !== undefined;) {
-      // Without `deno task setup`, which has run before the tests.
-      const [deno, ...args] = (tasks[name] as { command: string }).command
-        .split(" && ").at(-1)!
-        .split(" ");
-      assertEquals(deno, "deno");
+Deno.test("every alias of deno task verify names a check", () => {
+  const named = Object.values(tasks).flatMap((task) =>
+    /^deno task --quiet verify (.*)/.exec(String(task))?.[1] ?? []
+  );
+  assert(named.length > 0);
+  assertEquals(named.filter((name) => !(name in CHECKS)), []);
+});
+
+Deno.test("every task and check prints its usage with --help", async () => {
+  const commands = [
+    ..."bench compile demo new npm playground sim site verify".split(" ").map(
+      (name) => {
+        const { command } = tasks[name] as { command: string };
+        // Without `deno task setup`, which has run before the tests.
+        return [name, command.split(" && ").at(-1)!.replace(/^deno /, "")];
+      },
+    ),
+    ..."coverage explore fuzz maelstrom mutants runs soak".split(" ")
+      .map((name) => [`verify ${name}`, CHECKS[name]!.deno]),
+  ];
+  await Promise.all([commands, commands].map(async (queue) => { // two at a time
+    for (let next; (next = queue.shift()) !== undefined;) {
+      const [name, args] = next;
       const { code, stdout, stderr } = await outcome(
-        [Deno.execPath(), ...args, "--help"],
+        [Deno.execPath(), ...args!.split(" "), "--help"],
         { cwd: root },
       );
       assertEquals(code, 0, `${name}: ${stderr}`);
       assert(RegExp(`(deno task|gyre) ${name}`).test(stdout), stdout);
     }
   }));
+});
+
+Deno.test("deno task verify passes on a check's arguments and exit code, and refuses other names", async () => {
+  const verify = (...args: string[]) =>
+    outcome([Deno.execPath(), "run", "-A", "tests/verify.ts", ...args], {
+      cwd: root,
+    });
+  const [passed, unknown] = await Promise.all([
+    verify("coverage", "--nope"),
+    verify("sook"),
+  ]);
+  assertEquals([passed.code, unknown.code], [2, 2]);
+  assertStringIncludes(
+    passed.stderr,
+    "verify coverage: Unknown option '--nope'",
+  );
+  assertStringIncludes(
+    unknown.stderr,
+    "there is no check 'sook': did you mean soak?",
+  );
 });
 
 Deno.test("removed options are accepted with a message that they have no effect", async () => {

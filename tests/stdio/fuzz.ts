@@ -10,7 +10,8 @@ import { Random } from "../../lib/util/random.ts";
 import { type Input, type Output, serve } from "../../lib/stdio/mod.ts";
 import { linesOf, NodeProcess } from "../process.ts";
 import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
-import { Task } from "../../scripts/options.ts";
+import { numberIn } from "../../lib/util/usage.ts";
+import { readTask } from "../../scripts/options.ts";
 
 // deno-lint-ignore no-explicit-any
 type Json = any;
@@ -606,28 +607,31 @@ function memoryMax(pid: number): number {
   return Number(status.match(/^VmHWM:\s+(\d+)/m)![1]) * 1024;
 }
 
-const HELP =
-  `Feeds the node with mutated conversations and checks all that it says.
-
-Usage: deno task fuzz [options]
-
-  --lines N    how many lines (default 1000000)
-  --seed N     the first conversation's seed; the following ones count on
-               (default: a random one, printed)
-  --process    hold every conversation with a real process, not one in ${PROCESS_EVERY};
-               the binary that GYRE_BIN names, or deno run
-  -h, --help   show this`;
-
-const task: Task = new Task("fuzz", HELP);
 async function main(): Promise<void> {
-  const values = task.options({
-    lines: { type: "string" },
-    seed: { type: "string" },
-    process: { type: "boolean" },
+  const { values } = readTask({
+    name: "deno task verify fuzz",
+    does:
+      "feeds a node with mutated conversations, and checks all its messages",
+    flags: {
+      lines: {
+        value: "N",
+        help: "number of lines",
+        default: 1_000_000,
+        parse: numberIn({ min: 1 }),
+      },
+      seed: {
+        value: "N",
+        help:
+          "the first conversation's seed (default: a random one, which is printed)",
+        parse: numberIn({ min: 0 }),
+      },
+      process: {
+        help:
+          `use a real process for every conversation, not one in ${PROCESS_EVERY}: the binary that GYRE_BIN names, or deno run`,
+      },
+    },
   });
-  const lines = task.number("lines", values.lines, { min: 1 }) ?? 1_000_000;
-  const seed = task.number("seed", values.seed, { min: 0 }) ??
-    Math.floor(Math.random() * 1e9);
+  const { lines, seed = Math.floor(Math.random() * 1e9) } = values;
   console.log(`seed ${seed}`);
   const total: Record<string, number> = {};
   let heap = Infinity;

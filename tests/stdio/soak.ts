@@ -4,7 +4,8 @@
  */
 import { Random } from "../../lib/util/random.ts";
 import { command, root } from "../process.ts";
-import { Task } from "../../scripts/options.ts";
+import { numberIn } from "../../lib/util/usage.ts";
+import { readTask } from "../../scripts/options.ts";
 
 // deno-lint-ignore no-explicit-any
 type Json = any;
@@ -24,35 +25,36 @@ const RPC_TIMEOUT_MS = 4000;
 /** How long the memory of the idle process is measured, in ms. V8 collects garbage about 8 s after the work ends. */
 const WATCH_MS = 20_000;
 
-const HELP =
-  `Has a node make RPCs in bursts of ${BURST} and checks its memory and counters.
-The node is the binary that GYRE_BIN names, or deno run. Its memory is the least
-resident set size (VmRSS in /proc on Linux, what ps says elsewhere) that is seen
-in ${WATCH_MS / 1000} s of idleness, in which V8 collects what garbage there is.
-
-Usage: deno task soak [options]
-
-  --rpcs N     how many RPCs, ${WARM_UP} or more (default 10000000)
-  --minutes N  stop after the burst in which so many minutes are over (default: never)
-  --seed N     which RPCs get lost, are answered late or twice (default 1)
-  -h, --help   show this`;
-
-const task: Task = new Task("soak", HELP);
-const values = task.options({
-  rpcs: { type: "string" },
-  minutes: { type: "string" },
-  seed: { type: "string" },
+const { values } = readTask({
+  name: "deno task verify soak",
+  does:
+    `makes a node send RPCs in bursts of ${BURST}, and checks its memory and counters`,
+  about:
+    `The node is the binary that GYRE_BIN names, or deno run. Its memory is the lowest resident set size (VmRSS in /proc on Linux, from ps elsewhere) during ${
+      WATCH_MS / 1000
+    } idle seconds, in which V8 collects the garbage.`,
+  flags: {
+    rpcs: {
+      value: "N",
+      help: `number of RPCs, from ${WARM_UP}`,
+      default: 10_000_000,
+      parse: numberIn({ min: WARM_UP }),
+    },
+    minutes: {
+      value: "N",
+      help: "start no burst after N minutes (default: no limit)",
+      parse: numberIn({ min: 0, whole: false }),
+    },
+    seed: {
+      value: "N",
+      help: "chooses the RPCs that are lost, or answered late or twice",
+      default: 1,
+      parse: numberIn({ min: 0 }),
+    },
+  },
 });
-const wanted = task.number("rpcs", values.rpcs, { min: WARM_UP }) ??
-  10_000_000;
-const minutes = task.number("minutes", values.minutes, {
-  min: 0,
-  whole: false,
-}) ?? Infinity;
-const random = new Random(
-  task.number("seed", values.seed, { min: 0 }) ?? 1,
-  "soak",
-);
+const { rpcs: wanted, minutes = Infinity } = values;
+const random = new Random(values.seed, "soak");
 
 const [program, ...args] = command(
   "--log-level",
