@@ -127,6 +127,11 @@ export async function compilePackage(assets: readonly string[]): Promise<void> {
       else if (!file.endsWith(".d.ts")) Deno.removeSync(file);
     }
     await bundleStripTypes(compiled);
+    // Without exports, TypeScript doesn't take the declarations for a module.
+    Deno.writeTextFileSync(
+      join(compiled, "lib/commands/sim/cli.d.ts"),
+      "export {};\n",
+    );
     for (const asset of assets) {
       cpSync(asset, join(compiled, "lib/assets", basename(asset)));
     }

@@ -23,7 +23,7 @@ const BUILT: Record<string, Program> = {
   ...binary !== undefined && { binary: [binary] },
 };
 
-/** A node in two TypeScript modules. Its reply to the fourth request is wrong. */
+/** A node in two TypeScript modules, with three kinds of failures. */
 const NODE = `import { type Node, RpcError } from "@gyre/node";
 import { isUnlucky } from "./luck.ts";
 export const workload = "echo";
@@ -72,7 +72,7 @@ for (const [name, gyre] of Object.entries(BUILT)) {
     const [code, text] = built!;
     assertEquals(code, 1);
     assertStringIncludes(text, "failed: Error: oops\nat node.ts:7\n");
-    assertStringIncludes(text, "--only-ops 3\n");
+    assertStringIncludes(text, "--only-ops 1\n");
   });
 
   Deno.test(`${name}: sim runs seeds in parallel, ends endless loops, and refuses wrong modules`, async () => {

@@ -76,7 +76,7 @@ export function errorText(error: unknown): string {
 export function framesOf(stack: string): string[] {
   return stack.split("\n").filter((line) =>
     FRAME.test(line) && !NOT_THEIRS.some((place) => line.includes(place))
-  );
+  ).map((line) => line.replace(IN_COPY, "file://$1"));
 }
 
 /** The start of syntax errors in Deno before 2.9. */
@@ -84,6 +84,10 @@ const UNPARSED = /^TypeError: The module's source code could not be parsed: /;
 /** Error names that help nobody. Deno throws a TypeError if it can't load a module. */
 const NO_NAME =
   /^Error: |^TypeError: (?=SyntaxError: |Module not found|Import )/;
+/** The prefix of the temporary directory with translated modules. */
+export const COPIES = "gyre-sim-";
+/** Matches the URL of a translated module, which ends with the path of the original. */
+const IN_COPY = RegExp(`file://\\S*?/${COPIES}\\w+(/\\S+)\\.mjs`);
 const FRAME = /^\s+at /;
 /** Parts of the names of modules that are not the user's. */
 const NOT_THEIRS = ["ext:", "node:", LIB];

@@ -4,6 +4,7 @@
  */
 import {
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readFileSync,
   rmSync,
@@ -14,6 +15,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { EXPORTS, moduleUrl } from "../../util/installation.ts";
+import { COPIES } from "./load.ts";
 import { stripTypes } from "./strip_types.ts";
 
 /** Matches the specifier of an import or of a re-export. */
@@ -22,7 +24,7 @@ const PACKAGE = "@gyre/node";
 
 /** JavaScript copies of a module and of the files that it imports, in a temporary directory. */
 export class Translation {
-  readonly #directory: string = mkdtempSync(join(tmpdir(), "gyre-sim-"));
+  readonly #directory: string = mkdtempSync(join(tmpdir(), COPIES));
   /** The URLs of the copies, by the path of the original. */
   readonly #copies: Map<string, string> = new Map();
 
@@ -50,7 +52,7 @@ export class Translation {
     if (known !== undefined) return known;
     const url = pathToFileURL(file).href;
     if (!/\.m?[jt]s$/.test(file)) return url;
-    const copy = join(this.#directory, `${this.#copies.size}.mjs`);
+    const copy = join(this.#directory, `${file.replace(":", "")}.mjs`);
     this.#copies.set(file, pathToFileURL(copy).href);
     const code = javaScriptOf(file).replace(/^#!.*/, "").replace(
       SPECIFIER,
@@ -65,8 +67,8 @@ export class Translation {
     const prelude = code.includes("import.meta")
       ? `Object.assign(import.meta, ${JSON.stringify(meta)});`
       : "";
-    // `sourceURL` makes stack traces name the original.
-    writeFileSync(copy, `${prelude}${code}\n//# sourceURL=${url}\n`);
+    mkdirSync(dirname(copy), { recursive: true });
+    writeFileSync(copy, prelude + code);
     return this.#copies.get(file)!;
   }
 
