@@ -15,6 +15,9 @@ export const isFirefox: boolean = Deno.env.get("BROWSER") === "firefox";
 export const hasBrowser: boolean = isFirefox
   ? hasFirefox()
   : isThere("Chromium", chromiumPath);
+if (!hasBrowser && Deno.env.get("CI") === "true") {
+  throw new Error("CI must test in a browser, but there is none");
+}
 
 function exists(path: string): boolean {
   try {
