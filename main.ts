@@ -14,9 +14,9 @@ function dropPermissions(): void {
 
 function self(): Omit<Self, "version"> {
   const file = Deno.execPath();
-  if (Deno.build.standalone) return { name: "gyre", file, args: [] };
+  if (Deno.build.standalone) return { typed: ["gyre"], file, args: [] };
   const args = ["run", "-A", import.meta.filename!];
-  return { name: `deno run -A ${JSON.stringify(args[2])}`, file, args };
+  return { typed: ["deno", ...args], file, args };
 }
 
 const code = await dispatch(Deno.args, {

@@ -1,15 +1,12 @@
 /** Runs `deno bundle`. */
 
-/** How often the bundler is started at most, if it can't be installed. */
+/** The maximum number of attempts to install the bundler. */
 const TRIES = 5;
 
 /**
- * Bundles a program.
+ * Runs `deno bundle` with `args`, and returns its stdout.
  *
- * @param args The arguments of `deno bundle`.
- * @param cwd Where it runs; the current directory by default.
- * @returns What it wrote to stdout.
- * @throws {Error} The bundler fails, such as where it can't be downloaded.
+ * @throws {Error} The bundler fails, for example because it can't be downloaded.
  */
 export async function runBundler(
   args: readonly string[],

@@ -1,12 +1,10 @@
 /**
- * Makes `@std/streams` and `@std/assert` available: from JSR where it can be
- * reached, else from stand-ins of Gyre's own, laid out in
- * `vendor/` as Deno itself would lay out the real ones. Says on stderr which,
- * when it has done something. After that it only asks whether JSR can be reached.
- * That is the `vendor/` of the directory given as an argument, by default
- * Gyre's own: in a project that links to Gyre, Deno looks in the project's.
+ * Installs `@std/streams` and `@std/assert` in `vendor/`: from JSR if it can be
+ * reached, otherwise Gyre's stand-ins, in the layout that Deno expects. It prints
+ * a line when it changes something. With stand-ins, each later run tries JSR again.
  *
- * Imports nothing from JSR itself, so that it runs on every machine.
+ * The argument names a project that links to Gyre, because Deno then looks in that
+ * project's `vendor/`. This file imports nothing from JSR, so it runs everywhere.
  */
 import { createHash } from "node:crypto";
 import { basename, resolve } from "node:path";
@@ -23,9 +21,9 @@ const root = dir === undefined
   ? new URL("../", import.meta.url)
   : pathToFileURL(resolve(dir) + "/");
 const vendor = new URL("vendor/", root);
-/** Says what `vendor/` holds; written last, so that a half-filled one is never trusted. */
+/** Describes the contents of `vendor/`. It is written last, so an interrupted run has none. */
 const marker = new URL("INSTALLED", vendor);
-/** The registry that Deno asks, too. */
+/** The registry that Deno uses. */
 const jsr = new URL(
   (Deno.env.get("JSR_URL") || "https://jsr.io").replace(/\/*$/, "/"),
 );
@@ -111,7 +109,7 @@ async function refill(
   fill: () => Promise<void> | void,
 ): Promise<void> {
   try {
-    // What an earlier run left there would be taken for the new content.
+    // Deno would take the files of an earlier run for the new ones.
     Deno.removeSync(vendor, { recursive: true });
   } catch (error) {
     if (!(error instanceof Deno.errors.NotFound)) throw error;
@@ -121,13 +119,13 @@ async function refill(
   Deno.writeTextFileSync(marker, mark);
 }
 
-/** What was the matter, in short: the innermost of the causes that Deno strings together. */
+/** Returns the innermost cause in an error message of Deno. */
 function reason(error: Error): string {
   const { message } = (error.cause ?? error) as Error;
   return message.split(": ").at(-1)!;
 }
 
-/** What the marker says, if there is one. */
+/** Returns the marker's text, if there is one. */
 function installed(): string | undefined {
   try {
     return Deno.readTextFileSync(marker);

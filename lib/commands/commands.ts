@@ -15,8 +15,8 @@ export const COMMANDS = {
 
 /** The running program: the binary, the npm package's command, or `main.ts`. */
 export interface Self {
-  /** The program as the user types it, such as "npx gyre". */
-  name: string;
+  /** The words that the user types to start it, such as "npx" and "gyre". */
+  typed: readonly string[];
   version: string;
   /** The executable that starts it again. */
   file: string;

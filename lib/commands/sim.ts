@@ -1,12 +1,13 @@
 /** `gyre sim`: simulates clusters with faults, seed by seed. */
 import { runCommand } from "../util/command_line.ts";
+import { quoted } from "../util/shell.ts";
 import type { Self } from "./commands.ts";
 import { settingsOf, SIM } from "./sim/options.ts";
 import { simulate } from "./sim/run.ts";
 
 /** Runs `gyre sim`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
-  return sim(args, `${self.name} sim`);
+  return sim(args, [...self.typed, "sim"].map(quoted).join(" "));
 }
 
 /**

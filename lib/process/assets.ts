@@ -47,6 +47,8 @@ function build(name: Asset): void {
     },
   );
   if (status === 0) return;
-  const [reason] = (error?.message ?? stderr).trim().split("\n");
+  const [reason] = (error?.message ?? stderr).replace(/^\s*error: /, "").split(
+    "\n",
+  );
   throw new Error(`can't build dist/${name}: ${reason}`);
 }

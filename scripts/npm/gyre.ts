@@ -8,7 +8,7 @@ const code: number = await dispatch(process.argv.slice(2), {
   version: config.version,
   main: import.meta.url,
   self: () => ({
-    name: "npx gyre",
+    typed: ["npx", "gyre"],
     file: process.execPath,
     args: [process.argv[1]!],
   }),

@@ -8,7 +8,6 @@ import { documentation } from "./documentation.ts";
 const root = new URL("../../", import.meta.url);
 /** A built page. */
 export interface Playground {
-  /** The page. */
   html: string;
   /** The size of the compressed page, in bytes. */
   gzipped: number;

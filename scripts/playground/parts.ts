@@ -3,13 +3,7 @@ import { runBundler } from "../bundler.ts";
 
 const root = new URL("../../", import.meta.url);
 
-/**
- * Puts text into an empty element.
- *
- * @param html The page.
- * @param id The element's id.
- * @param text The text.
- */
+/** Puts text into the empty element with an id. */
 export function fill(html: string, id: string, text: string): string {
   const start = html.indexOf(` id="${id}"></`);
   if (start === -1) {
@@ -36,11 +30,7 @@ export async function bundle(entry: string): Promise<string> {
   return escaped(script);
 }
 
-/**
- * Escapes strings in a script that would end its element or start a comment.
- *
- * @param script The script.
- */
+/** Escapes strings in a script that would end its element or start a comment. */
 export function escaped(script: string): string {
   return script.replaceAll("</script", "<\\/script")
     .replaceAll("<!--", "<\\!--");

@@ -17,17 +17,17 @@ function asserting(run: () => void, msg?: string): void {
   }
 }
 
-/** Holds when `expr` is truthy. */
+/** Passes if `expr` is truthy. */
 export function assert(expr: unknown, msg = ""): asserts expr {
   if (!expr) throw new AssertionError(msg);
 }
 
-/** Holds when both are deeply equal. */
+/** Passes if both are deeply equal. */
 export function assertEquals<T>(actual: T, expected: T, msg?: string): void {
   asserting(() => nodeAssert.deepEqual(actual, expected), msg);
 }
 
-/** Holds when both are the same value, by `Object.is`. */
+/** Passes if both are the same value, by `Object.is`. */
 export function assertStrictEquals<T>(
   actual: unknown,
   expected: T,
@@ -36,7 +36,7 @@ export function assertStrictEquals<T>(
   asserting(() => nodeAssert.equal(actual, expected), msg);
 }
 
-/** Holds when `actual` contains `expected`. */
+/** Passes if `actual` contains `expected`. */
 export function assertStringIncludes(
   actual: string,
   expected: string,
@@ -66,7 +66,7 @@ function checkThrown<E extends Error>(
   return error as E;
 }
 
-/** Holds when `fn` throws; returns what it threw. */
+/** Passes if `fn` throws; returns what it threw. */
 export function assertThrows<E extends Error = Error>(
   fn: () => unknown,
   errorClass?: ErrorClass<E>,
@@ -80,7 +80,7 @@ export function assertThrows<E extends Error = Error>(
   throw new AssertionError("Expected function to throw.");
 }
 
-/** Holds when the promise that `fn` returns rejects; resolves with the reason. */
+/** Passes if the promise that `fn` returns rejects; resolves with the reason. */
 export async function assertRejects<E extends Error = Error>(
   fn: () => PromiseLike<unknown>,
   errorClass?: ErrorClass<E>,

@@ -53,7 +53,7 @@ const PLANS: Record<2 | 3, Plan[]> = {
 };
 /** Timeout of the RPC that n1 forwards to n2, in ms. */
 const RELAY_MS = 50;
-/** How long all nodes pause beyond the next deadline, in ms. */
+/** Length of the nodes' pause beyond the next deadline, in ms. */
 const HOLD_MS = 10;
 /** Maximum number of each of these actions. */
 const BOUNDS = { double: 1, forge: 1, hold: 1 };

@@ -1,4 +1,4 @@
-/** What works everywhere: a node, the test kit, the simulator, a diagram. */
+/** Code for every runtime: a node, the test kit, the simulator, a diagram. */
 import { Node, RpcError } from "@gyre/node";
 import {
   diagram,
@@ -20,7 +20,7 @@ function setUp(node) {
   }
 }
 
-/** What comes of it, which must be the same in every runtime. */
+/** Returns the results, which must be the same in every runtime. */
 export async function everywhere() {
   /** @type {string[]} */
   const sent = [];

@@ -12,12 +12,12 @@ const PROGRAMS = [
   "tests/stdio/journal_node.ts",
   "tests/stdio/talkative_node.ts",
 ];
-/** What the programs have of Deno, in Node.js. */
+/** Stands in for the parts of Deno's API that the programs use. */
 const PRELUDE = `import process from "node:process";
 const Deno = { args: process.argv.slice(2), exit: process.exit };
 `;
 
-/** A program for Node.js: it imports the package, whose own way to cut lines it uses. */
+/** Translates a program for Node.js. It imports the package, and uses its line splitter. */
 function translate(code: string): string {
   const { outputText } = ts.transpileModule(code, {
     compilerOptions: {

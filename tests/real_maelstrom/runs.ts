@@ -92,7 +92,6 @@ export const RUNS: readonly Run[] = [
 /**
  * Returns the arguments of Maelstrom.
  *
- * @param run The run.
  * @param bin The path of the binary.
  * @param seconds The time during which clients send requests.
  */

@@ -136,11 +136,7 @@ function markdown(rows: readonly string[][]): string {
   return [head!, rule, ...body].map(line).join("\n");
 }
 
-/**
- * Returns the table for readers, with a description and the verdicts of each node.
- *
- * @param table The verdicts.
- */
+/** Returns the table for readers, with a description and the verdicts of each node. */
 export function report(table: Table): string {
   const sections = Object.entries(VARIANTS).map(([workload, variants]) => {
     const rows = variants.flatMap(({ name, why }) => {
