@@ -73,10 +73,11 @@ function onSite(href: string): string {
   return pageOf(file!) + (anchor === undefined ? "" : `#${anchor}`);
 }
 
-/** Whether a document's link is to a folder, which has no page. */
-function isFolder(path: string, href: string): boolean {
+/** Whether a document's link is to a folder or to source code, which have no page. */
+function isSource(path: string, href: string): boolean {
   try {
-    return Deno.statSync(join(root, dirname(path), href)).isDirectory;
+    const { isDirectory } = Deno.statSync(join(root, dirname(path), href));
+    return isDirectory || /\.(ts|yml)$/.test(href);
   } catch {
     return false; // it may be to a part of a page
   }
@@ -87,10 +88,10 @@ function render(path: string, markdown: string): string {
   const to = (page: string) => relative(dirname(path), page) || ".";
   const marked = new Marked(gfmHeadingId(), {
     renderer: {
-      // Folders are not on the site, so their links become text.
+      // Folders and source code are not on the site, so their links become text.
       link({ href, tokens }) {
         const text = this.parser.parseInline(tokens);
-        const isOnlyNamed = !/^[a-z]+:|^#/.test(href) && isFolder(path, href);
+        const isOnlyNamed = !/^[a-z]+:|^#/.test(href) && isSource(path, href);
         return isOnlyNamed ? text : `<a href="${onSite(href)}">${text}</a>`;
       },
     },
