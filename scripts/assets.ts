@@ -6,8 +6,7 @@ import { readdirSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
-import manifest from "../package.json" with { type: "json" };
-import { readPackage } from "../lib/commands/new/package.ts";
+import { CONTENTS, readPackage } from "../lib/commands/new/package.ts";
 import { type Asset, assetPath } from "../lib/process/assets.ts";
 import { pack } from "../lib/process/files.ts";
 import { compilePackage } from "./npm/compile.ts";
@@ -27,7 +26,7 @@ const RECIPES: Readonly<
       (await (await import("./playground/build.ts")).build()).html,
   },
   "package.json.gz": {
-    inputs: [...CODE, "package.json", "README.md", ...manifest.files],
+    inputs: [...CODE, "package.json", ...CONTENTS],
     async make() {
       const pages = ["player.txt", "playground.html"] as const;
       await compilePackage(await Promise.all(pages.map(buildAsset)));

@@ -1,21 +1,48 @@
 /** The files of the npm package, which `gyre new` copies into projects. */
 import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readAsset } from "../../process/assets.ts";
 import { type Files, readFiles, unpack } from "../../process/files.ts";
 import { IS_PACKAGE, LIB } from "../../util/installation.ts";
+
+/**
+ * The contents of the package. `files` in a checkout's `package.json` has more: npm
+ * installs a git URL with unchanged docs, which link to source files.
+ */
+export const CONTENTS: readonly string[] = [
+  ...["dist/npm", "docs", "templates"],
+  ...["README.md", "CONTRIBUTING.md", "LICENSE"],
+  ...["bench/README.md", "bench/results", "tests/verdicts/README.md"],
+];
+
+/** Matches a link to a relative path, with its text and its path. */
+const LINK = /\[([^[\]]*)\]\((?![a-z]+:)([^)#]+)[^)]*\)/g;
 
 /** Reads the package from its installation, or from a checkout that has built it. */
 export function readPackage(root: string, version: string): Files {
   const text = readFileSync(join(root, "package.json"), "utf8");
   // A checkout's manifest has a script that builds the package, and no version:
   // with one, Deno before 2.9 takes a link to the checkout for an npm package.
-  const { scripts: _, name, ...others } = JSON.parse(text);
+  const { scripts: _, files: __, name, ...others } = JSON.parse(text);
   const manifest = JSON.stringify({ name, version, ...others }, null, 2);
-  return readFiles(root, ["README.md", "LICENSE", ...others.files])
-    .set("package.json", Buffer.from(`${manifest}\n`));
+  const files = readFiles(root, CONTENTS);
+  unlinkMissing(files);
+  return files.set("package.json", Buffer.from(`${manifest}\n`));
+}
+
+/** Turns the docs' links to other files into text. */
+function unlinkMissing(files: Files): void {
+  const paths = [...files.keys()];
+  for (const page of paths.filter((path) => path.endsWith(".md"))) {
+    const text = String(files.get(page)).replace(LINK, (link, label, to) => {
+      const target = posix.join(page, "..", to, "/");
+      const exists = paths.some((path) => `${path}/`.startsWith(target));
+      return exists ? link : label;
+    });
+    files.set(page, Buffer.from(text));
+  }
 }
 
 /** Returns the package of the running Gyre. */
