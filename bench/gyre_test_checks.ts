@@ -242,7 +242,7 @@ async function run(
     faults: [],
     causedFaults: [],
     warnings: {},
-    unfinished: {},
+    pipeEvents: [],
     history,
     messages: messages.kept,
     messageCount: messages.count,

@@ -13,6 +13,7 @@
  *
  * @module
  */
+export type { LogFacts } from "./node/log_facts.ts";
 export { type Clock, MAX_DELAY_MS, systemClock } from "./util/clock.ts";
 export {
   ErrorCode,

@@ -1,4 +1,5 @@
 /** The data of one animation frame, which the worker sends to the page. */
+import type { Linked } from "./linked.ts";
 import type { ReplicaSnapshot } from "../lib/sim/scenarios/replica_snapshot.ts";
 
 /** A message in flight. */
@@ -152,13 +153,17 @@ export interface Broken {
   check: string;
   /** A sentence for people who don't know the check. */
   said: string;
-  text: string;
+  /** Its first words, without an example. */
+  title: string;
+  /** The explanation; empty if there is no more to say. */
+  details: readonly Linked[];
   /** The number of the trace's event. */
   event: number;
   atMs: number;
   /** An earlier time that shows it better than a message, in ms. */
   seenMs?: number | undefined;
-  node: string | undefined;
+  /** The nodes that it concerns. */
+  nodes: readonly string[];
 }
 
 /** The result of a check so far. */

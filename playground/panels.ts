@@ -89,7 +89,9 @@ export interface Curve {
 export interface PastFault {
   /** The number of its trace line. */
   line: number;
-  /** Its kind and its node, such as "crash of n1". */
+  kind: string;
+  node: string | undefined;
+  /** Its description, such as "crash of n1". */
   text: string;
   fromMs: number;
   /** `Infinity` if it has not ended yet. */

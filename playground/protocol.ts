@@ -62,9 +62,8 @@ export interface Session {
    * Returns the message that shows a violation. The run must be at the violation or later.
    *
    * @param event The violation's `event`.
-   * @param isLost Whether to prefer a lost message that has caused it.
    */
-  cause(event: number, isLost?: boolean): Promise<MessageDetails | undefined>;
+  cause(event: number): Promise<MessageDetails | undefined>;
   /** Runs to the end, and returns the hash of the trace. */
   hash(): Promise<string>;
   /** Works for a moment on making going back faster. Returns whether more remains to be done. */

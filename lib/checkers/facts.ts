@@ -28,7 +28,7 @@
  * - `malformed-reply`: a reply has the wrong type or fields. `keys` has the missing fields.
  * - `repeated-reply`, `overdue-reply`: a client got a second reply, or one after its timeout.
  * - `unknown-receiver`: a node sent a message to the id in `values`, which doesn't exist.
- * - `invalid-output`: a program printed the line in `values`, which Maelstrom rejects.
+ * - `invalid-output`: a program printed a line that Maelstrom rejects.
  */
 export type FindingKind =
   | "malformed-result"

@@ -65,6 +65,7 @@ import type {
   WithoutProtocol,
 } from "./protocol.ts";
 import { copyOf, originOf, requestTypeOf } from "./replies.ts";
+import { type LogFacts, NotConnectedError } from "./log_facts.ts";
 import { Replier } from "./replier.ts";
 import { ReplyLimits } from "./reply_limits.ts";
 import { Rpcs } from "./rpcs.ts";
@@ -277,8 +278,8 @@ export class Node<Handled = Untyped, Asked = Handled> {
           reply.msg_id!,
           expiresAt,
         ),
-      log: (level, text) => this.#log(level, text),
-      failed: (what, error) => this.#failed(what, error),
+      log: (level, text, facts) => this.#logFacts(facts, level, text),
+      failed: (what, error, facts) => this.#failed(what, error, facts),
     });
     this.#rpcs = new Rpcs({
       clock,
@@ -310,7 +311,9 @@ export class Node<Handled = Untyped, Asked = Handled> {
     if (this.#earlyRead !== undefined || this.#isLogging) return "";
     this.#earlyRead =
       `node.${property} was read before init, when it is empty: read it in a handler, such as that of "init", not while the node is set up`;
-    if (this.#transport) this.#log("warn", this.#earlyRead);
+    if (this.#transport) {
+      this.#logFacts({ kind: "early-read" }, "warn", this.#earlyRead);
+    }
     return "";
   }
 
@@ -398,6 +401,9 @@ export class Node<Handled = Untyped, Asked = Handled> {
     return this.#rpcs.nextReapAt;
   }
 
+  /** Called with the facts of the next log line. For the same subclasses. */
+  protected beforeLog(_facts: LogFacts): void {}
+
   /** Returns the node's counters. */
   stats(): NodeStats {
     return {
@@ -421,7 +427,9 @@ export class Node<Handled = Untyped, Asked = Handled> {
   connect(transport: Transport): void {
     const isFirst = this.#transport === undefined;
     this.#transport = transport;
-    if (isFirst && this.#earlyRead) this.#log("warn", this.#earlyRead);
+    if (isFirst && this.#earlyRead) {
+      this.#logFacts({ kind: "early-read" }, "warn", this.#earlyRead);
+    }
   }
 
   /**
@@ -826,7 +834,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
   ): void {
     try {
       if (this.#transport === undefined) {
-        throw new Error("Cannot send as the node is not connected");
+        throw new NotConnectedError("Cannot send as the node is not connected");
       }
       if (src === "") {
         throw new Error("Cannot send as the node has not been initialized");
@@ -870,7 +878,8 @@ export class Node<Handled = Untyped, Asked = Handled> {
 
   #reaped(report: ReapReport, onReap: (report: ReapReport) => void): void {
     const { count, oldestAgeMs, remaining } = report;
-    this.#log(
+    this.#logFacts(
+      { kind: "timeouts", count },
       "info",
       `reaped ${plural(count, "expired callback")}, the oldest ${
         Math.round(oldestAgeMs)
@@ -1006,9 +1015,23 @@ export class Node<Handled = Untyped, Asked = Handled> {
     guard(fn, (error) => this.#failed(what, error));
   }
 
-  #failed(what: string, error: unknown): void {
+  #logFacts(
+    facts: LogFacts,
+    ...line: [level: LogLevel, text: string, place?: string]
+  ): void {
+    this.beforeLog(facts);
+    this.#log(...line);
+  }
+
+  #failed(what: string, error: unknown, facts?: LogFacts): void {
     this.#failures++;
-    this.#log("error", `${what} failed: ${describe(error)}`, ...placeOf(error));
+
+    this.#logFacts(
+      facts ?? { kind: "failure" },
+      "error",
+      `${what} failed: ${describe(error)}`,
+      ...placeOf(error),
+    );
     const stack = stackOf(error);
     if (stack) this.#log("debug", stack);
   }

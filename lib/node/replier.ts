@@ -2,6 +2,7 @@
 import type { Message } from "../rpc/message.ts";
 import { ErrorCode, isRpcError, RpcError } from "../util/errors.ts";
 import { describe } from "../util/guard.ts";
+import type { LogFacts } from "./log_facts.ts";
 import type { HandlerResult, ReplyBody, SendBody } from "./handler.ts";
 import type { LogLevel } from "./options.ts";
 import type { BodyIds } from "./protocol.ts";
@@ -35,9 +36,9 @@ export interface ReplierOptions {
     expiresAt: number | undefined,
   ) => void;
   /** Writes a log line. */
-  log: (level: LogLevel, text: string) => void;
+  log: (level: LogLevel, text: string, facts: LogFacts) => void;
   /** Logs and counts an error. */
-  failed: (what: string, error: unknown) => void;
+  failed: (what: string, error: unknown, facts?: LogFacts) => void;
 }
 
 /** Sends replies, unless they are too late. */
@@ -84,7 +85,8 @@ export class Replier {
       else this.#reply(origin, result as ReplyBody, isPrompt);
     } catch (error) {
       // The handler has done its work, so the error must not be definite.
-      const crash = this.#crashed("the reply to", origin.type, error);
+      const field = promiseIn(result);
+      const crash = this.#crashed("the reply to", origin.type, error, field);
       this.error(origin, crash);
     }
   }
@@ -166,11 +168,29 @@ export class Replier {
       `the handler of ${
         JSON.stringify(type)
       } returned nothing: ${src}'s request ${msgId} gets no reply unless node.reply gives one later; return {} to acknowledge (this is said once per type)`,
+      { kind: "no-reply", type },
     );
   }
 
-  #crashed(what: string, type: string, error: unknown): RpcError {
-    this.#options.failed(`${what} ${JSON.stringify(type)}`, error);
+  #crashed(
+    what: string,
+    type: string,
+    error: unknown,
+    field?: string,
+  ): RpcError {
+    const facts = { kind: "failure", type, field } as const;
+    this.#options.failed(`${what} ${JSON.stringify(type)}`, error, facts);
     return new RpcError(ErrorCode.crash, describe(error));
+  }
+}
+
+/** Returns the field of a handler's result that is a promise. It calls no getters, which may throw. */
+function promiseIn(result: unknown): string | undefined {
+  try {
+    return Object.entries(Object.getOwnPropertyDescriptors(result)).find((
+      [, { value }],
+    ) => value instanceof Promise)?.[0];
+  } catch { // `null`, or a proxy
+    return undefined;
   }
 }

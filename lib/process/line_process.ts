@@ -138,6 +138,11 @@ export class LineProcess {
     this.#unsent += line + "\n";
   }
 
+  /** Closes its stdin. Most programs then flush their output and end. */
+  endInput(): void {
+    this.#child.stdin!.end();
+  }
+
   #write(): void {
     const text = this.#unsent;
     this.#unsent = "";

@@ -3,11 +3,8 @@ import { diagram } from "./diagram.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
 import type { TestResult } from "../runner/result.ts";
 import { playerPart } from "./player.ts";
-import {
-  findMissing,
-  messagesAbout,
-  type MissingValue,
-} from "../explain/story.ts";
+import type { AnyCause } from "./cause_lines.ts";
+import { causesOfTest } from "./test_causes.ts";
 import { traceOf } from "../runner/trace.ts";
 
 /** What a report shows besides the result. */
@@ -38,7 +35,7 @@ const COLOURS: Readonly<Record<HistoryEntry["status"], string>> = {
 
 const STYLE =
   `body{font:15px/1.5 system-ui,sans-serif;max-width:960px;margin:2em auto;padding:0 1em}
-pre{background:#f3f4f6;padding:1em;overflow:auto;border-radius:6px}
+pre{background:#f3f4f6;padding:1em;overflow:auto;white-space:pre-wrap;border-radius:6px}
 h2{margin-top:2em}svg{max-width:100%;height:auto;background:#fff}
 iframe{width:min(1560px,98vw);height:1000px;margin-left:calc(50% - min(780px,49vw));border:0}
 .valid{color:#2b8a3e}.invalid,.failed{color:#d93025}.unknown{color:#b06000}`;
@@ -51,9 +48,7 @@ iframe{width:min(1560px,98vw);height:1000px;margin-left:calc(50% - min(780px,49v
  */
 export function reportPage(result: TestResult, context: ReportContext): string {
   const { args, nodeIds, verdict, logs } = context;
-  const missing = result.outcome === "invalid"
-    ? findMissing(result.history)
-    : undefined;
+  const [cause] = result.outcome === "valid" ? [] : causesOfTest(result);
   const [headline = "", ...details] = verdict;
   const logParts = nodeIds.filter((node) => node in logs).map((node) =>
     `<details><summary>${escape(node)}</summary><pre>${
@@ -66,9 +61,15 @@ export function reportPage(result: TestResult, context: ReportContext): string {
 <h1 class="${result.outcome}">${escape(headline)}</h1>
 <pre>${escape(details.join("\n"))}</pre>
 <p><code>gyre test ${escape(args.join(" "))}</code></p>
-${missing ? missingPart(missing, result) : ""}
+${cause ? evidencePart(cause, result) : ""}
 <h2>All messages</h2>
-${playerPart(result, nodeIds, missing?.sentMs ?? 0)}
+${
+    playerPart(
+      result,
+      nodeIds,
+      Math.min(cause?.atMs ?? 0, cause?.operations?.[0]?.invokedAt ?? Infinity),
+    )
+  }
 <h2>Latency</h2>
 <p>Each point is a request: <b style="color:${COLOURS.ok}">successful</b>,
 <b style="color:${COLOURS.fail}">refused</b> or
@@ -88,14 +89,17 @@ function escape(text: string): string {
     .replaceAll('"', "&quot;");
 }
 
-/** A diagram of all messages with a value that a node is missing. */
-function missingPart(missing: MissingValue, result: TestResult): string {
-  const messages = messagesAbout(missing.value, result).slice(0, MAX_MESSAGES);
-  const text = JSON.stringify(missing.value);
-  return `<h2>Messages with ${escape(text)}</h2>
-<p>${escape(missing.node)} is missing ${
-    escape(text)
-  }. ${messages.length} of ${result.messages.length} messages contain it.</p>
+/** Draws the messages that show a cause. */
+function evidencePart(cause: AnyCause, result: TestResult): string {
+  const numbers = [...new Set(cause.messages.map(({ m }) => m))].sort((a, b) =>
+    a - b
+  );
+  if (numbers.length === 0) return "";
+  const messages = numbers.slice(0, MAX_MESSAGES).map((m) =>
+    result.messages[m]!
+  );
+  return `<h2>The messages that show it</h2>
+<p>${messages.length} of ${result.messageCount} messages.</p>
 ${diagram(traceOf(messages, result.causedFaults))}`;
 }
 

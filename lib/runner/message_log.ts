@@ -1,5 +1,6 @@
 /** The messages of a test, as far as they fit into memory. */
-import { isBetweenNodes, type SentMessage } from "./network.ts";
+import { isInternal } from "../explain/traffic.ts";
+import type { SentMessage } from "./network.ts";
 
 /** The number of messages that are kept, and of their characters. Later ones are only counted. */
 const MAX_KEPT = 500_000;
@@ -32,7 +33,7 @@ export class MessageLog {
     if (this.kept.length < MAX_KEPT && this.#characters < MAX_CHARACTERS) {
       this.kept.push(message);
     }
-    if (!isBetweenNodes(message)) return;
+    if (!isInternal(message)) return;
     this.betweenNodes++;
     this.lastBetweenNodesUs = message.sentUs;
     this.hasStaleReads ||= STALE_SERVICES.includes(message.dest);

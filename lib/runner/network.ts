@@ -1,5 +1,7 @@
 /** The network between processes, clients and services. It accepts what Maelstrom accepts. */
 import type { Timeline } from "../util/timeline.ts";
+import type { Facts } from "../checkers/facts.ts";
+import { isClient } from "../explain/traffic.ts";
 import type { Message } from "../rpc/message.ts";
 import type { Random } from "../util/random.ts";
 import { drawLatencyUs, type Latency } from "../maelstrom/latency.ts";
@@ -23,15 +25,11 @@ export interface SentMessage {
   line: string;
 }
 
-/** What a node did that Maelstrom does not accept. */
-export interface Fault {
-  /** What kind of fault it is, such as "reply-type". */
-  kind: string;
-  /** The node's id. */
-  node: string;
-  /** What is wrong, and how to correct it. */
+/** An output of a node that Maelstrom does not accept. */
+export interface Fault extends Facts {
+  /** The problem, and its fix. */
   text: string;
-  /** The line that it printed. */
+  /** The line that the node printed. */
   line: string;
 }
 
@@ -99,7 +97,7 @@ export class TestNetwork {
     try {
       message = JSON.parse(line);
     } catch {
-      return this.#reject(node, line, `text to stdout: ${NODE_HINT}`);
+      return this.#reject(node, line, notJson(line));
     }
     const problem = this.#problemWith(message, node);
     if (problem !== undefined) return this.#reject(node, line, problem);
@@ -120,7 +118,12 @@ export class TestNetwork {
     this.ignored.add(node);
     const text =
       `${node} printed ${problem}. Maelstrom ignores all later output of ${node}`;
-    this.#options.onFault({ kind: "output", node, text, line });
+    this.#options.onFault({
+      kind: "invalid-output",
+      nodes: [node],
+      text,
+      line,
+    });
   }
 
   /** Why Maelstrom would not deliver a message. */
@@ -203,20 +206,10 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/**
- * Whether an id belongs to a client, as Maelstrom decides it.
- *
- * @param id The id.
- */
-export function isClient(id: string): boolean {
-  return id.startsWith("c");
-}
-
-/**
- * Whether a message went from one node to another, or to or from a service.
- *
- * @param message The message.
- */
-export function isBetweenNodes({ src, dest }: SentMessage): boolean {
-  return !isClient(src) && !isClient(dest);
+/** Describes a line that is not JSON. */
+function notJson(line: string): string {
+  if (!/^\s*\{\s*("|$)/.test(line)) return `text to stdout: ${NODE_HINT}`;
+  return /[{[,]\s*$/.test(line)
+    ? "an incomplete JSON object: print each message on one line, without indentation"
+    : "invalid JSON: each line must be exactly one message";
 }

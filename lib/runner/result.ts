@@ -1,5 +1,6 @@
 /** The result of a test. */
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
+import type { TraceEvent } from "../sim/trace/event.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { Fault, SentMessage } from "./network.ts";
 
@@ -7,20 +8,20 @@ import type { Fault, SentMessage } from "./network.ts";
 export interface TestResult {
   /** "failed" if the test could not go on, such as after a crash. */
   outcome: "valid" | "invalid" | "unknown" | "failed";
-  /** Why the test could not go on. */
+  /** The reason why the test ended early. */
   failure: string | undefined;
-  /** What the workload's checks found. */
+  /** The results of the workload's checks, or the failure of the set-up. */
   findings: readonly Finding[];
-  /** What stricter checks found, which Maelstrom doesn't make. */
+  /** The problems that only checks stricter than Maelstrom's found. */
   hints: readonly Finding[];
-  /** What nodes did that Maelstrom doesn't accept. */
+  /** The nodes' output that Maelstrom doesn't accept. */
   faults: readonly Fault[];
   /** The faults that the nemesis caused. */
   causedFaults: readonly CausedFault[];
   /** By node: an error in its log, or else the last warning. */
   warnings: Readonly<Record<string, string>>;
-  /** By node: what it has printed without a line break at the end. */
-  unfinished: Readonly<Record<string, string>>;
+  /** The trace events "eof" and "unfinished": inputs that were closed, and output without a line break. */
+  pipeEvents: readonly TraceEvent[];
   /** All operations. */
   history: readonly HistoryEntry[];
   /** The messages that were sent after the set-up; the first ones, if there are very many. */
@@ -31,6 +32,6 @@ export interface TestResult {
   messagesBetweenNodes: number;
   /** The number of such messages per second when there were no requests. */
   idleTraffic: number;
-  /** How long clients sent requests, in ms. */
+  /** The duration of the load, in ms. */
   loadMs: number;
 }

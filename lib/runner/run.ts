@@ -7,6 +7,7 @@ import type { Finding } from "../checkers/history.ts";
 import type { Message } from "../rpc/message.ts";
 import { Random } from "../util/random.ts";
 import { maelstromServices } from "../maelstrom/services.ts";
+import type { TraceEvent } from "../sim/trace/event.ts";
 import { SetUp } from "../sim/cluster/set_up.ts";
 import { topology } from "../maelstrom/topology.ts";
 import { conclude, findHints, outcomeOf } from "./conclusion.ts";
@@ -19,13 +20,14 @@ import { Nemesis } from "./nemesis.ts";
 import type { TestOptions } from "./options.ts";
 import type { TestResult } from "./result.ts";
 import { SetUpClient } from "./set_up_client.ts";
-import { whyUninitialized } from "./unanswered.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
 import { createWorkload } from "../maelstrom/workloads.ts";
 import { checkSamples } from "./samples.ts";
 
 /** How long nodes may take to answer `init` and `topology`, in ms, as in Maelstrom. */
 const SET_UP_MS = 10_000;
+/** After that, a silent node gets this long before its input is closed, and as long again afterwards, in ms. */
+const OVERTIME_MS = 3500;
 /** How often it is checked whether nodes are ready, in ms. */
 const POLL_MS = 5;
 
@@ -33,7 +35,10 @@ const POLL_MS = 5;
 const WARNING = /\b(warn|warning|error|no reply)\b/i;
 
 /** A test can't go on; the message says why. */
-class TestFailure extends Error {}
+class TestFailure extends Error {
+  /** The node that did not answer a request of the set-up. */
+  unready: string | undefined;
+}
 
 /** How far a test is. */
 export interface TestProgress {
@@ -63,6 +68,7 @@ export class TestRun {
   readonly #starts: Map<string, number> = new Map();
   readonly #messages = new MessageLog();
   readonly #faults: Fault[] = [];
+  readonly #pipeEvents: TraceEvent[] = [];
   readonly #setUp: SetUp;
   readonly #nemesis: Nemesis;
   /** Nodes that the nemesis has killed. */
@@ -140,9 +146,9 @@ export class TestRun {
       network: this.#network,
       workload: this.#workload,
       incarnation: (node) => this.#starts.get(node) ?? 0,
-      violated: (kind, text, node) => {
+      violated: (_, text, node, facts) => {
         const line = this.#network.delivering?.line ?? "";
-        this.#faults.push({ kind, node, text, line });
+        this.#faults.push({ ...facts, nodes: [node], text, line });
       },
       isReady: (node) =>
         this.#network.nodes.has(node) && this.#setUp.isReady(node),
@@ -249,6 +255,15 @@ export class TestRun {
     } catch (error) {
       if (!(error instanceof TestFailure)) throw error;
       failure = error.message;
+      if (error.unready !== undefined) {
+        findings = [{
+          check: "set-up",
+          outcome: "fail",
+          text: failure,
+          kind: "no-set-up",
+          nodes: [error.unready],
+        }];
+      }
     }
     this.#countFrom(this.#startUs);
     return {
@@ -261,7 +276,7 @@ export class TestRun {
       faults: this.#faults,
       causedFaults: this.#nemesis.faults,
       warnings: this.#warnings(),
-      unfinished: this.#unfinished(),
+      pipeEvents: [...this.#pipeEvents, ...this.#unfinished(loadMs)],
       history: this.#load.history,
       messages: this.#messages.kept,
       messageCount: this.#messages.count,
@@ -281,12 +296,10 @@ export class TestRun {
     return warnings;
   }
 
-  #unfinished(): Record<string, string> {
-    const entries = [...this.#processes].map(([node, process]) => [
-      node,
-      process.unfinished,
-    ]);
-    return Object.fromEntries(entries.filter(([, text]) => text !== ""));
+  #unfinished(t: number): TraceEvent[] {
+    return [...this.#processes].flatMap(([node, { unfinished: text }]) =>
+      text === "" ? [] : { t, e: "unfinished", node, text }
+    );
   }
 
   /** Makes all times of the result count from the first request. */
@@ -329,25 +342,41 @@ export class TestRun {
         !this.#killed.has(id) && this.#setUp.missing(id) !== undefined
       );
       if (node === undefined) return;
-      if (this.#network.ignored.has(node)) { // the verdict says why
-        const text = `${node} ${this.#setUp.missing(node)}`;
-        return this.#fail(new TestFailure(text));
-      }
-      if (this.#time.nowUs() > deadlineUs) {
-        const seconds = SET_UP_MS / 1000;
-        const text = `${node} ${
-          this.#setUp.missing(node)
-        } within ${seconds} s: ${
-          whyUninitialized(
-            node,
-            this.#messages.kept,
-            this.#processes.get(node)!.unfinished,
-          )
-        }`;
-        return this.#fail(new TestFailure(text));
+      const isIgnored = this.#network.ignored.has(node); // the verdict says why
+      if (isIgnored || this.#time.nowUs() > deadlineUs) {
+        const limit = isIgnored ? "" : ` within ${SET_UP_MS / 1000} s`;
+        const failure = new TestFailure(
+          `${node} ${this.#setUp.missing(node)}${limit}`,
+        );
+        failure.unready = node;
+        if (this.#startUs === 0) await this.#watchSilence(node);
+        return this.#fail(failure);
       }
       await this.#time.sleep(POLL_MS);
     }
+  }
+
+  /**
+   * Gathers evidence on a node that has printed nothing: a slow program replies
+   * later, and one that doesn't flush replies when its input ends.
+   */
+  async #watchSilence(node: string): Promise<void> {
+    const process = this.#processes.get(node)!;
+    const isSilent = () =>
+      process.unfinished === "" && !this.#network.ignored.has(node) &&
+      !this.#messages.kept.some(({ src }) => src === node);
+    const wait = async () => {
+      const untilUs = this.#time.nowUs() + OVERTIME_MS * 1000;
+      while (isSilent() && this.#time.nowUs() < untilUs) {
+        await this.#time.sleep(POLL_MS);
+      }
+    };
+    await wait();
+    if (!isSilent()) return;
+    this.#killed.add(node); // its end is no crash
+    this.#pipeEvents.push({ t: this.#time.nowUs() / 1000, e: "eof", node });
+    process.endInput();
+    await wait();
   }
 
   async #start(id: string): Promise<void> {

@@ -1,4 +1,5 @@
-/** A test's messages and faults in the format of a simulation's trace, for diagrams and the player. */
+/** A test's messages and faults in the format of a simulation's trace. */
+import type { TraceEvent } from "../sim/trace/event.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { SentMessage } from "./network.ts";
 
@@ -8,25 +9,19 @@ const KINDS = {
   pause: "pause",
 } as const;
 
-/**
- * Returns the lines of a trace.
- *
- * @param messages Messages of the test.
- * @param faults The faults of the test. Later ones than the messages are left out.
- */
-export function traceOf(
+/** Returns the events of a trace, in order. It ends with the last message. */
+export function eventsOf(
   messages: readonly SentMessage[],
   faults: readonly CausedFault[],
-): string[] {
-  const events: { t: number; [field: string]: unknown }[] = [];
+): TraceEvent[] {
+  const events: TraceEvent[] = [];
   messages.forEach(({ sentUs, arrivedUs, lost, src, dest, line }, m) => {
-    const { body } = JSON.parse(line);
-    events.push({ t: sentUs / 1000, e: "send", m, src, dest, body });
-    events.push(
-      arrivedUs === undefined
-        ? { t: sentUs / 1000, e: "lost", m, why: lost }
-        : { t: arrivedUs / 1000, e: "recv", m },
-    );
+    const t = sentUs / 1000;
+    events.push({ t, e: "send", m, src, dest, body: JSON.parse(line).body });
+    if (lost !== undefined) events.push({ t, e: "lost", m, why: lost });
+    if (arrivedUs !== undefined) {
+      events.push({ t: arrivedUs / 1000, e: "recv", m });
+    }
   });
   const last = events.reduce((last, { t }) => Math.max(last, t), 0);
   let fault = 0;
@@ -42,5 +37,13 @@ export function traceOf(
       fault++;
     }
   }
-  return events.sort((a, b) => a.t - b.t).map((event) => JSON.stringify(event));
+  return events.sort((a, b) => a.t - b.t);
+}
+
+/** Returns the same events as lines, for diagrams and the player. */
+export function traceOf(
+  messages: readonly SentMessage[],
+  faults: readonly CausedFault[],
+): string[] {
+  return eventsOf(messages, faults).map((event) => JSON.stringify(event));
 }

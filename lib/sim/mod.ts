@@ -76,6 +76,17 @@ export type {
   Operation,
   OperationStatus,
 } from "../checkers/history.ts";
+export type {
+  Cause,
+  Evidence,
+  PlainCause,
+  StoreCause,
+  ValueCause,
+} from "../explain/cause.ts";
+export { explain, type ExplainedRun } from "../explain/explain.ts";
+export type { TracedFault, TracedMessage } from "../explain/traffic.ts";
+export { describeCause } from "../report/cause_words.ts";
+export type { TracedBody, TraceEvent } from "./trace/event.ts";
 export type { Facts, FindingKind } from "../checkers/facts.ts";
 export { type Invariant, INVARIANTS } from "../checkers/invariants.ts";
 export type {

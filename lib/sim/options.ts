@@ -1,4 +1,5 @@
 /** Options of a simulation. */
+import type { LogFacts } from "../node/log_facts.ts";
 import type { AnyNode, LogLevel, NodeOptions } from "../node/node.ts";
 import type { Service } from "../maelstrom/services.ts";
 import type { TopologyShape } from "../maelstrom/topology.ts";
@@ -12,7 +13,7 @@ import type { Fault, FaultKind } from "./trace/fault.ts";
 import type { Workload } from "../maelstrom/workload.ts";
 
 /** A line of a node's log. */
-export interface LogEntry {
+export interface LogEntry extends Partial<LogFacts> {
   /** The simulated time, in ms. */
   atMs: number;
   /** The node's id. */

@@ -51,7 +51,7 @@ export const staleReads: Lesson = {
   task: ["Play, and watch the results below the nodes until the run stops."],
   isDone: broke,
   mistake: ({ broken: [first] }) =>
-    first && { nodes: first.text.match(/\bn\d+/g) ?? [], text: first.said },
+    first && { nodes: first.nodes.slice(0, 2), text: first.said },
   answer:
     "A client read a value that another one had replaced before. That is a stale read. The order was right, so seq-kv has kept its promise: it is sequentially consistent. Another store, lin-kv, is linearizable: each read sees the latest write. Better code uses it.",
   better: LIN,

@@ -11,8 +11,8 @@ export async function goToViolation(event: number): Promise<void> {
   notice.value = noticeOf(found);
 }
 
-/** Goes to the message that shows a violation while it is on its way, and selects it. With `isLost`, it is the lost message behind it. */
-export async function showCause(event: number, isLost = false): Promise<void> {
+/** Goes to the message that shows a violation while it is on its way, and selects it.  */
+export async function showCause(event: number): Promise<void> {
   await goToViolation(event);
   const said = notice.value;
   const atMs = violations.value.find((one) => one.event === event)?.seenMs;
@@ -21,8 +21,21 @@ export async function showCause(event: number, isLost = false): Promise<void> {
     notice.value = said;
     return;
   }
+  await showMessage(remote.call("cause", event));
+}
+
+/** Goes to a message in the explanation of a violation, and selects it. */
+export async function showEvidence(event: number, m: number): Promise<void> {
+  await goToViolation(event);
+  await showMessage(remote.call("message", m));
+}
+
+async function showMessage(
+  found: Promise<MessageDetails | undefined>,
+): Promise<void> {
+  const said = notice.value;
   const isCurrent = currentRun();
-  const cause = await remote.call("cause", event, isLost);
+  const cause = await found;
   if (!isCurrent()) return;
   if (cause === undefined) {
     tab.value = "log"; // no message shows it

@@ -9,11 +9,11 @@ export function endOf({ nowMs }: Frame): Notice {
   if (first === undefined) {
     return { tone: "good", text: "Finished: all checks passed.", ended: true };
   }
-  const { said, text, event: violation, atMs } = first;
+  const { said, details, event: violation, atMs } = first;
   const broken = {
     tone: "bad",
     violation,
-    ...text !== said && { details: text },
+    details,
   } as const;
   const untilMs = activeUntil(recipe.value.options);
   if (nowMs < untilMs) { // a longer run would end there, too

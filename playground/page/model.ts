@@ -2,6 +2,7 @@
 import { computed, signal } from "@preact/signals";
 import type { Intervention, LinkedRun } from "../../lib/sim/mod.ts";
 import type { Failure } from "../failure.ts";
+import type { Linked } from "../linked.ts";
 import type { Broken, Frame } from "../frame.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import type { MessageDetails, Panels } from "../panels.ts";
@@ -18,7 +19,9 @@ export interface Notice {
   tone: "plain" | "good" | "bad";
   text: string;
   /** Details, in smaller type. */
-  details?: string;
+  details?: readonly Linked[];
+  /** A shorter text, for a place that shows it in one line with the details. */
+  title?: string;
   /** The `event` of the violation that it describes. */
   violation?: number;
   /** Whether the run has ended, and the user can extend it. */
@@ -97,8 +100,8 @@ export function ms(value: number): string {
 }
 
 /** Describes a violation. */
-export function noticeOf({ said, text, event }: Broken): Notice {
-  return { tone: "bad", text: said, details: text, violation: event };
+export function noticeOf({ said, title, details, event }: Broken): Notice {
+  return { tone: "bad", text: said, title, details, violation: event };
 }
 
 /** Selects an object in all views. */

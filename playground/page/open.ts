@@ -14,7 +14,7 @@ import {
   violations,
 } from "./model.ts";
 import { isStored, openSource, ranId } from "./files.ts";
-import { showCause } from "./causes.ts";
+import { showCause, showEvidence } from "./causes.ts";
 import { begin, goToFirstViolation, seek } from "./run.ts";
 import { reducesMotion } from "./theme.ts";
 import { keepView, viewBefore } from "./view.ts";
@@ -94,7 +94,12 @@ async function openViolation(
   const broken = violations.value.find((one) => one.atMs >= atMs - 1);
   if (broken === undefined) return false;
   if (atMs < broken.atMs - 1) {
-    await showCause(broken.event, atMs < broken.atMs - REPLY_MS);
+    const lost = broken.details.find((part) =>
+      typeof part === "object" && "m" in part
+    );
+    await (lost && atMs < broken.atMs - REPLY_MS
+      ? showEvidence(broken.event, lost.m)
+      : showCause(broken.event));
     await seek({ atMs, step });
     notice.value = noticeOf(broken);
   }

@@ -140,7 +140,7 @@ function showCodeError(error: Failure): void {
     tone: "bad",
     text,
     ...firstMs !== undefined &&
-      { details: `It was first seen at ${Math.round(firstMs)} ms.` },
+      { details: ["It was first seen at ", { atMs: firstMs }, "."] },
   };
 }
 
@@ -506,7 +506,7 @@ async function findBreak(): Promise<void> {
   const search: Notice = {
     tone: "plain",
     text: wrong?.said ?? "Some answers are wrong",
-    details: "Looking for the first wrong answer…",
+    details: ["Looking for the first wrong answer…"],
   };
   notice.value = search;
   soughtMs.value = opened?.nowMs; // it returns there

@@ -1,4 +1,5 @@
 /** The editor for the user's node, with its errors and output. */
+import { wordsOf } from "../linked.ts";
 import { useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { EditorHandle } from "../editor/code_mirror.ts";
@@ -178,11 +179,11 @@ export function Code() {
       {!wrong && broken?.violation !== undefined && (
         <p class="error">
           {before}
-          {broken.details === broken.text
-            ? broken.text
-            : `${
-              broken.text.replace(/: n\d+ returned \S+$/, "")
-            }. ${broken.details}`}
+          {broken.details?.length
+            ? `${broken.title ?? broken.text}. ${
+              broken.details.map(wordsOf).join("")
+            }`
+            : broken.text}
         </p>
       )}
       <section class="console" aria-label="Output">

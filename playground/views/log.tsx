@@ -32,18 +32,10 @@ export function Log({ all, isOwn: isOwnOnly = false }: {
           <li key={i} class={`${level}${isOwn ? " own" : ""}`}>
             <span class="soft">{ms(atMs)}</span> <b>{node}</b>{" "}
             {line !== undefined && `line ${line}: `}
-            {isOwn ? text : <span class="library">Gyre: {plain(text)}</span>}
+            {isOwn ? text : <span class="library">Gyre: {text}</span>}
           </li>
         ))}
       </ol>
     </div>
-  );
-}
-
-/** Says "timed out" where the library says "reaped". */
-function plain(text: string): string {
-  return text.replace(
-    /^reaped (\d+) expired callback(s?).*/,
-    "$1 request$2 timed out",
   );
 }

@@ -110,9 +110,7 @@ function Verdicts({ verdicts }: { verdicts: readonly Verdict[] }) {
             {SIGNS[outcome]}
           </span>
           <span>
-            <b>{name}</b>: {outcome === "broken"
-              ? text.replace(" after the faults", "")
-              : DEMANDS[name] ?? text}
+            <b>{name}</b>: {outcome === "broken" ? text : DEMANDS[name] ?? text}
             {outcome === "unknown" && (
               <span class="soft">: not decided at this time</span>
             )}

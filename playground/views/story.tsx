@@ -21,7 +21,8 @@ import {
 } from "../page/model.ts";
 import { isStuck, opening } from "../page/opening.ts";
 import { hasFinger } from "../page/pointer.ts";
-import { showCause } from "../page/causes.ts";
+import { type Linked, wordsOf } from "../linked.ts";
+import { showCause, showEvidence } from "../page/causes.ts";
 import { begin, runToEnd, seek, togglePlay } from "../page/run.ts";
 import { textOf, timeOf } from "./changes.tsx";
 import { Do, NextLesson, nextLesson } from "./do.tsx";
@@ -43,8 +44,8 @@ export function Story() {
 
 function Said() {
   const { text, tone, violation, ended, ...said } = notice.value!;
-  const details = said.details ??
-    (tone === "good" && ended ? panels.value?.remark : undefined);
+  const remark = tone === "good" && ended && panels.value?.remark;
+  const details = said.details ?? (remark ? [remark] : []);
   return (
     <>
       <p>
@@ -58,9 +59,9 @@ function Said() {
             <strong>{text}</strong>
           </button>
         )}
-        {details && details !== text && (
-          <small title={details}>
-            <Linked text={details} />
+        {details.length > 0 && (
+          <small title={details.map(wordsOf).join("")}>
+            {details.map((part, i) => <Link key={i} part={part} />)}
           </small>
         )}
       </p>
@@ -86,29 +87,17 @@ function Said() {
   );
 }
 
-/** A time, a lesson or a lost message in a text. */
-const REFERENCE = /((?<=\b[Aa]t )\d+ ms|lesson \d+|that message was lost)/;
-
-/** A text whose times and lessons are links. */
-function Linked({ text }: { text: string }) {
-  const follow = async (part: string) => {
-    if (part.endsWith("lost")) return showCause(notice.value!.violation!, true);
-    const number = Number(/\d+/.exec(part));
-    if (part.startsWith("lesson")) return beginLesson(LESSONS[number - 1]!);
+/** A part of an explanation, as a link if it has a target. */
+function Link({ part }: { part: Linked }) {
+  if (typeof part === "string") return <>{part}</>;
+  const follow = async () => {
     const said = notice.value;
-    await seek({ atMs: number + 0.499 }); // the time is rounded
+    if ("m" in part) return showEvidence(said!.violation!, part.m);
+    if ("lesson" in part) return beginLesson(LESSONS[part.lesson - 1]!);
+    await seek({ atMs: part.atMs });
     notice.value = said;
   };
-  return (
-    <>
-      {text.split(REFERENCE).map((part, i) =>
-        i % 2 === 0 ||
-          /^lesson/.test(part) && !LESSONS[Number(part.slice(7)) - 1]
-          ? part
-          : <Do key={i} act={() => follow(part)}>{part}</Do>
-      )}
-    </>
-  );
+  return <Do act={follow}>{wordsOf(part)}</Do>;
 }
 
 /** Opens the file that the user has edited last. */

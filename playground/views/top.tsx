@@ -153,7 +153,7 @@ function Share() {
         notice.value = {
           tone: "plain",
           text: `The link lacks ${missing}.`,
-          details: "Run the code to share it as it is now.",
+          details: ["Run the code to share it as it is now."],
         };
       } else if (hasFinger()) { // a phone has no room beside the icon
         notice.value ??= { tone: "plain", text: "Link copied." };

@@ -52,7 +52,7 @@ function isEntryOfOther(
 }
 
 function outcomeOf(
-  { status, result, error }: HistoryEntry,
+  { status, result, error, unanswered }: HistoryEntry,
 ): Pick<AskedByHand, "outcome" | "text"> {
   if (status === "ok") {
     return {
@@ -62,7 +62,7 @@ function outcomeOf(
         : `answered ${JSON.stringify(result)}`,
     };
   }
-  return error === undefined || error.startsWith("no reply")
+  return error === undefined || unanswered
     ? { outcome: "unanswered", text: error ?? "no reply" }
     : { outcome: "failed", text: `error ${error}` };
 }

@@ -10,20 +10,22 @@ import type { Failure } from "../failure.ts";
 import { explainSet } from "./lost_set.ts";
 import { LINES, missingKeyIn } from "./missing_key.ts";
 import {
-  explainErrors,
-  explainReaped,
+  explainTimeout,
   malformedIn,
   placeHandler,
   silentIn,
+  timeoutsMatter,
   unheardIn,
 } from "./own_handlers.ts";
-import { wrongFieldIn } from "./wrong_field.ts";
+import type { LoggedError } from "./log.ts";
+import type { Problem } from "./result.ts";
+import { lacksValue, mentionsNothing, wrongFieldIn } from "./wrong_field.ts";
 import { wrongMemberIn } from "./wrong_member.ts";
 
 /** The number of messages in flight per node that is reported. */
 export const FLOOD = 150;
 
-/** What is known about a run of the user's code. */
+/** The facts about a run of the user's code. */
 export interface Evidence {
   playback: Playback;
   /** The current state. */
@@ -31,15 +33,15 @@ export interface Evidence {
   script: string;
   workload: Workload;
   /** The last error in the log. */
-  lastError: Failure | undefined;
+  lastError: LoggedError | undefined;
   /** The first error that no code has caught. */
   rejection: Failure | undefined;
   /** The types of messages that nodes have sent each other without expecting a reply. */
   told: readonly string[];
   /** The names of the fields that were sent to nodes, by the type of the message. */
   fields: ReadonlyMap<string, ReadonlySet<string>>;
-  /** The texts of the failed checks. */
-  problems: readonly string[];
+  /** The failed checks. */
+  problems: readonly Problem[];
   /** A message that nodes pass on without end. */
   circle: Failure | undefined;
   /** Whether too many messages are in flight. */
@@ -59,8 +61,8 @@ export function codeErrorIn(
   if (misspelt !== undefined) return misspelt;
   if (lastError !== undefined) {
     const error = placeHandler(lastError, script);
-    const wrong = wrongFieldIn([error.message], fields, script);
-    if (wrong !== undefined) {
+    const wrong = mentionsNothing(error) && wrongFieldIn(fields, script);
+    if (wrong) {
       const there = wrong.line === error.line ? "" : `In line ${wrong.line}, `;
       return {
         ...error,
@@ -72,10 +74,11 @@ export function codeErrorIn(
   return known.rejection ??
     unhandledIn(history, nowMs) ??
     silentIn(log, nowMs, script, workload) ??
-    explainErrors(history, log, nowMs, script) ??
-    explainReaped(reapedIn(snapshot), log, nowMs, script) ??
+    (timeoutsMatter(reapedIn(snapshot), history, nowMs)
+      ? explainTimeout(log, nowMs, script)
+      : undefined) ??
     unheardIn(known.told, script) ??
-    wrongFieldIn(problems, fields, script) ??
+    (problems.some(lacksValue) ? wrongFieldIn(fields, script) : undefined) ??
     malformedIn(problems, script) ??
     known.circle ??
     (known.isFlood ? floodOf(snapshot) : undefined) ??

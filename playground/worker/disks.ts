@@ -31,8 +31,8 @@ export class Disks {
   ): Promise<Map<string, ReplicaSnapshot | undefined>> {
     const found = new Map<string, ReplicaSnapshot | undefined>();
     for (const { id } of nodes.filter(({ shown }) => shown === undefined)) {
-      const crash = faults.findLast(({ text, fromMs }) =>
-        text === `crash of ${id}` && fromMs <= nowMs
+      const crash = faults.findLast(({ kind, node, fromMs }) =>
+        kind === "crash" && node === id && fromMs <= nowMs
       );
       if (crash === undefined) continue;
       if (!this.#states.has(crash.line)) {

@@ -1,22 +1,16 @@
 /** Finds the first step after which a workload's checker fails. */
 import type { Finding, HistoryEntry, Playback } from "../../lib/sim/mod.ts";
+import { explain } from "../../lib/explain/explain.ts";
+import type { Broken } from "../frame.ts";
 import type { Point } from "../protocol.ts";
-import { counterHint } from "./counter_hint.ts";
-import { lostValueIn } from "./lost_value.ts";
-import { causeOf, saidOf } from "./result.ts";
+import { brokenOf } from "./result.ts";
 
 /** The first step after which the checker fails. */
 export interface FirstBreak {
   finding: Finding;
-  /** A sentence about it, and its cause. */
-  said: string;
-  cause: string;
-  /** The number of a lost message that has caused it. */
-  lost: number | undefined;
+  /** Its description, with the step's time and first trace event. */
+  broken: Broken;
   step: number;
-  /** The number of the first trace event of the step. */
-  event: number;
-  atMs: number;
 }
 
 /** Returns the first failed check. */
@@ -66,23 +60,14 @@ export async function goToFirstBreak(
   const warning = playback.log.find((entry) =>
     entry.level === "warn" && entry.atMs <= atMs
   )?.text;
-  const { text: missing, lost } = lostValueIn(finding, history, trace) ?? {};
-  const hint = (finding.check === "counter" ? counterHint(trace) : undefined) ??
-    missing ??
-    (warning && `The log warns: ${warning}`);
-  const text = causeOf(finding, history, trace);
-  const cause = hint === undefined
-    ? text
-    : missing ?? `${text.replace(/\.$/, "")}. ${hint}`; // it names the node and the value, too
-  return {
-    finding,
-    said: saidOf(finding, history),
-    cause,
-    lost,
-    step,
-    event,
-    atMs,
-  };
+  const causes = explain({ findings: [finding], history, trace });
+  const broken = brokenOf(
+    { ...finding, event, atMs },
+    history,
+    causes,
+    warning,
+  );
+  return { finding, broken, step };
 }
 
 /** Whether an operation ends in some lines of the trace. */

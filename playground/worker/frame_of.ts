@@ -19,7 +19,7 @@ import {
   type NodeView,
 } from "../frame.ts";
 import type { FirstBreak } from "./first_break.ts";
-import { causeOf, outageIn, saidOf } from "./result.ts";
+import { brokenOf } from "./result.ts";
 import { isReply } from "../../lib/report/colours.ts";
 import { errorOf } from "./error_of.ts";
 import { shownBy, stateBefore } from "./shown.ts";
@@ -35,6 +35,8 @@ export interface Beside {
   endMs: number;
   /** The first step after which the checker fails. */
   firstBreak?: FirstBreak | undefined;
+  /** The clients' operations. */
+  history?: readonly HistoryEntry[];
   /** The receivers that are neither nodes nor clients. */
   services: readonly string[];
   stored?: Frame["stored"];
@@ -90,7 +92,7 @@ export function frameOf(snapshot: Snapshot, beside: Beside): Frame {
     ),
     partition: partitionIn(snapshot),
     elected: beside.elected,
-    broken: brokenIn(snapshot, beside.firstBreak),
+    broken: brokenIn(snapshot, beside),
     hasError: beside.hasError === true,
   };
 }
@@ -118,18 +120,12 @@ function hasLost(
 /** Returns the violations so far, in order. */
 function brokenIn(
   { violations, steps }: Snapshot,
-  firstBreak: FirstBreak | undefined,
+  { firstBreak, history = [] }: Beside,
 ): Broken[] {
-  const broken = violations.map((violation) => ({
-    node: undefined,
-    ...violation,
-    said: saidOf(violation),
-    text: causeOf(violation, []),
-    seenMs: outageIn(violation.text),
-  }));
-  if (firstBreak === undefined || steps < firstBreak.step) return broken;
-  const { finding: { check }, said, cause: text, event, atMs } = firstBreak;
-  return [{ check, said, text, event, atMs, node: undefined }, ...broken];
+  const broken = violations.map((violation) => brokenOf(violation, history));
+  return firstBreak === undefined || steps < firstBreak.step
+    ? broken
+    : [firstBreak.broken, ...broken];
 }
 
 function flying(

@@ -4,17 +4,11 @@ import type {
   LogEntry,
   SimulationOptions,
 } from "../../lib/sim/mod.ts";
+import { ErrorCode } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
-import { plain } from "./result.ts";
+import type { LoggedError } from "./log.ts";
+import { type Problem, titleOf } from "./result.ts";
 
-/** The library's log line about a handler that may lack a `return`. */
-const NOTHING = /^the handler of "([^"]+)" returned nothing/;
-/** The library's error about a handler, or about its reply. */
-const FAILED = /^the (?:handler of|reply to) "([^"]+)" failed/;
-/** The library's error about a field that isn't awaited. */
-const PROMISE = /'body\.(\w+)' is a promise/;
-/** The error of a request between nodes that has timed out. */
-const TIMEOUT = /no reply from (\S+) within ([\d.]+) ms/;
 /** The number of timeouts from which they are hardly the network's fault. */
 const MANY = 10;
 /** Adds a handler. */
@@ -33,27 +27,35 @@ interface Silence extends LogEntry {
 }
 
 /** Adds the handler's line to its error, if the stack doesn't contain the code. */
-export function placeHandler(error: Failure, script: string): Failure {
-  const type = FAILED.exec(error.message)?.[1];
+export function placeHandler(
+  { failure: error, entry: { type, field } }: LoggedError,
+  script: string,
+): Failure {
   if (type === undefined || error.line !== undefined) return error;
-  const field = PROMISE.exec(error.message)?.[1];
   if (field === undefined) return { ...error, line: lineOf(type, script) };
   return {
     ...error,
     message: `'${field}' in the reply to "${type}" is a promise: add await`,
-    line: lineInside(type, new RegExp(`\\b${field}\\s*[:=]`), script),
+    line: lineInside(
+      type,
+      new RegExp(`\\b${RegExp.escape(field)}\\s*[:=]`),
+      script,
+    ),
   };
 }
 
 /** Returns the first of some failed checks that is about the form of a reply, at its handler's line. */
 export function malformedIn(
-  problems: readonly string[],
+  problems: readonly Problem[],
   script: string,
 ): Failure | undefined {
-  for (const message of problems) {
-    const type = /"([^"]+)",? is malformed/.exec(message)?.[1];
-    const line = type === undefined ? undefined : lineOf(type, script);
-    if (line !== undefined) return { message: plain(message), line };
+  for (const problem of problems) {
+    const line = problem.kind === "malformed-reply"
+      ? lineOf(problem.type!, script)
+      : undefined;
+    if (line !== undefined) {
+      return { message: titleOf(problem, []).join(": "), line };
+    }
   }
   return undefined;
 }
@@ -94,62 +96,34 @@ export function silentIn(
   };
 }
 
-/**
- * Explains why a request between nodes has timed out, if its receiver has a handler
- * that returns nothing.
- *
- * @param error The error of the request.
- * @param log The lines that the nodes have logged.
- * @param nowMs The current time.
- * @param script The code.
- */
+/** Explains a timeout of a request between nodes, if a handler of such a request has returned nothing. */
 export function explainTimeout(
-  error: string,
   log: readonly LogEntry[],
   nowMs: number,
   script: string,
 ): Failure | undefined {
-  const found = behind(error, silencesIn(log, nowMs, script));
-  return found && unanswered(found, script);
+  const found = silencesIn(log, nowMs, script).find(({ level }) =>
+    level === "debug"
+  );
+  return found && {
+    firstMs: found.atMs,
+    message:
+      `${found.node} got "${found.type}", but sent no reply, as the handler returned nothing. Return {} to acknowledge`,
+    line: silentLine(found.type, script),
+  };
 }
 
-/**
- * Explains why many requests between nodes have timed out, although the code handles
- * these errors itself.
- *
- * @param reaped Their number.
- * @param log The lines that the nodes have logged.
- * @param nowMs The current time.
- * @param script The code.
- */
-export function explainReaped(
+/** Whether timeouts have reached a client, or are too many for the network's fault. `reaped` is their number. */
+export function timeoutsMatter(
   reaped: number,
-  log: readonly LogEntry[],
-  nowMs: number,
-  script: string,
-): Failure | undefined {
-  if (reaped < MANY) return undefined;
-  const found = silencesIn(log, nowMs, script)
-    .find(({ level }) => level === "debug");
-  return found && unanswered(found, script);
-}
-
-/** Explains the first error of a client's request that comes from such a timeout. */
-export function explainErrors(
   history: readonly HistoryEntry[],
-  log: readonly LogEntry[],
   nowMs: number,
-  script: string,
-): Failure | undefined {
-  const silences = silencesIn(log, nowMs, script);
-  if (silences.length === 0) return undefined;
-  for (const { error = "", invokedAt } of history) {
-    const atMs = invokedAt + Number(TIMEOUT.exec(error)?.[2]);
-    if (!(atMs <= nowMs)) continue; // also if it is another error
-    const found = behind(error, silences);
-    if (found !== undefined) return { ...unanswered(found, script), atMs };
-  }
-  return undefined;
+): boolean {
+  return reaped >= MANY ||
+    reaped > 0 &&
+      history.some(({ code, invokedAt }) =>
+        code === ErrorCode.timeout && invokedAt <= nowMs
+      );
 }
 
 /**
@@ -169,29 +143,6 @@ export function unheardIn(
   return type === undefined ? undefined : {
     message:
       `Nodes send each other "${type}", but have no handler for it: add node.on("${type}", …)`,
-  };
-}
-
-/** Returns the handler that has left a request between nodes without a reply. */
-function behind(
-  error: string,
-  silences: readonly Silence[],
-): Silence | undefined {
-  const receiver = TIMEOUT.exec(error)?.[1];
-  return silences.find(({ node, level }) =>
-    node === receiver && level === "debug"
-  );
-}
-
-function unanswered(
-  { node, type, atMs: firstMs }: Silence,
-  script: string,
-): Failure {
-  return {
-    firstMs,
-    message:
-      `${node} got "${type}", but sent no reply, as the handler returned nothing. Return {} to acknowledge`,
-    line: silentLine(type, script),
   };
 }
 
@@ -221,10 +172,9 @@ function silencesIn(
   script: string,
 ): Silence[] {
   if (/\breply\b/.test(script)) return [];
-  return log.flatMap((entry) => {
-    const type = NOTHING.exec(entry.text)?.[1];
-    return type === undefined || entry.atMs > nowMs ? [] : [{ ...entry, type }];
-  });
+  return log.filter((entry): entry is Silence =>
+    entry.kind === "no-reply" && entry.atMs <= nowMs
+  );
 }
 
 /** Returns the line that sends requests to other nodes; `undefined` unless there is exactly one. */

@@ -62,7 +62,7 @@ export function raftStepText(
     );
     if (before === undefined || after === undefined) return [];
     const sent = events.filter(({ e, src }) => e === "send" && src === node)
-      .map(({ body }) => body as Fields);
+      .map(({ body }) => body as unknown as Fields);
     const step = {
       node,
       before,

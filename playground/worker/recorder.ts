@@ -266,8 +266,8 @@ export class Recorder {
         this.#trace[this.#sent[m]!.line]!,
       );
       // It was taken away, or cut off, or else its receiver didn't take it.
-      const isOnTheWay = sentMs === atMs || /dropped|partition/.test(why);
-      const isDropped = /dropped/.test(why);
+      const isDropped = why === "dropped";
+      const isOnTheWay = sentMs === atMs || isDropped || why === "partition";
       lost.push({ m, src, dest, atMs, part: isOnTheWay ? 0.5 : 1, isDropped });
     }
     return lost;
@@ -316,7 +316,7 @@ export class Recorder {
       atMs: t,
       src,
       dest,
-      type: body.preVote === true
+      type: body["preVote"] === true
         ? body.type.replace("requestVote", "preVote")
         : body.type,
       isReply: isReply(body),
@@ -366,6 +366,8 @@ export class Recorder {
       case "fault":
         this.#faults.set(fault!, {
           line,
+          kind: event.kind!,
+          node,
           text: node === undefined
             ? event.kind!
             : event.kind === "busy"

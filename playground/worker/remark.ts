@@ -1,29 +1,34 @@
-/** What a user should know about a run whose checks have all passed. */
+/** Remarks on a run whose checks have all passed. */
+import { explain } from "../../lib/explain/explain.ts";
+import { STORM_PER_REQUEST } from "../../lib/explain/storm.ts";
+import { describeCause } from "../../lib/report/cause_words.ts";
 import type { HistoryEntry, SimulationCounts } from "../../lib/sim/mod.ts";
 import { listed } from "../../lib/util/listed.ts";
 import type { PastFault } from "../panels.ts";
 
-/** The number of messages per request from which nodes probably repeat them without need. */
-const MANY = 100;
+/** The number of trace lines that are searched for a storm. */
+const SEARCHED = 20_000;
 
-/**
- * Returns a sentence; `undefined` if there is nothing to say.
- *
- * @param history The clients' operations.
- * @param counts Counts of messages.
- */
+/** Returns a remark on values that a crash has lost, or on needless messages. */
 export function remarkOn(
   history: readonly HistoryEntry[],
   { messages }: Pick<SimulationCounts, "messages">,
+  trace: readonly string[],
 ): string | undefined {
   const lost = lostIn(history);
   if (lost !== undefined) {
     return `A crash has lost ${lost}. The checks allow that for nodes that keep their data in memory only.`;
   }
-  const each = Math.round(messages / Math.max(1, history.length));
-  return each < MANY
-    ? undefined
-    : `The nodes sent ${each} messages per request. Do they pass on messages that they have seen before?`;
+  if (messages < STORM_PER_REQUEST * history.length) return undefined;
+  const [storm] = explain({
+    findings: [],
+    history,
+    trace: trace.slice(0, SEARCHED),
+  });
+  return storm &&
+    `${
+      describeCause(storm)
+    }. Do they pass on messages that they have seen before?`;
 }
 
 /**
@@ -34,11 +39,11 @@ export function remarkOn(
  * @param services The services that they have used.
  */
 export function partitionRemark(
-  faults: readonly Pick<PastFault, "text">[],
+  faults: readonly Pick<PastFault, "kind">[],
   hasPeers: boolean,
   services: readonly string[],
 ): string | undefined {
-  if (hasPeers || faults.every(({ text }) => text !== "partition")) {
+  if (hasPeers || faults.every(({ kind }) => kind !== "partition")) {
     return undefined;
   }
   return `No message was lost: partitions only separate nodes, and these never talk to each other. As in Maelstrom, all reach ${
@@ -46,7 +51,7 @@ export function partitionRemark(
   }.`;
 }
 
-/** Describes what clients had added and got confirmed, but can't read at the end. */
+/** Describes the confirmed additions that the last read lacks. */
 function lostIn(history: readonly HistoryEntry[]): string | undefined {
   const last = history.findLast(({ f, final, status }) =>
     f === "read" && final && status === "ok"

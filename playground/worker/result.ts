@@ -1,8 +1,21 @@
-/** Says in plain words what a check has found. */
-import type { Finding, HistoryEntry, Violation } from "../../lib/sim/mod.ts";
-import type { TraceEvent } from "./trace_event.ts";
+/** Describes failed checks for learners. */
+import { phrasesOf, say, shown } from "../../lib/report/cause_words.ts";
+import type {
+  Cause,
+  Facts,
+  HistoryEntry,
+  Violation,
+} from "../../lib/sim/mod.ts";
+import { ErrorCode } from "../../lib/util/errors.ts";
+import { listed } from "../../lib/util/listed.ts";
+import type { Broken } from "../frame.ts";
+import type { Linked } from "../linked.ts";
+import { adviceOn } from "./advice.ts";
 
-/** What a failed check means, by its name. */
+/** A finding or a violation. */
+export type Problem = Facts & { check: string; text: string };
+
+/** The meanings of failed checks, by their names. */
 const MEANINGS: Readonly<Record<string, string>> = {
   linearizable: "The answers contradict each other",
   counter: "Wrong count",
@@ -28,259 +41,198 @@ const MEANINGS: Readonly<Record<string, string>> = {
   G1a: "A transaction read a value that was never committed",
   G1b: "A transaction read a value that was only there in between",
 };
-/** The names of cycles of dependencies between transactions. */
-const CYCLE = /^G(?:0|1c|-|2)/;
-/** The library's description of a node that lacks a handler for one of the first requests. */
-const UNHANDLED = /^(n\d+) replied to "(\w+)" with error 10:/;
-/** The library's description of a message to an unknown id. */
-const MISADDRESSED = /^(n\d+) wrote to ("(.*)"), which does not exist$/;
-/** What some texts mean, whatever the check. */
-const SPECIAL: readonly (readonly [RegExp, string])[] = [
-  [/ is missing \d+ of \d+ /, "Lost values"],
-  [/ more than once/, "A value is there twice"],
-  [/ contains .+, but .+ doesn't$/, "The nodes end with different values"],
-];
-/** The most important part of some texts, and its short form. */
-const PARTS: readonly (readonly [RegExp, string])[] = [
-  [/a read of (n\d+), returned (\S+),/, "$1 returned $2"],
-  [/^(n\d+)'s final read returned (\S+),/, "$1 returned $2"],
-  [
-    /^(n\d+)'s final read is missing (\d+) of (\d+)/,
-    "$1, for example, lacks $2 of the $3 confirmed ones",
-  ],
-  [/both got (\S+)$/, "$1 was handed out twice"],
-];
-/**
- * The library's description of a node that doesn't answer. If others were out of
- * reach, it names them, the time, and how many nodes were left.
- */
-const SILENT =
-  /^(n\d+) made no progress (?:after the faults|while (.+) (was|were) out of reach \((.+)\), although (.+) must be enough)\. It/;
-/** Problems that have nothing to do with nodes out of reach: only timeouts (0) and temporary errors (11) may. */
-const UNRELATED = /returned nothing|, failed: (?!0:|11:)/;
-/** The error of a node that answers, but refuses everything. */
-const REFUSING = /, failed: (?:\d+: )?(.+)$/;
-const FORGOTTEN = /the handler of "[^"]+" returned nothing/;
-/** Names a request by its number, which the page doesn't show, and by its type. */
-const REQUEST = /operation \d+, ("[^"]+"),/;
-const OPERATIONS = /\boperations? (\d+)(?: and (\d+))?/g;
-const DUPLICATE = /^operations (\d+) and (\d+) both got (.+)$/;
-/** The reason for which a history has no order. */
-const STUCK = /^key (.+): no order .* operation (\d+), read/;
 
-const WRONG_CAS = /^key (.+): no order .* operation \d+, cas \[(.+),(.+)\]$/;
-
-/** Returns the key, and the read that contradicts other operations, if a text names them. */
-function stuckIn(
-  text: string,
+/** Returns the title of a problem, and a short example if it has one. */
+export function titleOf(
+  problem: Problem,
   history: readonly HistoryEntry[],
-): { key: string; read: HistoryEntry } | undefined {
-  const [, key, index] = STUCK.exec(text) ?? [];
-  const read = history.find((entry) => entry.index === Number(index));
-  return key === undefined || read === undefined ? undefined : { key, read };
+): [title: string, example?: string] {
+  const {
+    check,
+    kind,
+    text,
+    type,
+    nodes: [node, ...others] = [],
+    keys = [],
+    values = [],
+  } = problem;
+  const [value] = values;
+  const entry = operationOf(problem, history);
+  const meaning = MEANINGS[check] ?? text;
+  switch (kind) {
+    case "not-linearizable":
+      if (entry?.status !== "ok") return [meaning];
+      if (entry.f === "cas") {
+        return [
+          "Wrong cas",
+          `key ${shown(keys[0])} was changed from ${
+            shown(value)
+          }, but its value was another one`,
+        ];
+      }
+      return value === null ||
+          values.slice(1).some((one) => shown(one) === shown(value))
+        ? ["Stale read", `a client got an old value of key ${shown(keys[0])}`]
+        : [
+          "Wrong read",
+          `a client got ${shown(value)} from key ${
+            shown(keys[0])
+          }, which no client had written`,
+        ];
+    case "no-progress":
+      if (entry?.code !== undefined) {
+        return [`${node} answers with errors`, `error ${entry.error}`];
+      }
+      if (entry?.unanswered === "empty-handler") {
+        return [`The handler of "${entry.request!.type}" returned nothing`];
+      }
+      return [
+        `${node} doesn’t answer ${
+          others.length === 0
+            ? "requests"
+            : `while ${listed(others)} ${
+              others.length === 1 ? "is" : "are"
+            } out of reach`
+        }`,
+      ];
+    case "unknown-receiver":
+      return [`${node} sent a message to ${shown(value)}, which doesn’t exist`];
+    case "unsupported":
+      return [
+        `${node} has no handler for "${type}"`,
+        `add node.on("${type}", () => ({}))`,
+      ];
+    case "malformed-reply":
+      return [
+        `${node}'s reply to "${type}" is malformed`,
+        keys.length > 0
+          ? `'${keys[0]}' is missing or undefined`
+          : problem.detail!,
+      ];
+    case "repeated-reply":
+      return [`${node} replied to "${type}" more than once`];
+    case "cycle":
+      return ["Transactions were mixed", "no order explains their results"];
+  }
+  if (check === "counter" && kind && values.length > 0) {
+    return [meaning, `${node} returned ${shown(value)}`];
+  }
+  if (check === "unique-ids" && kind === "duplicate") {
+    return [meaning, `${shown(value)} was handed out twice`];
+  }
+  if (check !== "set") return [meaning];
+  if (kind === "missing-values") {
+    return [
+      "Lost values",
+      `${node}, for example, lacks ${values.length} of the confirmed ones`,
+    ];
+  }
+  if (kind === "disagreement") return ["The nodes end with different values"];
+  return [kind === "duplicate" ? "A value is there twice" : meaning];
 }
 
 /**
- * Returns a sentence about a failed check.
+ * Describes a violation.
  *
- * @param finding The check's name and text.
- * @param history The clients' operations.
+ * @param causes The explainer's causes.
+ * @param warning The first warning in the log. It is shown if no cause is known.
  */
-export function saidOf(
-  { check, text }: Pick<Finding | Violation, "check" | "text">,
-  history: readonly HistoryEntry[] = [],
-): string {
-  const stuck = stuckIn(text, history);
-  if (stuck !== undefined) return readText(stuck.key, stuck.read, history);
-  const [, key, from, to] = WRONG_CAS.exec(text) ?? [];
-  if (key !== undefined) {
-    return `Wrong cas: key ${key} was changed from ${from} to ${to}, but its value was another one`;
-  }
-  const [, silent, away, verb] = SILENT.exec(text) ?? [];
-  const refusal = REFUSING.exec(text)?.[1];
-  if (silent !== undefined && refusal !== undefined) {
-    return `${silent} answers with errors: ${refusal}`;
-  }
-  if (silent !== undefined) {
-    return FORGOTTEN.exec(text)?.[0].replace("the", "The") ??
-      `${silent} doesn’t answer ${
-        away
-          ? `while ${away} ${verb === "was" ? "is" : "are"} out of reach`
-          : "requests"
-      }`;
-  }
-  const [, sender, receiver] = MISADDRESSED.exec(text) ?? [];
-  if (sender !== undefined) {
-    return `${sender} sent a message to ${receiver}, which doesn’t exist`;
-  }
-  const [, node, type] = UNHANDLED.exec(text) ?? [];
-  if (node !== undefined) {
-    return `${node} has no handler for "${type}": add node.on("${type}", () => ({}))`;
-  }
-  const special = SPECIAL.find(([pattern]) => pattern.test(text))?.[1];
-  const meaning = special ?? MEANINGS[check] ??
-    (CYCLE.test(check)
-      ? "Transactions were mixed: no order explains their results"
-      : undefined);
-  if (meaning === undefined) return plain(text, history);
-  for (const [pattern, short] of PARTS) {
-    const found = pattern.exec(text)?.[0];
-    if (found) return `${meaning}: ${found.replace(pattern, short)}`;
-  }
-  return meaning;
-}
-
-/**
- * Returns what has led to a failed check, in words, or the check's own text.
- *
- * @param finding The check's text.
- * @param history The clients' operations.
- * @param trace The lines of the trace.
- */
-export function causeOf(
-  { text }: Pick<Finding, "text">,
+export function brokenOf(
+  violation: Violation,
   history: readonly HistoryEntry[],
-  trace: readonly string[] = [],
-): string {
-  const receiver = MISADDRESSED.exec(text)?.[3];
-  if (receiver !== undefined) {
-    return /^\d+$/.test(receiver)
-      ? "The ids in node.nodeIds are n0, n1 and so on. “for…in” gives their indexes: use “for…of”."
-      : "The ids of the nodes are in node.nodeIds. The stores are lin-kv, seq-kv and lww-kv.";
+  causes: readonly Cause[] = [],
+  warning?: string,
+): Broken {
+  const { check, event, atMs, nodes = [] } = violation;
+  const words = titleOf(violation, history);
+  const said = words.join(": ");
+  const seenMs = outageOf(violation, history);
+  const sentences = causes.length === 0
+    ? [detailsOf(violation, history, seenMs)]
+    : explanationOf(violation, causes);
+  if (warning && causes.every(({ kind }) => kind === "operations")) {
+    sentences.push([`The log warns: ${warning}`]);
   }
-  if (WRONG_CAS.test(text)) {
-    return "A node must refuse such a cas: with error 22, or with error 20 if the key doesn’t exist.";
-  }
-  const [, one, other, id] = DUPLICATE.exec(text) ?? [];
-  const got = history.filter(({ index }) =>
-    index === Number(one) || index === Number(other)
-  );
-  if (got.length === 2) {
-    return got.map((entry) => {
-      const { node, completedAt } = entry;
-      const source = sourceOf(entry, id!, trace);
-      const from = source === node ? node : `${source} through ${node}`;
-      return `${clientOf(entry)} got ${id} from ${from} at ${
-        Math.round(completedAt)
-      } ms.`;
-    }).join(" ");
-  }
-  const stuck = stuckIn(text, history);
-  if (stuck === undefined) {
-    const [, node, away, verb, time] = SILENT.exec(text) ?? [];
-    const atMs = outageIn(text);
-    return atMs === undefined
-      ? plain(text.replace(SILENT, `${node}`), history)
-      : `${away} ${verb} out of reach from ${time}, and ${node} kept clients waiting, such as at ${atMs} ms. Does a handler wait for all other nodes? Reply without those that don't answer, and retry in the background`;
-  }
-  const { key, read } = stuck;
-  const write = history.findLast((entry) =>
-    entry.f === "write" && String(entry.key) === key &&
-    entry.completedAt < read.invokedAt
-  );
-  if (write === undefined) {
-    return isWritten(key, read, history)
-      ? plain(text, history)
-      : `${read.node} must answer with error 20 if the key doesn't exist.`;
-  }
-  const [written, seen] = [write.value, read.result].map((value) =>
-    JSON.stringify(value ?? null)
-  );
-  if (written === seen) return plain(text, history);
-  return `${
-    clientOf(write)
-  } wrote ${written} to key ${key} through ${write.node}. After that, ${
-    clientOf(read)
-  } read ${seen} through ${read.node}.`;
+  const details = sentences.filter(([first]) =>
+    first !== undefined && first !== said
+  )
+    .flatMap((sentence, i) => i === 0 ? sentence : [". ", ...sentence]);
+  const title = check === "counter" ? words[0] : said; // its text repeats the example
+  return { check, said, title, details, event, atMs, seenMs, nodes };
 }
 
-/** Returns the middle of the time for which a silent node couldn't reach others, in ms, if that is why it was silent. */
-export function outageIn(text: string): number | undefined {
-  const [from, until] = SILENT.exec(text)?.[4]?.match(/[\d.]+/g)?.map(Number) ??
-    [];
-  return until === undefined || UNRELATED.test(text)
-    ? undefined
-    : Math.round((from! + until) / 2);
+/** Returns the sentences about the first cause. A conflict on a register says more than its cause in a store. */
+function explanationOf(
+  { text }: Problem,
+  causes: readonly Cause[],
+): Linked[][] {
+  const cause =
+    causes.find(({ kind }) => kind === "conflict" || kind === "same-id") ??
+      causes[0]!;
+  // The text names final operations by their nodes, not by their numbers.
+  if (
+    cause.kind === "operations" && cause.operations!.every(({ final }) => final)
+  ) return [[text]];
+  const repeatsText = "value" in cause || cause.kind === "conflict" ||
+    cause.kind === "same-id";
+  return [repeatsText ? [] : [text], phrasesOf(cause), adviceOn(cause)];
 }
 
-function clientOf({ process }: HistoryEntry): string {
-  return process.split(".")[0]!;
-}
-
-/** Returns the node that a client's value comes from. The node that the client asked may have got it from another one. */
-function sourceOf(
-  { node, invokedAt, completedAt }: HistoryEntry,
-  value: string,
-  trace: readonly string[],
-): string {
-  let source = node;
-  for (const line of trace.toReversed()) {
-    const { t, e, src, dest, body }: TraceEvent = JSON.parse(line);
-    if (t < invokedAt) break;
-    if (t > completedAt || e !== "send" || dest !== source) continue;
-    if (body!.in_reply_to === undefined || !/^n\d/.test(src!)) continue;
-    const { msg_id: _, in_reply_to: __, ...others } = body!;
-    const isIt = Object.values(others).some((one) =>
-      JSON.stringify(one) === value
-    );
-    if (isIt) source = src!;
-  }
-  return source;
-}
-
-/** Returns a check's text with the times of requests instead of their numbers, and with a hint. */
-export function plain(
-  text: string,
-  history: readonly HistoryEntry[] = [],
-): string {
-  const timeOf = (index: string) => {
-    const found = history.find((entry) => entry.index === Number(index));
-    return found && `${Math.round(found.invokedAt)} ms`;
-  };
-  return text.replace(REQUEST, "$1")
-    .replace(OPERATIONS, (whole, one: string, other?: string) => {
-      const times = [one, other].flatMap((index) => index ?? [])
-        .map(timeOf);
-      return times.includes(undefined)
-        ? whole
-        : `the request${other ? "s" : ""} at ${times.join(" and ")}`;
-    })
-    .replace(
-      /key does not exist$/,
-      "$&. kv.readOr(key, 0) returns 0 for a missing key",
-    )
-    .replace(/^the request/, "The request")
-    .replace(/missing field ('[^']+')/, "$1 is missing or undefined");
-}
-
-/** Whether a client sent the value that a read returned, before a time in ms. */
-function isWritten(
-  key: string,
-  { result }: HistoryEntry,
+/** Returns the details of a violation that its facts explain. */
+function detailsOf(
+  problem: Problem,
   history: readonly HistoryEntry[],
-  beforeMs = Infinity,
-): boolean {
-  const value = JSON.stringify(result ?? null);
-  return history.some((entry) =>
-    String(entry.key) === key && entry.invokedAt < beforeMs &&
-    entry.f !== "read" &&
-    [entry.value].flat().some((one) => JSON.stringify(one) === value)
-  );
+  seenMs: number | undefined,
+): Linked[] {
+  const { kind, text, nodes: [node, ...away] = [], values, period } = problem;
+  if (seenMs !== undefined) {
+    return say`${listed(away)} ${
+      away.length === 1 ? "was" : "were"
+    } out of reach from ${period!.fromMs} to ${
+      period!.untilMs
+    } ms, and ${node!} kept clients waiting, such as at ${{
+      atMs: seenMs,
+    }}. Does a handler wait for all other nodes? Reply without those that don't answer, and retry in the background`;
+  }
+  if (kind === "unknown-receiver") {
+    return [
+      /^\d+$/.test(`${values![0]}`)
+        ? "The ids in node.nodeIds are n0, n1 and so on. “for…in” gives their indexes: use “for…of”."
+        : "The ids of the nodes are in node.nodeIds. The stores are lin-kv, seq-kv and lww-kv.",
+    ];
+  }
+  if (kind === "malformed-reply") return [];
+  const entry = operationOf(problem, history);
+  const isMissing = kind === "no-progress" &&
+    entry?.code === ErrorCode.keyDoesNotExist;
+  return entry === undefined || entry.final
+    ? [text]
+    : say`${text}. ${
+      isMissing
+        ? "kv.readOr(key, 0) returns 0 for a missing key"
+        : say`Operation ${entry.index} began at ${{ atMs: entry.invokedAt }}`
+    }`;
 }
 
-/** Describes a read that contradicts other operations. */
-function readText(
-  key: string,
-  read: HistoryEntry,
+/** Returns the middle of the time in which a silent node couldn't reach others, unless its silence has another reason. */
+function outageOf(
+  problem: Problem,
   history: readonly HistoryEntry[],
-): string {
-  const { result, invokedAt } = read;
-  if (result == null || isWritten(key, read, history, invokedAt)) {
-    return `Stale read: a client got an old value of key ${key}`;
-  }
-  return `Wrong read: a client got ${JSON.stringify(result)} from key ${key}, ${
-    isWritten(key, read, history)
-      ? "which contradicts other answers"
-      : "which no client has written"
-  }`;
+): number | undefined {
+  const { period } = problem;
+  if (period === undefined) return undefined;
+  const { unanswered, code = ErrorCode.timeout } =
+    operationOf(problem, history) ?? {};
+  const isRelated = unanswered !== "empty-handler" &&
+    (code === ErrorCode.timeout || code === ErrorCode.temporarilyUnavailable);
+  return isRelated
+    ? Math.round((period.fromMs + period.untilMs) / 2)
+    : undefined;
+}
+
+function operationOf(
+  { operations }: Problem,
+  history: readonly HistoryEntry[],
+): HistoryEntry | undefined {
+  return operations && history.findLast(({ index }) => index === operations[0]);
 }

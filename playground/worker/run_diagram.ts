@@ -30,7 +30,7 @@ export function diagramOf(
 ): string {
   const { events } = state;
   const { lines, fromMs } = recorder.last(events, most);
-  const since = firstBreak && events - firstBreak.event;
+  const since = firstBreak && events - firstBreak.broken.event;
   if (since !== undefined && 0 < since && since <= most) {
     lines.splice(lines.length - since + 1, 0, lineOf(firstBreak!));
   }
@@ -52,6 +52,6 @@ export function diagramOf(
 }
 
 /** Formats a failure as a trace line. */
-function lineOf({ atMs, finding: { check }, said: text }: FirstBreak): string {
+function lineOf({ broken: { atMs, check, said: text } }: FirstBreak): string {
   return JSON.stringify({ t: atMs, e: "violation", check, text });
 }

@@ -8,6 +8,8 @@ import {
   type SimulationOptions,
   type Snapshot,
 } from "../../lib/sim/mod.ts";
+import { NotConnectedError } from "../../lib/node/log_facts.ts";
+import { ErrorCode, isRpcError } from "../../lib/util/errors.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
 import type { Failure } from "../failure.ts";
 import type { Frame } from "../frame.ts";
@@ -16,7 +18,7 @@ import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
 import { workloadOf } from "../../lib/maelstrom/workload.ts";
 import { endOf, isReplicated } from "../runs.ts";
 import { askedByHand } from "./asked.ts";
-import { operationIn } from "./cause.ts";
+
 import { Circles } from "./circles.ts";
 import { codeErrorIn, FLOOD } from "./code_error.ts";
 import { Disks } from "./disks.ts";
@@ -231,11 +233,12 @@ export class SimulatedSession implements Session {
       const isBefore = firstBreak !== undefined && steps < firstBreak.step;
       const { messages, chart, drawing } = wanted;
       const lines = logOf(log, nowMs, own?.output.until(steps) ?? []);
+      const known = findings.filter(({ outcome }) =>
+        !isBefore || outcome !== "fail"
+      );
       const verdicts = verdictsOf(
         snapshot.violations,
-        isBefore
-          ? findings.filter(({ outcome }) => outcome !== "fail")
-          : findings,
+        known,
         simulation.history,
       );
       return {
@@ -257,7 +260,7 @@ export class SimulatedSession implements Session {
         faults: recorder.faults(),
         verdicts,
         remark: snapshot.over
-          ? remarkOn(simulation.history, snapshot.counts) ??
+          ? remarkOn(simulation.history, snapshot.counts, run.playback.trace) ??
             partitionRemark(
               recorder.faults(),
               recorder.hasPeers(),
@@ -285,8 +288,10 @@ export class SimulatedSession implements Session {
           rejection: this.#rejectionAt(nowMs),
           told: recorder.told(events),
           fields: recorder.fields(),
-          problems: verdicts.filter(({ outcome }) => outcome === "broken")
-            .map(({ text }) => text),
+          problems: [
+            ...snapshot.violations,
+            ...known.filter(({ outcome }) => outcome === "fail"),
+          ],
           circle: there.circles.within(events),
           isFlood: this.#floods(snapshot),
           workload: workloadOf(options.workload!),
@@ -377,19 +382,17 @@ export class SimulatedSession implements Session {
     });
   }
 
-  cause(event: number, isLost = false): Promise<MessageDetails | undefined> {
+  cause(event: number): Promise<MessageDetails | undefined> {
     return this.#inTurn(async () => {
       const { run, recorder, firstBreak } = this.#there;
       await run.sync();
-      const text = firstBreak?.event === event
-        ? firstBreak.finding.text
-        : run.state.violations.find((one) => one.event === event)?.text;
-      const { history } = run.playback.simulation;
-      const operation = operationIn(text ?? "", history);
-      const lost = isLost && firstBreak?.event === event
-        ? firstBreak.lost
-        : undefined;
-      const m = lost ?? (operation && recorder.replyTo(operation)) ??
+      const problem = firstBreak?.broken.event === event
+        ? firstBreak.finding
+        : run.state.violations.find((one) => one.event === event);
+      const operation = run.playback.simulation.history.find(({ index }) =>
+        index === problem?.operations?.[0]
+      );
+      const m = (operation && recorder.replyTo(operation)) ??
         recorder.messageAt(event);
       return m === undefined
         ? undefined
@@ -415,9 +418,10 @@ export class SimulatedSession implements Session {
     if (!there?.own || there.rejection) return;
     const { message, ...place } = placeIn(errorText(reason))!;
     const { log, simulation: { nowMs: atMs } } = there.run.playback;
-    const failure = explainTimeout(message, log, atMs, there.own.script) ??
+    const isTimeout = isRpcError(reason) && reason.code === ErrorCode.timeout;
+    const failure = isTimeout && explainTimeout(log, atMs, there.own.script) ||
       {
-        message: message.includes("the node is not connected")
+        message: reason instanceof NotConnectedError
           ? "In setUp, the node can't send yet. A handler can, such as that of init"
           : `${message} (no code catches this error). Is “await” missing before the call? Without it, try/catch has no effect`,
         line: requestLine(there.own.script),
@@ -482,6 +486,7 @@ export class SimulatedSession implements Session {
     const frame = frameOf(snapshot, {
       sinceMs,
       firstBreak,
+      history: there.run.playback.simulation.history,
       isReplicated: there.isReplicated,
       hasDisks: there.disks !== undefined,
       elected: recorder.elected(snapshot.events),

@@ -40,9 +40,8 @@ export function stepText(
     if (e === "fault") return `A fault begins: ${kind}${ofText(node)}.`;
     if (e === "heal") return "A fault ends.";
   }
-  const isLate = events.some(({ e, error }) =>
-    e === "complete" && error?.startsWith("no reply") === true
-  );
+  // No message has arrived, so only a timeout can have ended an operation.
+  const isLate = events.some(({ e }) => e === "complete");
   if (isLate) return "A client has got no reply in time, and gives up.";
   const timedOut = events.find(({ e, how }) => e === "end" && how === "reaped");
   if (timedOut) return `A request of ${timedOut.node} times out.`;

@@ -6,7 +6,7 @@ import {
   type Violation,
 } from "../../lib/sim/mod.ts";
 import type { Verdict } from "../frame.ts";
-import { saidOf } from "./result.ts";
+import { titleOf } from "./result.ts";
 
 /** The names of the outcomes in the page. */
 const OUTCOMES = {
@@ -23,10 +23,10 @@ export function verdictsOf(
 ): Verdict[] {
   // Keep the first violation of each check. Others may follow from it.
   const broken = new Map(
-    violations.toReversed().map(({ check, text }) => [check, text]),
+    violations.toReversed().map((one) => [one.check, one]),
   );
   const invariants = Object.entries(INVARIANTS).map(([name, text]): Verdict => {
-    const how = broken.get(name);
+    const how = broken.get(name)?.text;
     broken.delete(name);
     return {
       name,
@@ -36,21 +36,21 @@ export function verdictsOf(
       said: (how ?? text).replaceAll("`", ""),
     };
   });
-  const others = [...broken].map(([name, text]): Verdict => ({
+  const others = [...broken].map(([name, violation]): Verdict => ({
     name,
     isOwn: true,
     outcome: "broken",
-    text,
-    said: saidOf({ check: name, text }, history),
+    text: violation.text,
+    said: titleOf(violation, history).join(": "),
   }));
   const checked = findings
     .filter(({ check }) => !broken.has(check))
-    .map(({ check: name, outcome, text }): Verdict => ({
-      name,
+    .map((finding): Verdict => ({
+      name: finding.check,
       isOwn: true,
-      outcome: OUTCOMES[outcome],
-      text,
-      said: saidOf({ check: name, text }, history),
+      outcome: OUTCOMES[finding.outcome],
+      text: finding.text,
+      said: titleOf(finding, history).join(": "),
     }));
   return [...others, ...checked, ...invariants];
 }

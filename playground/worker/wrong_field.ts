@@ -1,29 +1,36 @@
 /** Finds a field that a handler reads, although its messages don't have it. */
+import type { Facts } from "../../lib/sim/mod.ts";
 import { listed } from "../../lib/util/listed.ts";
 import type { Failure } from "../failure.ts";
 import { handlersIn } from "./own_handlers.ts";
 
-/** The texts of errors and failed checks that a missing value can cause. JSON writes it as `null`, or leaves it out. */
-const SYMPTOM = /\b(?:null|undefined|NaN)\b|missing field/;
 /** Reads a field: `body.name`, `body: { name }` or `{ name } = body`. */
 const READS =
   /\bbody\.(\w+)|\bbody:\s*\{([\w\s,:]*)\}|\{([\w\s,:]*)\}\s*=\s*(?:\w+\.)?body\b(?!\.)/g;
 /** The fields that Maelstrom's protocol itself defines. */
 const COMMON = ["type", "msg_id", "in_reply_to"];
 
+/** Whether a missing value can have caused a problem: JSON writes it as `null`, or leaves it out. */
+export function lacksValue({ kind, keys = [], values = [] }: Facts): boolean {
+  return kind === "malformed-reply" && keys.length > 0 ||
+    values.flat(2).some((value) => value == null);
+}
+
+/** Whether the engine's or the user's error mentions such a value. */
+export function mentionsNothing({ message }: Failure): boolean {
+  return /\b(?:null|undefined|NaN)\b/.test(message);
+}
+
 /**
- * Returns the first such field as an error, if it may have caused a problem.
+ * Returns the first such field as an error.
  *
- * @param problems The texts of errors and failed checks.
  * @param fields The names of the fields that nodes have been sent, by the type of the message.
  * @param script The code.
  */
 export function wrongFieldIn(
-  problems: readonly string[],
   fields: ReadonlyMap<string, ReadonlySet<string>>,
   script: string,
 ): Failure | undefined {
-  if (!problems.some((text) => SYMPTOM.test(text))) return undefined;
   const all = [...fields.values()].flatMap((names) => [...names]);
   for (const { type, line, code } of handlersIn(script)) {
     const own = [...fields.get(type) ?? []];

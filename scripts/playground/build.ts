@@ -1,6 +1,8 @@
+// deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only this task downloads it
 /** Builds the playground as a single HTML file. */
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
+import { minify } from "npm:terser@5.51.4";
 import { readApi } from "./api.ts";
 import { bundle, escaped, fill } from "./parts.ts";
 import { documentation } from "./documentation.ts";
@@ -25,8 +27,8 @@ export async function build(): Promise<Playground> {
     [
       Deno.readTextFile(new URL("playground/index.html", root)),
       bundle("playground/style.css"),
-      bundle("playground/main.tsx"),
-      bundle("playground/worker/worker.ts"),
+      bundle("playground/main.tsx").then(renamed),
+      bundle("playground/worker/worker.ts").then(renamed),
       bundle("playground/painter.ts"),
       bundle("playground/editor/editor.ts"),
       readApi(),
@@ -51,4 +53,9 @@ export async function build(): Promise<Playground> {
     gzipped: gzipSync(html, { level: 9 }).length,
     editor: gzipSync(editor, { level: 9 }).length,
   };
+}
+
+/** Renames a script's variables. Terser's names compress 4 kB better than the bundler's. */
+async function renamed(script: string): Promise<string> {
+  return escaped((await minify(script, { compress: false })).code!);
 }

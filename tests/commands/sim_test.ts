@@ -482,7 +482,11 @@ Deno.test("sim: a counter that reads old values from seq-kv gets a hint about sy
     ...["--seed", "3", "--shrink-seconds", "0"],
   );
   assertEquals(code, 1);
-  assertStringIncludes(stdout, "Use read(key, { sync: true })");
+  assert(
+    /^Cause: n\d read \d+ from key "sum" of seq-kv at /m.test(stdout),
+    stdout,
+  );
+  assertStringIncludes(stdout, "read(key, { sync: true })");
 });
 
 Deno.test("sim: the last --node is used, so that it overrides the one of a project's task", async () => {

@@ -5,16 +5,19 @@ import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
 import { runOf } from "../../playground/runs.ts";
 import { Circles } from "../../playground/worker/circles.ts";
 import { explainSet } from "../../playground/worker/lost_set.ts";
-import { lostValueIn } from "../../playground/worker/lost_value.ts";
+
 import {
-  explainReaped,
   explainTimeout,
   placeHandler,
   requestLine,
   silentIn,
+  timeoutsMatter,
   unheardIn,
 } from "../../playground/worker/own_handlers.ts";
-import { wrongFieldIn } from "../../playground/worker/wrong_field.ts";
+import {
+  lacksValue,
+  wrongFieldIn,
+} from "../../playground/worker/wrong_field.ts";
 import { wrongMemberIn } from "../../playground/worker/wrong_member.ts";
 
 Deno.test("a handler that returned nothing is reported at its line, with the reply's fields", () => {
@@ -27,7 +30,9 @@ Deno.test("a handler that returned nothing is reported at its line, with the rep
     atMs,
     node: "n0",
     level,
-    text: `the handler of "${type}" returned nothing: …`,
+    text: "",
+    kind: "no-reply",
+    type,
   });
   const log = [
     entry("gossip", 10, "debug"), // of another node, which may not wait
@@ -52,12 +57,14 @@ Deno.test("a handler that returned nothing is reported at its line, with the rep
 
 Deno.test("the error of a handler or its reply has the handler's line", () => {
   const script = 'node.on("add", f);\nnode.on("read", g);';
-  const message = 'the reply to "read" failed: TypeError: Cannot reply with 3';
-  assertEquals(placeHandler({ message }, script), { message, line: 2 });
-  const failed = 'the handler of "add" failed: AggregateError: …';
-  assertEquals(placeHandler({ message: failed }, script).line, 1);
-  assertEquals(placeHandler({ message, line: 7 }, script).line, 7);
-  assertEquals(placeHandler({ message: "another" }, script).line, undefined);
+  const lineOf = (entry: Partial<LogEntry>, line?: number) =>
+    placeHandler(
+      { failure: { message: "", line }, entry: entry as LogEntry },
+      script,
+    ).line;
+  assertEquals(lineOf({ type: "read" }), 2);
+  assertEquals(lineOf({ type: "read" }, 7), 7);
+  assertEquals(lineOf({}), undefined);
 });
 
 Deno.test("an error about a Set that arrived as an empty object says so", () => {
@@ -71,72 +78,29 @@ Deno.test("an error about a Set that arrived as an empty object says so", () => 
   assertEquals(explain("TypeError: oops", { seen: {} }), false);
 });
 
-Deno.test("a lost value has a hint: its message was lost, or the handler that got it has stopped", () => {
-  const add = { f: "add", value: 7, node: "n1" } as HistoryEntry;
-  const error = "0: no reply from n2 within 2000 ms";
-  const explain = (text: string, entry: HistoryEntry, trace: string[] = []) =>
-    lostValueIn({ text }, [entry], trace)?.text.split(/:|\./)[0];
-  const gossip = (dest: string, body: object) => [
-    JSON.stringify({ t: 9, e: "send", m: 3, src: "n1", dest, body }),
-    JSON.stringify({ e: "lost", m: 3, why: "loss" }),
-  ];
-  for (
-    const text of [
-      "n1's final read contains 7, but n0's doesn't",
-      "n0's final read is missing 2 of 9 elements: 7, 8",
-      "n0's final read is missing 1 of 9 elements: 7",
-    ]
-  ) {
-    assertEquals(
-      explain(text, { ...add, error }),
-      "n1 got 7, but its handler stopped at an error",
-    );
-    assertEquals(explain(text, add), undefined);
-    assertEquals(explain(text, { ...add, value: 70, error }), undefined);
-    const starts = (...times: number[]) =>
-      times.map((t) => JSON.stringify({ t, e: "start", node: "n0" }));
-    const early = { ...add, invokedAt: 10 };
-    const forgot = "n0 restarted at 20 ms, and forgot 7";
-    assertEquals(explain(text, early, starts(0, 20)), forgot);
-    assertEquals(explain(text, early, starts(0, 5)), undefined);
-    assertEquals(explain(text, early, starts(20)), undefined);
-    const lost = "n1 sent the value 7 to n0, but that message was lost";
-    assertEquals(explain(text, add, gossip("n0", { news: 7 })), lost);
-    assertEquals(explain(text, add, gossip("n0", { all: [6, 7] })), lost);
-    for (
-      const trace of [
-        gossip("n2", { news: 7 }),
-        gossip("n0", { news: 17 }),
-        gossip("n0", { news: 8, msg_id: 7 }),
-        gossip("n0", { news: 7 }).slice(0, 1), // it has arrived
-      ]
-    ) assertEquals(explain(text, add, trace), undefined);
-  }
-});
-
-Deno.test("a handler is blamed for a timeout only if it has returned nothing", () => {
-  const entry = (node: string, level: LogEntry["level"]): LogEntry => ({
+Deno.test("a handler is blamed for a timeout only if it has returned nothing, and the timeouts matter", () => {
+  const log: LogEntry[] = [{
     atMs: 10,
-    node,
-    level,
-    text: 'the handler of "gossip" returned nothing: …',
-  });
+    node: "n0",
+    level: "debug",
+    text: "",
+    kind: "no-reply",
+    type: "gossip",
+  }];
   const script = 'node.on("gossip", () => {});';
-  const error = "no reply from n0 within 2000 ms";
-  const explain = (log: LogEntry[], nowMs = 20, code = script) =>
-    explainTimeout(error, log, nowMs, code)?.line;
-  assertEquals(explain([entry("n0", "debug")]), 1);
-  assertEquals(explain([]), undefined); // the message or its reply was lost
-  assertEquals(explain([entry("n1", "debug")]), undefined);
-  assertEquals(explain([entry("n0", "debug")], 9), undefined);
-  // Many timeouts are reported, even if the code handles their errors.
-  assertEquals(explainReaped(10, [entry("n0", "debug")], 20, script)?.line, 1);
-  assertEquals(explainReaped(9, [entry("n0", "debug")], 20, script), undefined);
-  assertEquals(explainReaped(99, [], 20, script), undefined);
+  assertEquals(explainTimeout(log, 20, script)?.line, 1);
+  assertEquals(explainTimeout([], 20, script), undefined); // the message or its reply was lost
+  assertEquals(explainTimeout(log, 9, script), undefined);
   assertEquals(
-    explain([entry("n0", "debug")], 20, `${script}\nnode.reply(a, {});`),
+    explainTimeout(log, 20, `${script}\nnode.reply(a, {});`),
     undefined,
   );
+  const failed = [{ code: 0, invokedAt: 5 } as HistoryEntry];
+  assertEquals([
+    timeoutsMatter(10, [], 20),
+    timeoutsMatter(9, [], 20),
+    timeoutsMatter(1, failed, 20),
+  ], [true, false, true]);
 });
 
 Deno.test("a message without a handler is named, unless handlers may be added for computed types", () => {
@@ -156,8 +120,12 @@ Deno.test("a wrong field is named at its line, but only if a value is missing so
     ["add", new Set(["type", "msg_id", "delta"])],
     ["read_ok", new Set(["type", "value"])],
   ]);
-  const find = (handler: string, problem = "n0 returned null") =>
-    wrongFieldIn([problem], fields, `\nnode.on(${handler});\nf(body.other);`);
+  const find = (handler: string) =>
+    wrongFieldIn(fields, `\nnode.on(${handler});\nf(body.other);`);
+  assertEquals(
+    [[null], [[3, null]], [3]].map((values) => lacksValue({ values })),
+    [true, true, false],
+  );
   const message = 'body.value is undefined: "add" only has body.delta';
   for (
     const [handler, line] of [
@@ -167,7 +135,6 @@ Deno.test("a wrong field is named at its line, but only if a value is missing so
     ] as const
   ) {
     assertEquals(find(handler), { message, line });
-    assertEquals(find(handler, "n0 returned 3"), undefined);
   }
   for (
     const handler of [

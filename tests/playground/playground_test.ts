@@ -1,6 +1,6 @@
 /** The playground's worker, layout and lessons without a browser. `tests/playground/` uses one. */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { callbacks, type Node } from "../../lib/mod.ts";
+import { assert, assertEquals } from "@std/assert";
+import { callbacks } from "../../lib/mod.ts";
 import {
   callbacksWorkload,
   decodeLink,
@@ -45,15 +45,12 @@ import {
   partitionOf,
 } from "../../playground/views/links.ts";
 import { newValue, requestsOf } from "../../playground/views/requests.ts";
-import { operationIn } from "../../playground/worker/cause.ts";
-import { counterHint } from "../../playground/worker/counter_hint.ts";
 import { extended } from "../../playground/worker/extended.ts";
 import { frameOf } from "../../playground/worker/frame_of.ts";
 import { OwnConsole } from "../../playground/worker/own_console.ts";
 import { Recorder } from "../../playground/worker/recorder.ts";
 import { missingKeyIn } from "../../playground/worker/missing_key.ts";
 import { remarkOn } from "../../playground/worker/remark.ts";
-import { causeOf, saidOf } from "../../playground/worker/result.ts";
 import { SimulatedSession } from "../../playground/worker/session.ts";
 import { ShownRun } from "../../playground/worker/shown_run.ts";
 import { stepText } from "../../playground/worker/step_text.ts";
@@ -855,169 +852,6 @@ Deno.test("seek reaches a time between two ticks of the simulation's clock", asy
   assertEquals(nowMs, 470.409);
 });
 
-Deno.test("saidOf describes failed checks in plain words", () => {
-  const entry = (
-    index: number,
-    f: string,
-    value: unknown,
-    result: unknown,
-  ) => ({
-    ...{ index, f, key: 0, value, result, node: "n0", process: "c1.0" },
-    ...{ invokedAt: index, completedAt: index, status: "ok", final: false },
-  } as HistoryEntry);
-  const history = [
-    entry(0, "write", 1, null),
-    entry(1, "write", 2, null),
-    entry(2, "read", undefined, 1),
-  ];
-  assertEquals(
-    saidOf({
-      check: "set-up",
-      text:
-        'n1 replied to "topology" with error 10: message type "topology" is not supported',
-    }, []),
-    'n1 has no handler for "topology": add node.on("topology", () => ({}))',
-  );
-  const text =
-    "key 0: no order explains its 3 operations; none got past operation 2, read 1";
-  assertEquals(
-    saidOf({ check: "linearizable", text }, history),
-    "Stale read: a client got an old value of key 0",
-  );
-  assertEquals(
-    saidOf({
-      check: "linearizable",
-      text:
-        "key 0: no order explains its 1 operations; none got past operation 0, read 7",
-    }, [entry(0, "read", undefined, 7)]),
-    "Wrong read: a client got 7 from key 0, which no client has written",
-  );
-  for (
-    const [check, text, said] of [
-      [
-        "counter",
-        "n0's final read returned 61, but the sum of all additions is 170",
-        "Wrong count: n0 returned 61",
-      ],
-      [
-        "set",
-        "n0's final read is missing 99 of 127 elements: 0, 1, …",
-        "Lost values: n0, for example, lacks 99 of the 127 confirmed ones",
-      ],
-      [
-        "unique-ids",
-        "operations 0 and 1 both got 0",
-        "Duplicate id: 0 was handed out twice",
-      ],
-      [
-        "recovery",
-        'n0 made no progress after the faults. It was sent 6 requests; the last one, read (operation 9), got no reply: the handler of "read" returned nothing',
-        'The handler of "read" returned nothing',
-      ],
-      [
-        "G1c",
-        "operation 1, whose 54 of key 3 was overwritten by operation 2",
-        "Transactions were mixed: no order explains their results",
-      ],
-      [
-        "linearizable",
-        "key 1: no order explains its 1 operations; none got past operation 4, cas [3,1]",
-        "Wrong cas: key 1 was changed from 3 to 1, but its value was another one",
-      ],
-      [
-        "recovery",
-        "n2 made no progress after the faults. It was sent 6 requests; the last one has no reply yet",
-        "n2 doesn’t answer requests",
-      ],
-      [
-        "progress",
-        "n2 made no progress while n0 was out of reach (40000 to 48000 ms), although 2 of 3 nodes must be enough. It was sent 6 requests; the last one has no reply yet",
-        "n2 doesn’t answer while n0 is out of reach",
-      ],
-      [
-        "progress",
-        "n2 made no progress while n0 and n1 were out of reach (40000 to 48000 ms), although 3 of 5 nodes must be enough. It was sent 6 requests; the last one, add (operation 5), failed: 20: key does not exist",
-        "n2 answers with errors: key does not exist",
-      ],
-      [
-        "recovery",
-        "n0 made no progress after the faults. It was sent 6 requests; the last one, add (operation 5), failed: 20: key does not exist",
-        "n0 answers with errors: key does not exist",
-      ],
-      ["of-my-own", "something else", "something else"],
-    ] as const
-  ) assertEquals(saidOf({ check, text }), said);
-});
-
-Deno.test("saidOf and causeOf name the nodes out of reach when the others must go on", async () => {
-  const setUp = (node: Node) => {
-    for (const type of ["read", "write", "cas"]) {
-      const reply = type === "read" ? { value: 1 } : {};
-      node.on(
-        type,
-        ({ body }) => node.nodeId === "n0" ? reply : node.rpc("n0", body),
-      );
-    }
-  };
-  for (const fault of ["partition", "crash", "pause"] as const) {
-    const run = {
-      ...OPENING,
-      options: { ...OPENING.options, faults: [fault] },
-    };
-    const { violations } = await new Simulation({ ...optionsOf(run), setUp })
-      .run();
-    const found = violations.find(({ check }) => check === "progress")!;
-    assertEquals(
-      saidOf(found),
-      "n2 doesn’t answer while n0 and n1 are out of reach",
-    );
-    assertStringIncludes(
-      causeOf(found, []),
-      "n0 and n1 were out of reach from 40000 to 48000 ms, and n2 kept clients waiting, such as at 44000 ms.",
-    );
-  }
-});
-
-Deno.test("causeOf names nodes and times instead of the numbers of requests", () => {
-  const history = [[5, "n2", 2444], [10, "n0", 2523.6]].map((
-    [index, node, completedAt],
-  ) => ({
-    index,
-    node,
-    invokedAt: Number(completedAt) - 100,
-    completedAt,
-    process: "c1.0",
-  } as HistoryEntry));
-  for (
-    const [text, cause] of [
-      [
-        "operations 5 and 10 both got 3",
-        "c1 got 3 from n2 at 2444 ms. c1 got 3 from n0 at 2524 ms.",
-      ],
-      [
-        `n0's reply to operation 0, "echo", is malformed: missing field 'echo'`,
-        `n0's reply to "echo" is malformed: 'echo' is missing or undefined`,
-      ],
-      [
-        `messages 1 and 3 of key "3" both got offset 0, in operations 5 and 10`,
-        `messages 1 and 3 of key "3" both got offset 0, in the requests at 2344 ms and 2424 ms`,
-      ],
-      [
-        "n0 made no progress after the faults. It was sent 6 requests; the last one, add (operation 5), failed: 20: key does not exist",
-        "n0 was sent 6 requests; the last one, add (the request at 2344 ms), failed: 20: key does not exist. kv.readOr(key, 0) returns 0 for a missing key",
-      ],
-      [
-        "n2 made no progress while n0 and n1 were out of reach (40000 to 48000 ms), although 3 of 5 nodes must be enough. It was sent 6 requests; the last one, add (operation 5), failed: 20: key does not exist",
-        "n2 was sent 6 requests; the last one, add (the request at 2344 ms), failed: 20: key does not exist. kv.readOr(key, 0) returns 0 for a missing key",
-      ],
-      [
-        "n1 returned 3, but n0 had returned 4 in operation 5",
-        "n1 returned 3, but n0 had returned 4 in the request at 2344 ms",
-      ],
-    ] as const
-  ) assertEquals(causeOf({ text }, history), cause);
-});
-
 Deno.test("help: lists all requests and replies of all workloads", async () => {
   const workloads = WORKLOADS.filter((name) => baseOf(name) === name);
   assertEquals(Object.keys(EXCHANGES).sort(), workloads.toSorted());
@@ -1038,29 +872,6 @@ Deno.test("help: lists all requests and replies of all workloads", async () => {
     }).map(([type, fields]) => [type, Object.keys(fields).sort()]);
     assertEquals(seen, Object.fromEntries(told), workload);
   }
-});
-
-Deno.test("the text of a failed check leads to its operation", () => {
-  const history = [0, 1, 12, 13].map((index) => ({
-    index,
-    f: "read",
-    node: "n1",
-    final: index === 13,
-    completedAt: index === 0 ? 20 : index,
-  } as HistoryEntry));
-  for (
-    const [text, index] of [
-      ["operation 12, a read of n1, returned 5", 12],
-      ["operations 0 and 1 both got 0", 0], // its reply was the later one
-      ["operations 1 and 12 both got 0", 12],
-      [
-        "key 0: no order explains its 3 operations; none got past operation 1, read 1",
-        1,
-      ],
-      ["n1's final read returned 61, but the sum is 170", 13],
-      ["something else", undefined],
-    ] as const
-  ) assertEquals(operationIn(text, history)?.index, index, text);
 });
 
 Deno.test("links: one line per pair of nodes, and none between groups that are apart", () => {
@@ -1271,89 +1082,6 @@ Deno.test("lessons: two leaders are not the answer if n0 has also crashed", () =
   assert(!splitBrain.isDone(seen("partition", "crash")));
 });
 
-Deno.test("a wrong sum has a hint: an overwritten number, an old one, or a repeated message", () => {
-  let m = 0;
-  let t = 0;
-  /** A message that arrives. */
-  const sent = (src: string, dest: string, body: object) => [
-    JSON.stringify({ t, e: "send", m: ++m, src, dest, body }),
-    JSON.stringify({ t: ++t, e: "recv", m }),
-  ];
-  const read = (node: string, value: number, store = "lin-kv") => {
-    const msg_id = 1000 + m;
-    return [
-      ...sent(node, store, { type: "read", key: "sum", msg_id }),
-      ...sent(store, node, { type: "read_ok", value, in_reply_to: msg_id }),
-    ];
-  };
-  /** A write that is sent now, and arrives later. */
-  const write = (node: string, value: number) => {
-    const body = { type: "write", key: "sum", value };
-    const [begin, end] = sent(node, "lin-kv", body);
-    return [[begin!], [end!]] as const;
-  };
-  const hint = (...lines: (readonly string[])[]) =>
-    counterHint(lines.flat()) ?? "";
-  const start = write("n0", 5).flat();
-  const [own, other] = ["n0", "n1"].map((second) => {
-    const first = read("n0", 5);
-    const [leaves, arrives] = write("n0", 7);
-    const again = read(second, 5);
-    return hint(start, first, leaves, again, arrives, write(second, 8).flat());
-  });
-  assert(own!.includes("n0 overwrote its own sum 7: another of its requests"));
-  assert(other!.includes("n1 read 5, then n0 stored 7. At "));
-  // One after the other, and a node that knows its own sum: nothing is lost.
-  const right = [
-    ...[start, read("n0", 5), write("n0", 7).flat()],
-    ...[read("n1", 7), write("n1", 10).flat()],
-  ];
-  assertEquals(hint(...right), "");
-  const [first, second] = [read("n0", 5), write("n0", 7).flat()];
-  assertEquals(hint(start, first, second, write("n0", 9).flat()), "");
-  assertEquals(hint(write("n0", 0).flat(), write("n1", 0).flat()), "");
-  // Only a read that got an old value, or none although there was one, has this hint.
-  const store = (type: string, value: number, reply: object) => [
-    ...sent("n0", "seq-kv", { type, key: "sum", value, msg_id: 5000 + m }),
-    ...sent("seq-kv", "n0", { in_reply_to: 5000 + m - 1, ...reply }),
-  ];
-  const wrote = store("write", 7, { type: "write_ok" });
-  const fresh = store("read", 0, { type: "read_ok", value: 7 });
-  const old = store("read", 0, { type: "read_ok", value: 5 });
-  const none = store("read", 0, { type: "error", code: 20 });
-  assertEquals(hint(none, wrote, fresh), "");
-  assert(hint(wrote, old).includes("lesson 9"));
-  assert(hint(wrote, none).includes("lesson 9"));
-  const arrives = (m: number) => [`{"t":1,"e":"recv","m":${m}}`];
-  assertEquals(hint(arrives(1), arrives(2)), "");
-  assert(hint(arrives(1), arrives(2), arrives(1)).includes("lesson 6"));
-  const told = {
-    e: "send",
-    m: 9,
-    src: "n0",
-    dest: "n1",
-    body: { type: "tell" },
-  };
-  assert(
-    hint([told, { e: "lost", m: 9 }].map((one) => JSON.stringify(one)))
-      .includes("lost 1 message between nodes"),
-  );
-  const finals = (...values: number[]) =>
-    hint([
-      told,
-      { e: "lost", m: 9 },
-      ...values.map((value, i) => ({
-        t: 7,
-        e: "send",
-        src: `n${i}`,
-        dest: "c1",
-        body: { type: "read_ok", value },
-      })),
-    ].map((one) => JSON.stringify(one)));
-  assert(finals(5, 5).startsWith("All nodes have the same wrong sum"));
-  assert(finals(5, 6).startsWith("The network lost"));
-});
-
 Deno.test("a client that gives up is marked until its next request, and the step says so", async () => {
   const session = new SimulatedSession(() => {});
   await session.load(OPENING, { atMs: 700 }, undefined);
@@ -1485,13 +1213,24 @@ Deno.test("a run that passes has a remark on values that a crash has lost, and o
   const add = (value: number) => entry("add", value);
   const read = (result: unknown) => entry("read", undefined, result);
   const few = { messages: 30 };
-  assertEquals(remarkOn([add(1), add(2), read([2, 1])], few), undefined);
-  assertEquals(remarkOn([add(1), add(2), read(3)], few), undefined);
+  assertEquals(remarkOn([add(1), add(2), read([2, 1])], few, []), undefined);
+  assertEquals(remarkOn([add(1), add(2), read(3)], few, []), undefined);
   // An unconfirmed subtraction may be the reason.
-  assertEquals(remarkOn([add(3), add(-2), read(0)], few), undefined);
-  assert(remarkOn([add(1), add(2), read([2])], few)!.includes("1 of 2 values"));
-  assert(remarkOn([add(1), add(2), read(1)], few)!.includes("is 1, not 3"));
-  const many = remarkOn([add(1), read([1])], { messages: 1000 });
+  assertEquals(remarkOn([add(3), add(-2), read(0)], few, []), undefined);
+  assert(
+    remarkOn([add(1), add(2), read([2])], few, [])!.includes("1 of 2 values"),
+  );
+  assert(remarkOn([add(1), add(2), read(1)], few, [])!.includes("is 1, not 3"));
+  const trace = Array.from(
+    { length: 500 },
+    (_, m) =>
+      JSON.stringify({ t: 1, e: "send", m, src: "n0", dest: "n1", body: {} }),
+  );
+  const many = remarkOn(
+    [{ ...add(1), invokedAt: 0 }],
+    { messages: 500 },
+    trace,
+  );
   assert(many!.includes("500 messages per request"));
 });
 
@@ -1569,59 +1308,6 @@ Deno.test("a node that asks for a missing key again and again is reported", () =
     found!.message.includes("kv.cas never does: call kv.createIfNotExists"),
   );
   assertEquals(found!.line, 2);
-});
-
-Deno.test("a wrong sum has a hint: nothing or NaN was stored, or a read didn't wait", () => {
-  const hint = (...events: object[]) =>
-    counterHint(events.map((event) => JSON.stringify({ t: 5, ...event }))) ??
-      "";
-  const store = (body: object) =>
-    hint({ e: "send", m: 1, src: "n0", dest: "lin-kv", body });
-  assert(store({ type: "write", value: null }).includes("which NaN becomes"));
-  assert(store({ type: "cas", from: 1 }).includes("kv.update return"));
-  assertEquals(store({ type: "cas", from: null, to: 1 }), "");
-  assertEquals(store({ type: "write", value: 0 }), "");
-
-  const answer = (t: number, asks = true) =>
-    hint(
-      {
-        ...{ e: "send", m: 1, src: "c1", dest: "n0" },
-        body: { type: "read", msg_id: 7 },
-      },
-      { e: "recv", m: 1 },
-      ...asks
-        ? [{
-          ...{ e: "send", m: 2, src: "n0", dest: "seq-kv" },
-          body: { type: "read", key: "a", msg_id: 1 },
-        }]
-        : [],
-      {
-        ...{ t, e: "send", m: 3, src: "n0", dest: "c1" },
-        body: { type: "read_ok", value: 0, in_reply_to: 7 },
-      },
-    );
-  assert(answer(5).includes("before seq-kv had answered n0"));
-  assertEquals(answer(6), ""); // it has waited
-
-  const sends = (src: string, dest: string, body: object) => ({
-    ...{ e: "send", m: 1, src, dest },
-    body: { key: "sum", ...body },
-  });
-  const write = (value: number, node = "n0") => [
-    sends(node, "seq-kv", { type: "write", value, msg_id: value }),
-    sends("seq-kv", node, { type: "write_ok", in_reply_to: value }),
-  ];
-  const start = { e: "start", node: "n0" };
-  const read = sends("n0", "seq-kv", { type: "read" });
-  const overwrote = "n0 overwrote the sum 16 in seq-kv with 3";
-  for (const writer of ["n0", "n1"]) {
-    const events = [start, ...write(16, writer), start];
-    assert(hint(...events, ...write(3)).includes(overwrote));
-    assertEquals(hint(...events, read, ...write(3)), "");
-    assertEquals(hint(...events, ...write(17)), "");
-  }
-  assertEquals(hint(start, ...write(16), ...write(3)), ""); // it has subtracted
-  assertEquals(answer(5, false), "");
 });
 
 Deno.test("lesson 8: the numbers of the news have no gaps", async () => {

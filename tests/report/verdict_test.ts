@@ -6,11 +6,16 @@ import {
   findHints,
   outcomeOf,
 } from "../../lib/runner/conclusion.ts";
-import type { SentMessage } from "../../lib/runner/network.ts";
+import {
+  type Fault,
+  type SentMessage,
+  TestNetwork,
+  type TestNetworkOptions,
+} from "../../lib/runner/network.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
 import { verdictLines } from "../../lib/report/verdict.ts";
 import { createWorkload } from "../../lib/maelstrom/workloads.ts";
-import type { HistoryEntry } from "../../lib/checkers/history.ts";
+import { historyOf, type Step } from "../checkers/history.ts";
 
 /** The result of a poll of two logs with one message each. */
 const POLLED = { 1: [[0, 5]], 2: [[0, 6]] };
@@ -18,7 +23,7 @@ const POLLED = { 1: [[0, 5]], 2: [[0, 6]] };
 /** Returns the verdict on sequential successful operations of 1 ms each. */
 function verdictOn(
   workloadName: string,
-  operations: readonly (Pick<HistoryEntry, "f"> & Partial<HistoryEntry>)[],
+  operations: readonly Step[],
   fields: Partial<TestResult> = {},
   nodes = "n0,n1",
 ): string[] {
@@ -28,18 +33,9 @@ function verdictOn(
   if (command === "help") throw new Error("not a test");
   const options = { ...command.options, seed: 1 };
   const workload = createWorkload(workloadName, options);
-  const history = operations.map((operation, index): HistoryEntry => ({
-    index,
-    process: "c1.0",
-    node: "n0",
-    request: workload.request(operation),
-    invokedAt: 2 * index,
-    completedAt: 2 * index + 1,
-    status: "ok",
-    final: false,
-    incarnation: 1,
-    ...operation,
-  }));
+  const history = historyOf(
+    operations.map((one) => ({ request: workload.request(one), ...one })),
+  );
   const findings = checkHistory(workload, history);
   return verdictLines(
     {
@@ -50,7 +46,7 @@ function verdictOn(
       faults: [],
       causedFaults: [],
       warnings: {},
-      unfinished: {},
+      pipeEvents: [],
       history,
       messages: [],
       messageCount: 0,
@@ -112,22 +108,6 @@ Deno.test("with idle traffic, the verdict estimates the number of messages in Ma
   assertStringIncludes(headline(0), " 4.0 messages each, 1.0 s.");
 });
 
-Deno.test("a counter that was read from seq-kv gets a hint", () => {
-  const ask = (type: string, sentUs: number) => {
-    const body = { type, key: "sum", msg_id: sentUs };
-    const line = JSON.stringify({ src: "n0", dest: "seq-kv", body });
-    return { sentUs, src: "n0", dest: "seq-kv", line };
-  };
-  const hints = (messages: TestResult["messages"]) =>
-    verdictOn("g-counter", [
-      { f: "add", value: 1 },
-      { f: "read", result: 1, final: true }, // from 2 to 3 ms
-    ], { messages }).filter((line) => line.startsWith("Hint: ")).length;
-  assertEquals(hints([ask("read", 2500)]), 1);
-  assertEquals(hints([ask("write", 2400), ask("read", 2500)]), 0);
-  assertEquals(hints([ask("read", 500)]), 0);
-});
-
 Deno.test("the verdict counts only nodes that answered their last read", () => {
   const lines = verdictOn("g-counter", [
     { f: "add", value: 3 },
@@ -136,57 +116,6 @@ Deno.test("the verdict counts only nodes that answered their last read", () => {
   ]);
   assertStringIncludes(lines[0]!, "1 of 2 nodes returned the sum of all 1 add");
   assertEquals(lines[1], "Hint: n1 did not answer its last read: 22: no");
-});
-
-/** A message between nodes, or with a service. */
-function sent(src: string, dest: string, body: object): SentMessage {
-  const line = JSON.stringify({ src, dest, body });
-  return { sentUs: 0, arrivedUs: 0, src, dest, line };
-}
-
-Deno.test("an invalid counter whose nodes overwrite each other's additions gets a hint", () => {
-  const hints = (type: string) =>
-    verdictOn("g-counter", [
-      { f: "add", value: 3 },
-      { f: "read", final: true, result: 1 },
-    ], {
-      messages: ["n0", "n1"].map((node) =>
-        sent(node, "seq-kv", { type, key: "sum", value: 1 })
-      ),
-    }).filter((line) => line.includes("without cas"));
-  assertEquals(hints("write"), [
-    `Hint: n0 and n1 write the key "sum" without cas, so one can overwrite the other's change: use cas, or a key for each node`,
-  ]);
-  assertEquals(hints("cas"), []);
-});
-
-/** The hints on a retry storm after one broadcast to ten nodes. */
-function stormHints(
-  messageOf: (i: number) => unknown,
-  status: HistoryEntry["status"] = "ok",
-): string[] {
-  return verdictOn("broadcast", [
-    { f: "add", value: 0 },
-    { f: "read", result: [0] },
-    { f: "read", final: true, status, result: [0] },
-  ], {
-    messagesBetweenNodes: 600,
-    messages: Array.from(
-      { length: 300 },
-      (_, i) =>
-        sent("n0", "n1", { type: "tell", message: messageOf(i), msg_id: i }),
-    ),
-  }, Array.from({ length: 10 }, (_, i) => `n${i}`).join())
-    .filter((line) => line.includes("storm: 300 messages per request"));
-}
-
-Deno.test("many messages are a retry storm if they are the same ones", () => {
-  assertEquals(stormHints(() => 0).length, 1);
-  assertEquals(stormHints((i) => i), []);
-});
-
-Deno.test("many messages are a retry storm if no last read was answered", () => {
-  assertEquals(stormHints((i) => i, "info").length, 1);
 });
 
 Deno.test("the hint on unanswered last reads names all nodes", () => {
@@ -207,106 +136,408 @@ Deno.test("the hint on unanswered last reads names all nodes", () => {
   );
 });
 
-/** A message that a node sent to a service, or got from it. */
-function kv(node: string, sentUs: number, body: object, isReply = false) {
-  const [src, dest] = isReply ? ["seq-kv", node] : [node, "seq-kv"];
-  return { ...sent(src, dest, body), sentUs, arrivedUs: sentUs };
+/** A message at a time in ms. It arrives at once, unless it is lost. */
+function sent(
+  ms: number,
+  src: string,
+  dest: string,
+  body: object,
+  lost?: "partition",
+): SentMessage {
+  const message = {
+    sentUs: ms * 1000,
+    src,
+    dest,
+    line: JSON.stringify({ src, dest, body }),
+  };
+  return lost ? { ...message, lost } : { ...message, arrivedUs: ms * 1000 };
 }
 
-/** The hints on a counter whose sum is too small, with two additions. */
-function hintsOnSum(fields: Partial<TestResult>): string[] {
-  return verdictOn("g-counter", [
-    { f: "add", value: 3 },
-    { f: "add", value: 4 },
-    { f: "read", final: true, result: 1 },
-  ], { hints: [], ...fields }).filter((line) => line.startsWith("Hint: "));
+/** A request to seq-kv, and its reply. */
+function kv(
+  ms: number,
+  node: string,
+  request: object,
+  reply: object,
+): SentMessage[] {
+  return [
+    sent(ms, node, "seq-kv", { key: "sum", ...request, msg_id: ms * 10 }),
+    sent(ms + 0.01, "seq-kv", node, { ...reply, in_reply_to: ms * 10 }),
+  ];
 }
 
-Deno.test("a node that acknowledges additions after a failed cas gets a hint", () => {
-  const cas = (id: number) => kv("n0", id, { type: "cas", msg_id: id });
-  const failure = { type: "error", code: 22, in_reply_to: 2 };
-  const messages = [cas(1), cas(2), kv("n0", 3, failure, true)];
-  assertEquals(hintsOnSum({ messages }), [
-    "Hint: n0 acknowledged additions although their cas had failed with error 22: read the value again, and repeat the cas",
+function fault(
+  kind: "kill" | "partition",
+  fromMs: number,
+  untilMs: number,
+  ...nodes: string[]
+) {
+  return {
+    kind,
+    nodes,
+    fromUs: fromMs * 1000,
+    untilUs: untilMs * 1000,
+    drops: {},
+  };
+}
+
+/** Returns the lines that state a cause, a fact or a hint. */
+function reasons(lines: readonly string[]): string[] {
+  return lines.filter((line) => /^(Cause|Seen|Hint): /.test(line));
+}
+
+/** Returns the verdict on a broadcast of 8 to n0 at 1 s, which n1 lacks at 20 s. */
+function missing(
+  messages: SentMessage[],
+  fields: Partial<TestResult> = {},
+  result: unknown[] = [],
+): string[] {
+  return verdictOn("broadcast", [
+    { f: "add", value: 8, invokedAt: 1000, completedAt: 1001 },
+    {
+      f: "read",
+      final: true,
+      node: "n1",
+      result,
+      invokedAt: 20_000,
+      completedAt: 20_001,
+    },
+  ], {
+    messages: [
+      sent(1000, "c1", "n0", { type: "broadcast", message: 8, msg_id: 1 }),
+      ...messages,
+    ],
+    ...fields,
+  });
+}
+
+const tell = (message: number) => ({ type: "tell", message });
+
+Deno.test("a missing value has its cause, a timeline, a fix and the number of messages", () => {
+  const lines = missing([
+    sent(1000, "n0", "n2", tell(8)),
+    sent(1000, "n0", "n1", tell(8), "partition"),
+    sent(1010, "n2", "n1", tell(8), "partition"),
+    sent(1020, "n0", "n1", { ...tell(9), msg_id: 8 }), // another value
+    sent(1030, "n3", "n1", { type: "hello", round: 8 }), // n3 can't know the value
+  ], {
+    causedFaults: [fault("partition", 500, 3000)],
+    messagesBetweenNodes: 5,
+  });
+  assertEquals(lines, [
+    "Invalid: n1 is missing 1 of 1 acknowledged message, for example 8.",
+    "Cause: n0 sent the value 8 to n1, but that message was lost in a partition, like 1 other with it. No node tried again.",
+    `   1.00 s  operation 0: c1 sent broadcast {"message":8} to n0, result at 1.00 s: ok`,
+    "   1.00 s  n0 and n2 sent it to n1; both were lost (partition from 0.50 s to 3.00 s)",
+    "  Fix: repeat a message until its receiver acknowledges it.",
+    "1 request, 5.0 messages each, 1.0 s.",
   ]);
-  assertEquals(hintsOnSum({ messages: [...messages, cas(3)] }), []);
 });
 
-Deno.test("a node that replaces its value by a smaller one after a kill gets a hint", () => {
-  const write = (value: number) =>
-    kv("n0", value * 1e6, { type: "write", key: "n0", value: value % 5 });
-  const kill = { kind: "kill", nodes: ["n0"], fromUs: 5e6, untilUs: 6e6 };
-  const causedFaults = [{ ...kill, drops: {} }] as TestResult["causedFaults"];
-  assertEquals(hintsOnSum({ causedFaults, messages: [write(4), write(6)] }), [
-    `Hint: n0 was killed at 5.0 s, and then replaced its value of the key "n0" by a smaller one: read the key after a restart`,
+Deno.test("a missing value that was killed, is still spreading, or has become a string", () => {
+  const cause = (...args: Parameters<typeof missing>) =>
+    reasons(missing(...args)).join();
+  const killed = { causedFaults: [fault("kill", 2400, 3000, "n1")] };
+  const end = sent(20_000, "c1", "n1", { type: "read", msg_id: 2 });
+  assertStringIncludes(
+    cause([sent(2000, "n0", "n1", tell(8)), end], killed),
+    "crashed at 2.40 s and forgot it",
+  );
+  assertStringIncludes(
+    cause([sent(3500, "n0", "n1", tell(8))], killed),
+    "at 3.50 s, but its later reply lacks it",
+  );
+  assertStringIncludes(
+    cause([sent(19_000, "n0", "n2", tell(8))]),
+    "still spreading",
+  );
+  assertStringIncludes(
+    cause([sent(2000, "n0", "n2", tell(8))]),
+    "no message with it was sent to n1",
+  );
+  assertStringIncludes(cause([], {}, ["8"]), "as a string");
+});
+
+Deno.test("a long timeline is shortened in the middle", () => {
+  const hops = Array.from(
+    { length: 12 },
+    (_, i) => sent(1001 + i, `n${i && i + 1}`, `n${i + 2}`, tell(8)),
+  );
+  assertEquals(missing(hops).slice(7, 10).map((line) => line.slice(11)), [
+    "n5 sent it to n6",
+    "…",
+    "n12 sent it to n13",
   ]);
+});
+
+/** Returns 110 messages from n0 to n1. */
+function many(valueOf: (i: number) => number): SentMessage[] {
+  return Array.from(
+    { length: 110 },
+    (_, i) => sent(1001 + i, "n0", "n1", { ...tell(valueOf(i)), msg_id: i }),
+  );
+}
+
+Deno.test("in a storm, the storm is the cause, and not the handler that lacks a value", () => {
+  assertEquals(reasons(missing(many(() => 8))), [
+    `Cause: The nodes sent 110 messages per request. n0 sent the same "tell" to n1 at least 110 times.`,
+  ]);
+});
+
+Deno.test("among many nodes, many messages are a storm only if they repeat, or no last read was answered", () => {
+  const isStorm = (
+    valueOf: (i: number) => number,
+    status: "ok" | "info" = "ok",
+  ) =>
+    verdictOn("broadcast", [
+      { f: "read", result: [] },
+      ...["n0", "n1", "n2", "n3"].map((node) => ({
+        f: "read",
+        node,
+        final: true,
+        status,
+        result: [],
+        invokedAt: 9000,
+      })),
+    ], { messages: many(valueOf) }).join().includes("110 messages per request");
   assertEquals(
-    hintsOnSum({ causedFaults, messages: [write(1), write(9)] }),
-    [],
+    [isStorm(() => 8), isStorm((i) => i), isStorm((i) => i, "info")],
+    [true, false, true],
   );
 });
 
-Deno.test("a node that doesn't read replies while a handler waits gets a hint", () => {
-  const messages = (waitUs: number) =>
-    [0, 2e6, 4e6].flatMap((us, id) => [
-      kv("n0", us, { type: "read", msg_id: id }),
-      kv("n0", us + 1000, { type: "read_ok", in_reply_to: id }, true),
-      kv("n0", us + 1000 + waitUs, { type: "read", msg_id: id + 9 }),
-    ]);
-  assertEquals(hintsOnSum({ messages: messages(1e6) }), [
-    "Hint: n0 did nothing for at least 1.0 s after each reply that it got: a handler that waits for a reply must not keep the node from reading stdin",
+Deno.test("a valid counter that only read another node's value from seq-kv gets a hint", () => {
+  const hints = (writer: string, ...more: SentMessage[]) =>
+    reasons(verdictOn("g-counter", [
+      { f: "add", value: 1 },
+      { f: "read", result: 1, final: true }, // from 2 to 3 ms
+    ], {
+      messages: [
+        ...kv(0.5, writer, { type: "write", value: 1 }, { type: "write_ok" }),
+        ...more,
+        ...kv(2.5, "n0", { type: "read" }, { type: "read_ok", value: 1 }),
+      ],
+    })).length;
+  const sync = kv(2.4, "n0", { type: "write", key: "sync", value: 9 }, {
+    type: "write_ok",
+  });
+  assertEquals([hints("n1"), hints("n0"), hints("n1", ...sync)], [1, 0, 0]);
+});
+
+/** Returns the reasons for a counter that returns 1 instead of 7. */
+function wrongSum(
+  messages: SentMessage[],
+  fields: Partial<TestResult> = {},
+): string[] {
+  return reasons(verdictOn("g-counter", [
+    { f: "add", value: 7, completedAt: 6000 },
+    { f: "read", final: true, result: 1, invokedAt: 9000, completedAt: 9001 },
+  ], { messages, ...fields }));
+}
+
+Deno.test("a write is an overwrite if its node was killed and has not read the key, but not if nobody reads the key", () => {
+  const write = (ms: number, value: number, node = "n0") =>
+    kv(ms, node, { type: "write", value }, { type: "write_ok" });
+  const read = (ms: number, value: number) =>
+    kv(ms, "n0", { type: "read" }, { type: "read_ok", value });
+  const killed = { causedFaults: [fault("kill", 2000, 3000, "n0")] };
+  const forgets = [...write(1000, 6), ...write(4000, 1), ...read(9000, 1)];
+  assertEquals(wrongSum(forgets, killed), [
+    `Cause: n0 stored 6 in key "sum" of seq-kv. At 4.00 s, n0 overwrote that with 1 without reading it after its crash.`,
   ]);
-  assertEquals(hintsOnSum({ messages: messages(1000) }), []);
+  assertEquals(wrongSum(forgets), []);
+  assertEquals(
+    wrongSum([...write(1000, 6), ...read(3500, 6), ...write(4000, 1)], killed),
+    [],
+  );
+  assertEquals(wrongSum([...write(1000, 6, "n1"), ...write(4000, 1)]), []);
+});
+
+Deno.test("a node that doesn't read replies while a handler waits is named", () => {
+  const messages = (waitMs: number) =>
+    [1, 2, 3, 4].flatMap((i) =>
+      kv(i * waitMs, "n0", { type: "read" }, { type: "read_ok" })
+    );
+  assertEquals(wrongSum(messages(1000)), [
+    "Cause: n0 did nothing for at least 1.00 s after each reply that it got.",
+  ]);
+  assertEquals(wrongSum(messages(1)), []);
 });
 
 Deno.test("different requests with the same msg_id get a hint, but not a retry", () => {
   const hints = (...values: number[]) =>
-    verdictOn("echo", [{ f: "echo", value: 1, result: 1 }], {
+    reasons(verdictOn("echo", [{ f: "echo", value: 1, result: 1 }], {
       messages: values.map((value) =>
-        sent("n0", "n1", { type: "tell", msg_id: 7, value })
+        sent(0, "n0", "n1", { ...tell(value), msg_id: 7 })
       ),
-    }).slice(1);
-  assertEquals(hints(1, 2), [
-    "Hint: n0 gave different requests to n1 the same 'msg_id', 7: it can't know which one a reply belongs to",
-  ]);
+    }));
+  assertStringIncludes(
+    hints(1, 2).join(),
+    "Hint: n0 gave different requests to n1 the same 'msg_id', 7",
+  );
   assertEquals(hints(1, 1), []);
 });
 
 Deno.test("a kill between two operations is shown", () => {
-  const kill = { kind: "kill", nodes: ["n0"], fromUs: 1500, untilUs: 1600 };
   const lines = verdictOn("unique-ids", [
     { f: "generate", result: 1 },
     { f: "generate", result: 1 },
   ], {
-    causedFaults: [{ ...kill, drops: {} }] as TestResult["causedFaults"],
+    causedFaults: [fault("kill", 1.5, 1.6, "n0")],
+    messages: [sent(2, "c1", "n0", { type: "generate" })],
   });
-  assertEquals(lines.map((line) => line.slice(10, 22)).slice(1), [
-    "operation 0:",
-    "n0 was kille",
-    "operation 1:",
+  assertEquals(lines.slice(2, 5).map((line) => line.slice(11, 22)), [
+    "operation 0",
+    "n0 crashed",
+    "operation 1",
   ]);
 });
 
-Deno.test("malformed replies come before the lost messages that they cause", () => {
-  const text = "n0's reply is malformed";
-  const fault = { kind: "malformed-reply", node: "n0", text };
-  const lines = verdictOn("kafka", [
-    { f: "send", key: "1", value: 5, result: 0 },
-    { f: "poll", value: { 1: 0 }, result: {}, final: true },
-  ], { faults: [{ ...fault, line: "{}" }] });
-  assertEquals(lines, [
+Deno.test("a history that is not linearizable shows the operations that conflict", () => {
+  const said = (...steps: Step[]) =>
+    verdictOn("lin-kv", steps.map((step) => ({ key: 0, ...step })));
+  const write = (value: number): Step => ({ f: "write", value });
+  const lines = said(write(3), write(4), write(1), {
+    f: "read",
+    node: "n1",
+    result: 4,
+  }, write(2));
+  assertEquals(
+    lines[1],
+    "Seen: n1 read 4 for key 0 at 0.01 s, but the write of 1 at n0 had completed before.",
+  );
+  assertEquals(lines.slice(2, -1).map((line) => line.slice(11, 22)), [
+    "operation 1",
+    "operation 2",
+    "operation 3",
+  ]);
+  assertStringIncludes(
+    said({ f: "read", result: 9 })[1]!,
+    "but no client had stored it",
+  );
+  assertStringIncludes(
+    said(write(1), { f: "cas", value: [2, 3] })[1]!,
+    "accepted the cas from 2 to 3",
+  );
+});
+
+/** Returns the verdict on an echo without a reply, after which the node sent some messages. */
+function unanswered(
+  messages: SentMessage[],
+  fields: Partial<TestResult> = {},
+): string[] {
+  const step: Step = {
+    f: "echo",
+    value: 1,
+    status: "info",
+    error: "no reply",
+    unanswered: "timeout",
+  };
+  const request = sent(0, "c1", "n0", { type: "echo", msg_id: 7 });
+  return verdictOn("echo", [step], {
+    messages: [request, ...messages],
+    ...fields,
+  });
+}
+
+Deno.test("a missing reply is explained by what the node sent instead", () => {
+  const reply = { type: "echo_ok", in_reply_to: 7 };
+  const error = { type: "error", code: 20, text: "no key" };
+  const cases: [SentMessage[], string][] = [
+    [[], `Seen: n0 got "echo" at 0.00 s, and sent nothing afterwards.`],
+    [[sent(1, "n0", "c1", { type: "echo_ok" })], "has no 'in_reply_to'"],
+    [
+      [sent(1, "n0", "c1", { ...reply, in_reply_to: "7" })],
+      `has the 'in_reply_to' "7"`,
+    ],
+    [[sent(1, "n0", "n0", reply)], "the 'src' n0 and the 'dest' n0"],
+    [[sent(1, "n0", "c0", reply)], "the 'src' n0 and the 'dest' c0"],
+    [[sent(1, "c1", "n0", reply)], "the 'src' c1 and the 'dest' n0"],
+    [[sent(6000, "n0", "c1", reply)], "only after 6.00 s"],
+    [
+      [sent(1, "n0", "n1", { type: "ask", msg_id: 1 })],
+      `sent "ask" to n1, and got no reply`,
+    ],
+    [
+      [sent(1, "n0", "n1", { type: "ask", msg_id: 1 }, "partition")],
+      "lost in a partition",
+    ],
+    [
+      kv(1, "n0", { type: "read" }, error),
+      "got error 20 (no key), and never answered",
+    ],
+  ];
+  for (const [messages, text] of cases) {
+    assertStringIncludes(reasons(unanswered(messages)).join(), text);
+  }
+  assertEquals(
+    reasons(unanswered([sent(900, "n0", "n1", { type: "gossip", msg_id: 1 })])),
+    [],
+  );
+  const pipeEvents = [{ t: 9, e: "unfinished", node: "n0", text: "{}" }];
+  assertEquals(reasons(unanswered([], { pipeEvents })), [
+    "Cause: n0 printed no line break after {}.",
+  ]);
+});
+
+Deno.test("flushing is blamed only if the reply came when the input was closed", () => {
+  const failure = 'n0 has not replied to "init"';
+  const said = (...replyMs: number[]) =>
+    verdictOn("echo", [], {
+      outcome: "failed",
+      failure,
+      findings: [{
+        check: "set-up",
+        outcome: "fail",
+        text: failure,
+        kind: "no-set-up",
+        nodes: ["n0"],
+      }],
+      messages: [
+        sent(0, "c0", "n0", { type: "init", msg_id: 1 }),
+        ...replyMs.map((ms) =>
+          sent(ms, "n0", "c0", { type: "init_ok", in_reply_to: 1 })
+        ),
+      ],
+      pipeEvents: [{ t: 13_500, e: "eof", node: "n0" }],
+    }).join("\n");
+  const blames = (
+    text: string,
+  ) => [/flush/.test(text), /starts too slowly/.test(text)];
+  assertEquals([said(13_510), said(11_000), said(16_000), said()].map(blames), [
+    [true, false],
+    [false, true],
+    [false, true],
+    [false, false],
+  ]);
+});
+
+Deno.test("rejected output comes before the missing reply that it causes, and is its only reason", () => {
+  const text = "n0 printed text";
+  const faults = [{
+    kind: "invalid-output",
+    nodes: ["n0"],
+    text,
+    line: "hello",
+  }] as const;
+  assertEquals(unanswered([], { faults }).slice(0, -1), [
     `Invalid: ${text}.`,
-    "  The first of 1 such message:",
-    "  {}",
+    "  hello",
+    `  none of 1 "echo" succeeded: no reply`,
   ]);
 });
 
-Deno.test("a wrong sum is explained if the nodes share nothing, or use lww-kv", () => {
-  assertEquals(hintsOnSum({ messages: [] }), [
-    "Hint: the nodes sent no messages, so each counts for itself: keep the sum in seq-kv",
-  ]);
-  const write = sent("n0", "lww-kv", { type: "write", key: "sum", value: 1 });
-  assertEquals(hintsOnSum({ messages: [write] }), [
-    "Hint: lww-kv may lose a write if another one happens at the same time: use seq-kv",
-  ]);
+Deno.test("a line that is not JSON is told from an indented message", () => {
+  const said = (line: string) => {
+    let text = "";
+    const options = { onFault: (fault: Fault) => text = fault.text };
+    new TestNetwork(["n0"], options as unknown as TestNetworkOptions).fromNode(
+      "n0",
+      line,
+    );
+    return text;
+  };
+  assertStringIncludes(said("got an echo"), "print logs to stderr");
+  assertStringIncludes(said("{"), "on one line");
+  assertStringIncludes(said('{"src":"n0"} ok'), "exactly one message");
 });

@@ -91,6 +91,8 @@ export interface SeedResult extends
   faults: readonly FaultKind[];
   /** The violations. Those that the workload's checker found come first. */
   violations: ReportedViolation[];
+  /** The explanation of the first violation, as lines. */
+  causes: string[];
   /** The undecided checks, with the reasons. */
   undecided: string[];
   /** The latencies behind `metrics` by type of request, in ms. */
@@ -315,6 +317,7 @@ export async function runPlanned(
 export function seedResult(
   { workload, faults, options }: Planned,
   result: SimulationResult,
+  causes: string[],
 ): SeedResult {
   const { outcome, seed, hash, events, counts, sometimes, metrics } = result;
   const { history, findings } = result;
@@ -326,6 +329,7 @@ export function seedResult(
     ...{ outcome, seed, hash, events, counts, sometimes, metrics },
     workload,
     faults,
+    causes,
     violations: byImportance(result).map((violation) => ({
       ...violation,
       byWorkload: findings.some(({ check }) => check === violation.check),

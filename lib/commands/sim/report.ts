@@ -46,8 +46,6 @@ const TITLES: Readonly<Partial<Record<typeof COLUMNS[number], string>>> = {
 };
 /** The interval of progress lines if stderr is not a terminal, in ms. */
 const SHRINK_LINE_MS = 5000;
-/** The end of the text of errors that the simulation throws as faults. */
-const PLANNED = "as planned";
 type Row = Record<typeof COLUMNS[number], number>;
 
 /** The measurements of a workload. */
@@ -231,22 +229,15 @@ function violationText(
   return `${check}: ${text}\n  ${where}${atMs} ms, event ${event}`;
 }
 
-/** Describes why a seed did not pass: the violations, then the undecided checks. */
+/** Describes why a seed did not pass: the violations, their causes, and the undecided checks. */
 export function problemsText(
-  { violations, undecided, metrics }: SeedResult,
+  { violations, undecided, causes }: SeedResult,
 ): string {
-  const usesServices = metrics.messagesPerOperation?.withServices ?? 0;
-  const mayBeOld = usesServices > 0 &&
-    violations.some(({ check }) => check === "counter" || check === "set");
   return [
     ...violations.map((violation) =>
       violationText(violation, violation.byWorkload)
     ),
-    ...mayBeOld
-      ? [
-        "If the nodes read from seq-kv: it may return old values. Use read(key, { sync: true })",
-      ]
-      : [],
+    ...causes,
     ...undecided.map((text) => `undecided: ${text}`),
   ].join("\n");
 }
@@ -296,6 +287,7 @@ const REPLY_CHARS = 60;
 export function shrunkText(
   { options, result, runs, cutShort }: Shrunk,
   choices: Choices,
+  causes: readonly string[],
 ): string {
   const { onlyFaults, onlyOperations } = options;
   const left = result.faults.filter((_, i) => onlyFaults?.includes(i) ?? true);
@@ -332,6 +324,7 @@ export function shrunkText(
       );
       return `  ${violationText(violation, byWorkload).replace("\n", "\n  ")}`;
     }),
+    ...causes.map((line) => `  ${line}`),
     `Run it: ${
       command({ ...choices, nodes: options.nodes, onlyFaults, onlyOperations })
     }`,
@@ -369,9 +362,6 @@ function shortened(text: string): string {
   return text.length <= REPLY_CHARS ? text : `${text.slice(0, REPLY_CHARS)}…`;
 }
 
-/** Log lines about likely mistakes that are no errors: a handler without `return`, and ids read too early. */
-const MISTAKE = / returned nothing: .* gets no reply | was read before init, /;
-
 /** The log of the nodes. It prints lines at once, and collects errors for the report of a failed run. */
 export class NodesLog {
   readonly #level: LogLevel | undefined;
@@ -385,7 +375,7 @@ export class NodesLog {
     this.#level = level;
   }
 
-  add({ atMs, node, level, text }: LogEntry): void {
+  add({ atMs, node, level, text, kind, type }: LogEntry): void {
     const rank = LOG_LEVELS.indexOf(level);
     if (this.#level && rank <= LOG_LEVELS.indexOf(this.#level)) {
       console.error(`${atMs} ms ${node} ${level}: ${text}`);
@@ -396,9 +386,9 @@ export class NodesLog {
       const places = framesOf(text).map((frame) => `\n${frame}`).join("");
       this.#errors.set(thrown, this.#errors.get(thrown) + places);
     }
-    const isError = level === "error" && !text.endsWith(PLANNED);
-    if (!isError && !MISTAKE.test(text)) return;
-    const what = isError ? text : text.split(":", 1)[0]!; // without the request
+    const isError = level === "error" && kind !== "planned-failure";
+    if (!isError && kind !== "no-reply" && kind !== "early-read") return;
+    const what = isError ? text : `${kind} ${type}`;
     if (this.#errors.has(what)) return;
     this.#errors.set(what, `${node} at ${atMs} ms: ${text}`);
     if (isError) this.#thrown = text;

@@ -1,5 +1,13 @@
 /** The worker of `gyre sim`: loads nodes and runs simulations, one after the other. */
-import { shrink, Simulation } from "../../sim/mod.ts";
+import { causeLines } from "../../report/cause_lines.ts";
+import { milliseconds } from "../../report/cause_words.ts";
+import {
+  explain,
+  shrink,
+  Simulation,
+  type SimulationResult,
+} from "../../sim/mod.ts";
+import { byImportance } from "../../sim/shrink.ts";
 import { nextTurn } from "../../testing/macrotask.ts";
 import { beating, followed } from "./followed_node.ts";
 import { errorText, forbidProcess } from "./load.ts";
@@ -7,6 +15,9 @@ import type { Answer, Ask, Ran } from "./pool.ts";
 import { NodesLog, shrunkText, sizeText } from "./report.ts";
 import { linkOf, plan, type Planned, runPlanned, seedResult } from "./plan.ts";
 import { joinParent } from "./threads.ts";
+
+/** The maximum number of trace lines that are kept to explain a failure. */
+const MAX_EXPLAINED = 500_000;
 
 const say = joinParent<Ask, Answer>(async (ask) => {
   try {
@@ -53,20 +64,37 @@ async function run(ask: Ask & { task: "run" }): Promise<Ran> {
   const trace: string[] = [];
   const result = await runPlanned(planned, ask.choices, {
     onLog: (entry) => log.add(entry),
-    ...ask.keepsTrace ? { onTrace: (line) => trace.push(line) } : {},
+    onTrace(line) {
+      if (ask.keepsTrace || trace.length < MAX_EXPLAINED) trace.push(line);
+    },
   });
   const { nodes = 3, operations = 100 } = planned.options;
   const { faults, findings } = result;
   const errors = result.outcome === "pass" ? [] : log.errors();
   return {
-    result: seedResult(planned, result),
+    result: seedResult(planned, result, causesOf(result, trace)),
     nodes,
     operations,
     faults,
     findings,
     errors,
-    trace,
+    trace: ask.keepsTrace ? trace : [],
   };
+}
+
+/** Explains the first violation of a run, or else its undecided checks. */
+function causesOf(
+  result: SimulationResult,
+  trace: readonly string[],
+): string[] {
+  const { outcome, history, events } = result;
+  if (outcome === "pass") return [];
+  const findings = outcome === "fail" ? byImportance(result) : result.findings;
+  const isTruncated = trace.length < events;
+  return causeLines(
+    explain({ findings, history, trace, isTruncated }),
+    milliseconds,
+  );
 }
 
 /** Finds a smaller failing run, and describes it. */
@@ -77,18 +105,18 @@ async function shrunk(ask: Ask & { task: "shrink" }): Promise<string> {
     onRun: ({ runs, options, result }) =>
       say({ runs, left: sizeText(options, result) }),
   });
-  const lines = [shrunkText(small, ask.choices)];
+  const log = new NodesLog(undefined);
+  const trace: string[] = [];
+  const result = await new Simulation({
+    ...small.options,
+    onLog: (entry) => log.add(entry),
+    onTrace: (line) => trace.length < MAX_EXPLAINED && trace.push(line),
+  }).run();
+  const lines = [shrunkText(small, ask.choices, causesOf(result, trace))];
   if (ask.choices.node === undefined) {
     lines.push(`Its link: #${await linkOf(workload, small.options)}`);
   }
-  if (ask.showsErrors) {
-    const log = new NodesLog(undefined);
-    await new Simulation({
-      ...small.options,
-      onLog: (entry) => log.add(entry),
-    }).run();
-    for (const error of log.errors()) lines.push(`  ${error}`);
-  }
+  if (ask.showsErrors) lines.push(...log.errors().map((error) => `  ${error}`));
   return lines.join("\n");
 }
 

@@ -1,4 +1,5 @@
 /** A simulated process that runs a node. */
+import type { LogFacts } from "../../node/log_facts.ts";
 import { decode } from "../../rpc/message.ts";
 import {
   type AnyNode,
@@ -34,7 +35,9 @@ export interface ProcessWorld extends ObserverWorld, Timeline {
   /** Sends a message. */
   send(envelope: Envelope): void;
   /** Called with each log line of a node; `undefined` if log lines are not needed. */
-  logged: ((node: string, level: LogLevel, text: string) => void) | undefined;
+  logged:
+    | ((node: string, level: LogLevel, text: string, facts?: LogFacts) => void)
+    | undefined;
 }
 
 /** Options of a {@linkcode NodeProcess}. */
@@ -396,7 +399,8 @@ export class NodeProcess implements ObservedProcess {
     if (logged === undefined) return {};
     return {
       log: (level, text) => {
-        logged(this.id, level, text);
+        logged(this.id, level, text, this.#observer.logFacts);
+        this.#observer.logFacts = undefined;
         return log?.(level, text);
       },
     };

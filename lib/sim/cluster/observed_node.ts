@@ -13,6 +13,7 @@ import type {
   SendBody,
 } from "../../node/node.ts";
 import type { RpcCallback } from "../../rpc/pending_rpcs.ts";
+import type { LogFacts } from "../../node/log_facts.ts";
 import type { BodyIds } from "../../node/protocol.ts";
 import { watching } from "../../util/abort_listeners.ts";
 
@@ -20,6 +21,8 @@ import { watching } from "../../util/abort_listeners.ts";
 export interface NodeObserver {
   /** The number of times that the node's process has started. */
   readonly incarnation: number;
+  /** The facts of the node's next log line. The node sets them. */
+  logFacts: LogFacts | undefined;
   /** Returns the number of the last message that the node has sent. */
   lastId(): number;
   /**
@@ -131,6 +134,8 @@ export function observed(
 ): new (options: NodeOptions, observer: NodeObserver) => Node {
   return class ObservedNode extends Base {
     readonly #observer: NodeObserver;
+    /** Whether a callback has just thrown because of a fault. */
+    #hasThrown = false;
 
     constructor(options: NodeOptions, observer: NodeObserver) {
       super(options);
@@ -218,6 +223,13 @@ export function observed(
       return this.nextReapAt;
     }
 
+    protected override beforeLog(facts: LogFacts): void {
+      this.#observer.logFacts = this.#hasThrown
+        ? { kind: "planned-failure" }
+        : facts;
+      this.#hasThrown = false;
+    }
+
     override close(graceMs?: number): Promise<void> {
       this.#observer.closing();
       this.#observer.goesOn();
@@ -291,6 +303,7 @@ export function observed(
           const throws = ended(error, reply);
           const result = callback(error, reply);
           observer.returned(result, () => `the callback of an RPC to ${dest}`);
+          this.#hasThrown = throws;
           if (throws) throw new PlannedError("a callback throws, as planned");
           return result;
         };

@@ -93,6 +93,7 @@ const LOOK_MS = 48;
 
 /** Observes a node's messages, RPCs, timers and async work. */
 export class ProcessObserver implements NodeObserver {
+  logFacts: NodeObserver["logFacts"];
   readonly #world: ObserverWorld;
   readonly #process: ObservedProcess;
   readonly #options: ObserverOptions;

@@ -439,8 +439,8 @@ export class Engine {
         }
       },
       logged: onLog &&
-        ((node, level, text) =>
-          onLog({ atMs: timeline.nowMs, node, level, text })),
+        ((node, level, text, facts) =>
+          onLog({ atMs: timeline.nowMs, node, level, text, ...facts })),
       violated: (invariant, text, node) =>
         this.#violated(invariant, text, node),
     };

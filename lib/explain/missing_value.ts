@@ -1,0 +1,116 @@
+/** Follows a value that a node's set lacks, from the client that added it. */
+import type { HistoryEntry } from "../checkers/history.ts";
+import { canonical } from "../util/canonical.ts";
+import type { ValueCause } from "./cause.ts";
+import type { Subject } from "./subject.ts";
+import { isClient, type TracedMessage, type Traffic } from "./traffic.ts";
+
+/** A value is still spreading if it reached a new node this shortly before the read, in ms. */
+const SPREADING_MS = 5000;
+/** Fields of a message that carry no values. */
+const ENVELOPE: readonly string[] = ["type", "msg_id", "in_reply_to"];
+
+/** Returns the addition of the first value that a set lacks. */
+export function missingAddition(
+  { problem, history }: Subject,
+): HistoryEntry | undefined {
+  const { check, kind = "", values = [] } = problem;
+  if (
+    check !== "set" ||
+    !["missing-values", "disagreement", "stale-read"].includes(kind)
+  ) return undefined;
+  const text = canonical(values[0]);
+  return history.find(({ f, status, value }) =>
+    f === "add" && status !== "fail" && canonical(value) === text
+  );
+}
+
+/** Returns the fate of that value. */
+export function missingValue(subject: Subject): ValueCause | undefined {
+  const { operations: [read], traffic, isTruncated } = subject;
+  const add = missingAddition(subject);
+  if (add === undefined || read === undefined) return undefined;
+  const { node, result, invokedAt: readMs } = read;
+  const { value } = add;
+  const common = { node, value, operations: [add], atMs: readMs };
+  if (typeof value === "number" && (result as unknown[]).includes(`${value}`)) {
+    const reply = traffic.at(traffic.requestOf(read)?.reply);
+    return {
+      ...common,
+      kind: "value-as-string",
+      messages: reply ? [reply] : [],
+    };
+  }
+  if (isTruncated) return undefined;
+  const all = carriersOf(add, traffic).filter(({ sentMs }) =>
+    sentMs <= read.completedAt
+  );
+  const toNode = all.filter(({ dest }) => dest === node);
+  const arrived = toNode.findLast(({ arrivedMs }) => arrivedMs <= readMs);
+  if (arrived) {
+    const crash = traffic.crashOf(node, arrived.arrivedMs, readMs);
+    const kind = crash ? "value-forgotten" : "value-ignored";
+    return {
+      ...common,
+      kind,
+      crash,
+      messages: [arrived],
+      atMs: crash?.fromMs ?? arrived.arrivedMs,
+    };
+  }
+  if (toNode.length > 0 && toNode.every(({ lost }) => lost !== undefined)) {
+    return {
+      ...common,
+      kind: "value-lost",
+      messages: toNode,
+      atMs: toNode[0]!.sentMs,
+    };
+  }
+  const firsts = new Map(
+    all.toReversed().filter(({ arrivals }) => arrivals > 0).map((
+      { dest, sentMs },
+    ) => [dest, sentMs]),
+  );
+  const lastMs = Math.max(...firsts.values());
+  const isSpreading = toNode.length > 0 ||
+    lastMs > readMs - SPREADING_MS && lastMs > add.invokedAt + SPREADING_MS;
+  return {
+    ...common,
+    kind: isSpreading ? "value-spreading" : "value-not-sent",
+    messages: all.slice(1),
+    crash: traffic.crashOf(add.node, 0, readMs),
+  };
+}
+
+/**
+ * Returns the request of an addition, and the messages that pass its value on.
+ * Only senders that have received the value count: the same number may mean
+ * something else in other messages.
+ */
+function carriersOf(add: HistoryEntry, traffic: Traffic): TracedMessage[] {
+  const request = traffic.requestOf(add);
+  if (request === undefined) return [];
+  const text = canonical(add.value);
+  const knownSince = new Map([[request.dest, request.arrivedMs]]);
+  const carriers = [request];
+  for (const message of traffic.messages) {
+    const { src, dest, body, sentMs, arrivedMs } = message;
+    const knows = (knownSince.get(src) ?? Infinity) <= sentMs;
+    if (!knows || isClient(dest) || !contains(body, text)) continue;
+    knownSince.set(dest, Math.min(arrivedMs, knownSince.get(dest) ?? Infinity));
+    carriers.push(message);
+  }
+  return carriers;
+}
+
+/** Whether a body contains a value, given as canonical JSON. It may be a key. */
+export function contains(part: unknown, text: string): boolean {
+  if (typeof part !== "object" || part === null) {
+    return canonical(part) === text;
+  }
+  if (/^[[{]/.test(text) && canonical(part) === text) return true;
+  if (Array.isArray(part)) return part.some((item) => contains(item, text));
+  return Object.entries(part).some(([key, inner]) =>
+    !ENVELOPE.includes(key) && (key === text || contains(inner, text))
+  );
+}

@@ -1,0 +1,215 @@
+/** Explains the mistakes of programs that handle pipes and ids themselves. Gyre's node can't make them. */
+import { isSetUpClient } from "../maelstrom/clients.ts";
+import { canonical } from "../util/canonical.ts";
+import type { Cause, Evidence } from "./cause.ts";
+import { causesOf, type ExplainedRun, subjectOf } from "./explain.ts";
+import { unansweredRequest } from "./missing_reply.ts";
+import { Stores } from "./stores.ts";
+import type { Subject } from "./subject.ts";
+import {
+  isInternal,
+  isRequest,
+  type TracedMessage,
+  type Traffic,
+} from "./traffic.ts";
+
+/**
+ * A mistake of a program. In the first five, the messages are a request and its reply.
+ * - `wrong-id`: the reply's `in_reply_to` is not the request's `msg_id`.
+ * - `wrong-address`: the reply's `src` or `dest` is wrong.
+ * - `buffered`: the reply came only when the program's input was closed.
+ * - `slow`: the reply came after the time limit.
+ * - `no-line-break`: instead of a reply, the program printed `text` without a line break.
+ * - `blocked`: a client waited, but the node never reacted to a reply in less than `ms`.
+ * - `reused-id`: two different requests have the same `msg_id`.
+ * - `rounded-id`: a duplicate id is too large for a float.
+ * - `unsynced-read`: a correct final read relied on another node's key in seq-kv.
+ */
+export interface ProgramCause extends Evidence {
+  kind:
+    | "wrong-id"
+    | "wrong-address"
+    | "buffered"
+    | "slow"
+    | "no-line-break"
+    | "blocked"
+    | "reused-id"
+    | "rounded-id"
+    | "unsynced-read";
+  text?: string;
+  ms?: number;
+}
+
+/** The longest time from the end of a program's input to the output that it causes, in ms. */
+const FLUSH_MS = 400;
+/** A node is blocked if it waits this long after each of several replies, in ms. */
+const BLOCKED_MS = 400;
+const BLOCKED_REPLIES = 3;
+
+/** Returns the causes that `explain` finds, and the mistakes of programs. */
+export function explainPrograms(run: ExplainedRun): (Cause | ProgramCause)[] {
+  const subject = subjectOf(run);
+  const { problem, operations, traffic } = subject;
+  const request = unansweredRequest(subject);
+  const missing = request &&
+    (wrongReply(request, traffic) ?? lateReply(request, subject));
+  if (missing) return [missing];
+  const [first] = operations;
+  const isRounded = problem.kind === "duplicate" &&
+    typeof first?.result === "bigint";
+  const found: (Cause | ProgramCause | false | undefined)[] = [
+    problem.kind === undefined ? unsyncedRead(subject) : blocked(subject),
+    isRounded &&
+    {
+      kind: "rounded-id",
+      node: first.node,
+      atMs: first.invokedAt,
+      messages: [],
+    },
+    ...causesOf(subject),
+    reusedId(traffic),
+  ];
+  return found.filter((cause) => !!cause);
+}
+
+/** Finds a reply that its client could not recognize. */
+function wrongReply(
+  request: TracedMessage,
+  traffic: Traffic,
+): ProgramCause | undefined {
+  if (request.reply !== undefined) return undefined;
+  const { src: client, dest: node, body: { type, msg_id }, sentMs: atMs } =
+    request;
+  const common = { node, atMs };
+  const isShared = isSetUpClient(client); // it asks all nodes at once
+  for (
+    const reply of traffic.messages.slice(traffic.messages.indexOf(request) + 1)
+  ) {
+    const { src, dest, body } = reply;
+    if (src === client && !isShared && isRequest(reply)) break; // its next request
+    const messages = [request, reply];
+    if (src === node && dest === client) {
+      return { ...common, kind: "wrong-id", messages };
+    }
+    const isReply = body.in_reply_to === msg_id && body.type === `${type}_ok`;
+    const isMisaddressed = src === node
+      ? dest === node || isSetUpClient(dest)
+      : src === client && dest === node;
+    if (isReply && isMisaddressed) {
+      return { ...common, kind: "wrong-address", messages };
+    }
+  }
+  const { text } =
+    traffic.pipeEvents.find((event) =>
+      event.e === "unfinished" && event.node === node
+    ) ?? {};
+  return text === undefined
+    ? undefined
+    : { ...common, kind: "no-line-break", messages: [request], text };
+}
+
+/** Finds a correct reply that came after its client had timed out. */
+function lateReply(
+  request: TracedMessage,
+  { traffic }: Subject,
+): ProgramCause | undefined {
+  const reply = traffic.at(request.reply);
+  if (!reply?.arrivals || reply.body.type !== `${request.body.type}_ok`) {
+    return undefined;
+  }
+  const { src: node, sentMs } = reply;
+  const isPaused = traffic.faults.some((fault) =>
+    fault.node === node && fault.fromMs < sentMs &&
+    fault.untilMs > request.sentMs
+  );
+  if (isPaused) return undefined;
+  const isFlushed = traffic.pipeEvents.some((event) =>
+    event.e === "eof" && event.node === node && event.t <= sentMs &&
+    sentMs < event.t + FLUSH_MS
+  );
+  const ms = sentMs - request.sentMs;
+  return {
+    kind: isFlushed ? "buffered" : "slow",
+    node,
+    atMs: request.sentMs,
+    messages: [request, reply],
+    ms,
+  };
+}
+
+/** Finds a node that always stays silent for long after a reply, although a client waits. */
+function blocked({ traffic, history }: Subject): ProgramCause | undefined {
+  const pauses = new Map<string, { ms: number; messages: TracedMessage[] }[]>();
+  /** By node: the first reply since its last message. */
+  const unread = new Map<string, TracedMessage>();
+  for (const message of traffic.messages) {
+    const { src, dest, sentMs } = message;
+    const reply = unread.get(src);
+    if (reply && reply.arrivedMs <= sentMs) {
+      unread.delete(src);
+      const pause = {
+        ms: sentMs - reply.arrivedMs,
+        messages: [reply, message],
+      };
+      if (!pauses.get(src)?.push(pause)) pauses.set(src, [pause]);
+    }
+    const isReply = message.request !== undefined && message.arrivals > 0;
+    if (isReply && isInternal(message) && !unread.has(dest)) {
+      unread.set(dest, message);
+    }
+  }
+  for (const [node, all] of pauses) {
+    if (all.length < BLOCKED_REPLIES || all.some(({ ms }) => ms < BLOCKED_MS)) {
+      continue;
+    }
+    const { ms, messages } = all.reduce((a, b) => b.ms < a.ms ? b : a);
+    const atMs = all[0]!.messages[0]!.arrivedMs;
+    const isWaiting = history.some((entry) =>
+      entry.node === node && entry.invokedAt <= atMs &&
+      entry.completedAt >= atMs + BLOCKED_MS
+    );
+    if (isWaiting) return { kind: "blocked", node, atMs, messages, ms };
+  }
+  return undefined;
+}
+
+/** Finds different requests with the same `msg_id`. A retry may keep its id, and a restarted node may count from the start. */
+function reusedId(traffic: Traffic): ProgramCause | undefined {
+  const earlier = new Map<string, TracedMessage>();
+  for (const message of traffic.messages) {
+    if (!isInternal(message) || !isRequest(message)) continue;
+    const { src: node, dest, body, sentMs: atMs } = message;
+    const key = `${node} ${dest} ${body.msg_id}`;
+    const before = earlier.get(key);
+    earlier.set(key, message);
+    if (
+      !before || canonical(before.body) === canonical(body) ||
+      traffic.crashOf(node, before.sentMs, atMs)
+    ) continue;
+    return { kind: "reused-id", node, atMs, messages: [before, message] };
+  }
+  return undefined;
+}
+
+/** Finds a final read for which a node only read from seq-kv, and got another node's value. */
+function unsyncedRead(subject: Subject): ProgramCause | undefined {
+  const stores = new Stores(subject);
+  for (const entry of subject.history) {
+    if (entry.f !== "read" || !entry.final || entry.status !== "ok") continue;
+    const accesses = stores.during(entry).filter(({ reply }) =>
+      reply.src === "seq-kv"
+    );
+    if (accesses.some(({ request }) => request.body.type !== "read")) continue;
+    const found = accesses.find(({ latest }) =>
+      latest && latest.request.src !== entry.node
+    );
+    if (!found) continue;
+    return {
+      kind: "unsynced-read",
+      node: entry.node,
+      atMs: entry.invokedAt,
+      messages: [found.request, found.reply],
+    };
+  }
+  return undefined;
+}

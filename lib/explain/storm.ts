@@ -1,0 +1,85 @@
+/** Finds messages that nodes repeat without need. */
+import { canonical } from "../util/canonical.ts";
+import type { PlainCause } from "./cause.ts";
+import type { Subject } from "./subject.ts";
+import {
+  isClient,
+  isInternal,
+  type TracedMessage,
+  type Traffic,
+} from "./traffic.ts";
+
+/** The least number of messages per request in a storm. */
+export const STORM_PER_REQUEST = 100;
+/** So many are a storm if a request causes this many for each pair of nodes, */
+const STORM_PER_PAIR = 10;
+/** or if the average message is sent this many times. */
+const STORM_REPEATS = 5;
+/** The number of messages that are searched for repeats. */
+const SEARCHED = 20_000;
+/** The number of times that a node passes on the same message in a circle. */
+const ROUNDS = 4;
+
+/** Returns a circle or the most repeated message, if there are too many messages. */
+export function storm(
+  { problem, history, traffic }: Subject,
+): PlainCause | undefined {
+  const sent = traffic.messages.filter(isInternal);
+  const requests = history.filter(({ invokedAt }) =>
+    invokedAt <= (traffic.messages.at(-1)?.sentMs ?? 0)
+  );
+  const perRequest = Math.round(sent.length / Math.max(1, requests.length));
+  if (perRequest < STORM_PER_REQUEST) return undefined;
+  const searched = sent.slice(0, SEARCHED).filter(({ body }) =>
+    body.in_reply_to == null
+  );
+  const copies = new Map<string, TracedMessage[]>();
+  for (const message of searched) {
+    const circle = circleEndingIn(message, traffic);
+    if (circle) return circle;
+    const key = `${message.src} ${message.dest} ${contentOf(message)}`;
+    if (!copies.get(key)?.push(message)) copies.set(key, [message]);
+  }
+  const nodes = new Set(history.map(({ node }) => node)).size;
+  const isStorm = searched.length > STORM_REPEATS * copies.size ||
+    perRequest > STORM_PER_PAIR * nodes * nodes ||
+    problem.kind === "no-final-read";
+  const [most] = [...copies.values()].sort((a, b) => b.length - a.length);
+  if (!isStorm || most === undefined) return undefined;
+  const { src: node, sentMs: atMs } = most[0]!;
+  return {
+    kind: "storm",
+    node,
+    atMs,
+    messages: most.slice(0, 3),
+    count: most.length,
+    perRequest,
+  };
+}
+
+/**
+ * Returns the circle that a message closes. Periodic gossip repeats messages, too,
+ * so a circle must start at a client's request, and each node must react at once.
+ */
+export function circleEndingIn(
+  last: TracedMessage,
+  traffic: Traffic,
+): PlainCause | undefined {
+  if (!isInternal(last) || last.body.in_reply_to != null) return undefined;
+  const chain = [last];
+  for (;;) {
+    const before = traffic.at(chain[0]!.after);
+    if (before?.arrivedMs !== chain[0]!.sentMs) return undefined;
+    if (isClient(before.src)) break;
+    if (contentOf(before) !== contentOf(last)) return undefined;
+    chain.unshift(before);
+  }
+  const own = chain.filter(({ src }) => src === last.src);
+  if (own.length < ROUNDS) return undefined;
+  const messages = chain.slice(chain.indexOf(own.at(-2)!), -1);
+  return { kind: "circle", node: last.src, atMs: last.sentMs, messages };
+}
+
+function contentOf({ body }: TracedMessage): string {
+  return canonical({ ...body, msg_id: undefined });
+}

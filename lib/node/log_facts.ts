@@ -1,0 +1,22 @@
+/** The log lines and errors that tools react to, as data. */
+
+/** The facts of a log line. Its wording may change. */
+export interface LogFacts {
+  /**
+   * - `no-reply`: a handler returned nothing.
+   * - `early-read`: the node's ids were read before `init`.
+   * - `timeouts`: `count` RPCs timed out.
+   * - `failure`: code threw an error.
+   * - `planned-failure`: a callback threw because of a simulated fault.
+   */
+  kind: "no-reply" | "early-read" | "timeouts" | "failure" | "planned-failure";
+  /** The type of the request whose handler returned nothing or failed. */
+  type?: string;
+  /** The field of the reply that is a promise. */
+  field?: string | undefined;
+  /** The number of RPCs. */
+  count?: number;
+}
+
+/** Thrown if a node sends a message before it has a transport. */
+export class NotConnectedError extends Error {}

@@ -1,0 +1,242 @@
+/** Causes in the terminal: a sentence, a timeline of the evidence, and a fix. */
+import type { HistoryEntry } from "../checkers/history.ts";
+import type { Cause } from "../explain/cause.ts";
+import type { ProgramCause } from "../explain/programs.ts";
+import {
+  clientOf,
+  isInternal,
+  type TracedMessage,
+} from "../explain/traffic.ts";
+import { listed } from "../util/listed.ts";
+import { phrasesOf, shown, textOf } from "./cause_words.ts";
+
+/** A result of `explain` or `explainPrograms`. */
+export type AnyCause = Cause | ProgramCause;
+
+/** Formats a time that is given in ms. */
+type TimeFormat = (ms: number) => string;
+
+/** The maximum number of lines in a timeline. */
+const MAX_STEPS = 8;
+/** The maximum length of a body or a result. */
+const MAX_BODY = 160;
+
+/** The kinds that only state facts. */
+const FACTS: readonly AnyCause["kind"][] = [
+  "conflict",
+  "same-id",
+  "operations",
+  "silent",
+  "waiting",
+  "same-wrong-sum",
+];
+/** The kinds that are mistakes, but need not have caused the problem. */
+const RISKS: readonly AnyCause["kind"][] = [
+  "reused-id",
+  "rounded-id",
+  "unsynced-read",
+];
+
+const SYNC =
+  "seq-kv may return old values: write a new value before reading, as Gyre's read(key, { sync: true }) does";
+const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
+  "value-lost": "repeat a message until its receiver acknowledges it",
+  "value-forgotten": "send a restarted node all values again",
+  "value-as-string": "the keys of a JSON object are strings: keep the numbers",
+  "value-spreading": "pass values on sooner, or to more nodes",
+  "overwrite": "use cas, or a key for each node that it reads after a restart",
+  "stale-read": SYNC,
+  "unsynced-read": SYNC,
+  "ignored-conflict": "read the value again, and repeat the cas",
+  "hasty-reply": "wait for the store's reply",
+  "no-messages":
+    "keep the sum in seq-kv, or send each node's count to the others",
+  "delivered-twice": "count each addition once, however often it arrives",
+  "messages-lost": "keep one count per node, and send all counts repeatedly",
+  "circle": "pass a message on only the first time",
+  "storm":
+    "retry only after a timeout, stop when the reply arrives, and don't forward what a node already has",
+  "wrong-id": "'in_reply_to' must be the request's 'msg_id'",
+  "wrong-address": "swap the request's 'src' and 'dest'",
+  "buffered": "flush stdout after each line",
+  "no-line-break": "end each message with a line break",
+  "blocked": "keep reading stdin while a handler waits for a reply",
+  "reused-id": "give each request a new 'msg_id'",
+  "rounded-id": "return the id as a string",
+};
+
+/** Formats a time in seconds, such as "3.37 s". */
+export function seconds(ms: number): string {
+  return `${(ms / 1000).toFixed(2)} s`;
+}
+
+/**
+ * Returns the lines for the causes of a run.
+ *
+ * @param isValid Whether the run passed. Each cause is then a hint of one line.
+ */
+export function causeLines(
+  causes: readonly AnyCause[],
+  timeOf: TimeFormat,
+  isValid = false,
+): string[] {
+  // The bare operations belong to the problem above them.
+  const rank = ({ kind }: AnyCause) => kind === "operations" ? 0 : 1;
+  return causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) => {
+    const { kind } = cause;
+    const sentence = programSentence(cause as ProgramCause, timeOf) ??
+      textOf(phrasesOf(cause as Cause), timeOf);
+    const fix = fixOf(cause);
+    if (isValid || RISKS.includes(kind)) {
+      return `Hint: ${sentence}. Fix: ${fix}.`;
+    }
+    return [
+      ...kind === "operations"
+        ? []
+        : [`${FACTS.includes(kind) ? "Seen" : "Cause"}: ${sentence}.`],
+      ...timeline(cause, timeOf),
+      ...fix === undefined ? [] : [`  Fix: ${fix}.`],
+    ];
+  });
+}
+
+function fixOf({ kind, messages: [first] }: AnyCause): string | undefined {
+  if (kind === "slow" && first!.body.type === "init") {
+    return "the program starts too slowly: build it before the test, instead of using a command such as cargo run";
+  }
+  const isLossy = first?.dest === "lww-kv" &&
+    (kind === "overwrite" || kind === "stale-read");
+  return isLossy ? "lww-kv loses writes: use lin-kv or seq-kv" : FIXES[kind];
+}
+
+function programSentence(
+  { kind, node, messages, text, ms = 0 }: ProgramCause,
+  timeOf: TimeFormat,
+): string | undefined {
+  const [request, reply] = messages as [TracedMessage, TracedMessage];
+  const type = shown(request?.body.type);
+  switch (kind) {
+    case "wrong-id": {
+      const { in_reply_to: id } = reply.body;
+      return `${node}'s reply to ${type} has ${
+        id === undefined ? "no 'in_reply_to'" : `the 'in_reply_to' ${shown(id)}`
+      }, but the request's 'msg_id' is ${request.body.msg_id}`;
+    }
+    case "wrong-address":
+      return `${node}'s reply to ${request.src} has the 'src' ${reply.src} and the 'dest' ${reply.dest}`;
+    case "buffered":
+      return `${node} printed its reply to ${type} only when its input was closed`;
+    case "slow":
+      return `${node} replied to ${type} only after ${timeOf(ms)}`;
+    case "no-line-break":
+      return `${node} printed no line break after ${text!.slice(0, MAX_BODY)}`;
+    case "blocked":
+      return `${node} did nothing for at least ${
+        timeOf(ms)
+      } after each reply that it got`;
+    case "reused-id":
+      return `${node} gave different requests to ${request.dest} the same 'msg_id', ${request.body.msg_id}`;
+    case "rounded-id":
+      return `Numbers above ${Number.MAX_SAFE_INTEGER} may be rounded, for example by Reply in Maelstrom's Go library`;
+    case "unsynced-read":
+      return `${node}'s final read was correct, but it only read ${
+        shown(request.body["key"])
+      }, which another node had written`;
+  }
+}
+
+/** A line of a timeline. */
+type Step = readonly [atMs: number, text: string];
+
+/** Lists the operations, messages and crash of a cause by time. */
+function timeline(cause: AnyCause, timeOf: TimeFormat): string[] {
+  const { operations = [], crash } = cause;
+  // An operation's line covers its request and its reply.
+  const messages = cause.messages.filter((one) =>
+    operations.length === 0 || isInternal(one) || one.lost !== undefined
+  );
+  const steps: Step[] = [
+    ...operations.map((
+      entry,
+    ): Step => [entry.invokedAt, operationText(entry, timeOf)]),
+    ...("value" in cause ? grouped(messages) : messages.map((one) => [one]))
+      .map((group): Step => [
+        group[0]!.sentMs,
+        sendingText(group, "value" in cause) + lossText(group, timeOf),
+      ]),
+    ...crash ? [[crash.fromMs, `${crash.node} crashed`] as const] : [],
+  ];
+  const lines = steps.sort((a, b) => a[0] - b[0]).map(([atMs, text]) =>
+    `${timeOf(atMs).padStart(9)}  ${text}`
+  );
+  return lines.length <= MAX_STEPS
+    ? lines
+    : [...lines.slice(0, MAX_STEPS - 2), `${" ".repeat(11)}…`, lines.at(-1)!];
+}
+
+function operationText(entry: HistoryEntry, timeOf: TimeFormat): string {
+  const {
+    index,
+    node,
+    request = { type: entry.f },
+    completedAt,
+    status,
+    result,
+    error,
+  } = entry;
+  const reply = status !== "ok"
+    ? error ?? "no reply"
+    : result === undefined
+    ? "ok"
+    : shown(result, MAX_BODY);
+  const end = completedAt === Infinity ? "" : ` at ${timeOf(completedAt)}`;
+  return `operation ${index}: ${clientOf(entry)} sent ${
+    bodyText(request)
+  } to ${node}, result${end}: ${reply}`;
+}
+
+function bodyText({ type, ...fields }: { type: string }): string {
+  return Object.keys(fields).length === 0
+    ? type
+    : `${type} ${shown(fields, MAX_BODY)}`;
+}
+
+/** Groups the first messages of all links by their fate, and by sender unless all have one receiver. */
+function grouped(messages: readonly TracedMessage[]): TracedMessage[][] {
+  const isToOne = new Set(messages.map(({ dest }) => dest)).size === 1;
+  const links = new Set<string>();
+  const groups = new Map<string, TracedMessage[]>();
+  for (const message of messages) {
+    const { src, dest, lost, fault } = message;
+    if (links.has(`${src} ${dest}`)) continue;
+    links.add(`${src} ${dest}`);
+    const key = `${isToOne ? "" : src} ${lost} ${fault?.fromMs}`;
+    groups.set(key, [...groups.get(key) ?? [], message]);
+  }
+  return [...groups.values()];
+}
+
+function sendingText(
+  group: readonly TracedMessage[],
+  isValue: boolean,
+): string {
+  const all = (end: "src" | "dest") =>
+    listed([...new Set(group.map((one) => one[end]))]);
+  return `${all("src")} sent ${isValue ? "it" : bodyText(group[0]!.body)} to ${
+    all("dest")
+  }`;
+}
+
+function lossText(group: readonly TracedMessage[], timeOf: TimeFormat): string {
+  const { lost, fault } = group[0]!;
+  if (lost === undefined) return "";
+  const until = fault?.untilMs === Infinity
+    ? "the end"
+    : fault && timeOf(fault.untilMs);
+  const why = fault
+    ? `${fault.kind} from ${timeOf(fault.fromMs)} to ${until}`
+    : lost;
+  return `; ${
+    ["it was", "both were"][group.length - 1] ?? "all were"
+  } lost (${why})`;
+}

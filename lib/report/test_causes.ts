@@ -1,0 +1,67 @@
+/** Passes the result of `gyre test` to the explainer. */
+import type { Finding } from "../checkers/history.ts";
+import { explainPrograms } from "../explain/programs.ts";
+import { STORM_PER_REQUEST } from "../explain/storm.ts";
+import type { TestResult } from "../runner/result.ts";
+import { eventsOf } from "../runner/trace.ts";
+import type { AnyCause } from "./cause_lines.ts";
+
+/** The number of messages that are searched if a valid test gives no reason to read all. */
+const SEARCHED = 20_000;
+
+/** The verdict and the report page show the same causes. */
+const explained = new WeakMap<TestResult, AnyCause[]>();
+
+/** Returns the number of messages between nodes, and with services, per request. */
+export function messagesPerRequest(
+  { history, messagesBetweenNodes }: TestResult,
+): number {
+  const requests = history.filter(({ final }) => !final).length;
+  return requests === 0 ? 0 : messagesBetweenNodes / requests;
+}
+
+/** Returns the findings behind a test's outcome. Those that may have caused others come first. */
+export function problemsOf({ findings, outcome }: TestResult): Finding[] {
+  const wanted = outcome === "unknown" ? "unknown" : "fail";
+  const rank = ({ kind }: Finding) => kind === "none-succeeded" ? 0 : 1;
+  return findings.filter((finding) => finding.outcome === wanted).sort((a, b) =>
+    rank(a) - rank(b)
+  );
+}
+
+/** Returns the causes of a test's first problem, or the risks of a valid one. */
+export function causesOfTest(result: TestResult): AnyCause[] {
+  if (!explained.has(result)) explained.set(result, explainTest(result));
+  return explained.get(result)!;
+}
+
+function explainTest(result: TestResult): AnyCause[] {
+  const {
+    outcome,
+    history,
+    messages,
+    messageCount,
+    causedFaults,
+    faults,
+    pipeEvents,
+  } = result;
+  const isPlain = outcome === "valid" &&
+    messagesPerRequest(result) < STORM_PER_REQUEST &&
+    !messages.some(({ dest }) => dest === "seq-kv");
+  const searched = isPlain ? messages.slice(0, SEARCHED) : messages;
+  const findings = problemsOf(result);
+  const { nodes: [node] = [], operations: [operation] = [] } = findings[0] ??
+    {};
+  // Output that Maelstrom rejects is the reason for the replies that it loses.
+  const isRejected = faults.some(({ kind, nodes, operations }) =>
+    kind === "invalid-output"
+      ? nodes![0] === node
+      : operations?.includes(operation!)
+  );
+  return isRejected ? [] : explainPrograms({
+    findings,
+    history,
+    trace: eventsOf(searched, causedFaults).concat(pipeEvents),
+    isTruncated: searched.length < messageCount,
+  });
+}

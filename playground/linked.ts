@@ -1,0 +1,12 @@
+/** Explanations with links, which the worker sends to the page. */
+import { type Phrase, textOf } from "../lib/report/cause_words.ts";
+
+/** A part of an explanation. It may link to a time, a message or a lesson. */
+export type Linked = Phrase | { lesson: number };
+
+/** Returns the text of a part. */
+export function wordsOf(part: Linked): string {
+  return typeof part === "object" && "lesson" in part
+    ? `lesson ${part.lesson}`
+    : textOf([part]);
+}
