@@ -1,6 +1,7 @@
 /** Runs scripts in the test's own process, which is much cheaper than starting Deno. */
 import process from "node:process";
 import { format } from "node:util";
+import type { Command } from "../lib/commands/commands.ts";
 import type { Outcome } from "./command.ts";
 
 /** Ends a script in place of `Deno.exit()`. */
@@ -67,17 +68,31 @@ let last: Promise<unknown> = Promise.resolve();
  * Runs a script like `deno run` does, in this process and after the scripts before
  * it. The script must end with `Deno.exit()`, or by itself. Modules that it imports
  * are loaded only once.
- *
- * @param script The script's URL.
- * @param args Its arguments.
  */
 export function runScript(script: URL, ...args: string[]): Promise<Outcome> {
-  const run = last.then(() => runNow(script, args));
+  // Another URL makes Deno run the module again.
+  return runCaptured(() => import(`${script.href}?run=${++runs}`), args);
+}
+
+/** Runs one of Gyre's commands in this process, as {@linkcode runScript} does. */
+export function runMain(main: Command, ...args: string[]): Promise<Outcome> {
+  const self = { typed: ["gyre"], version: "0.0.0", file: "gyre", args: [] };
+  return runCaptured(async () => Deno.exit(await main(args, self)), args);
+}
+
+function runCaptured(
+  start: () => Promise<unknown>,
+  args: string[],
+): Promise<Outcome> {
+  const run = last.then(() => runNow(start, args));
   last = run.catch(() => {});
   return run;
 }
 
-async function runNow(script: URL, args: string[]): Promise<Outcome> {
+async function runNow(
+  start: () => Promise<unknown>,
+  args: string[],
+): Promise<Outcome> {
   const outcome: Outcome = { code: 0, stdout: "", stderr: "" };
   let hasEnded = false;
   const write = (stream: "stdout" | "stderr", text: string) => {
@@ -99,14 +114,13 @@ async function runNow(script: URL, args: string[]): Promise<Outcome> {
     replace(process, {
       stderr,
       exit,
-      argv: ["deno", script.pathname, ...args],
+      argv: ["deno", "script", ...args],
     }),
     replace(Deno, { args, exit }),
     replace(globalThis, { Worker: ReusedWorker }),
   ];
   try {
-    // Another URL makes Deno run the module again.
-    await import(`${script.href}?run=${++runs}`);
+    await start();
   } catch (error) {
     if (!hasEnded) throw error;
   } finally {

@@ -2,8 +2,10 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { cpSync, readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { main } from "../../lib/commands/new.ts";
 import { root } from "../process.ts";
 import { Project } from "../project.ts";
+import { runMain } from "../script.ts";
 
 const MESSAGES = `
 {"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}
@@ -94,26 +96,27 @@ Deno.test("new: invalid directories and options cause an error and change no fil
   Deno.mkdirSync(`${project.dir}/full`);
   project.write("full/file", "mine");
   const gyre = fileURLToPath(root);
+  const at = (path: string) => `${project.dir}/${path}`;
   const cases: [number, string, ...string[]][] = [
     [2, "DIR is missing"],
     [2, "DIR is missing", ""],
     [2, "expected one DIR, got 'a' 'b'", "a", "b"],
     [2, "new: Unknown option '--force' (try --help)", "--force"],
-    [2, "--runtime must be one of deno, node", "a", "--runtime=go"],
-    [1, "full is not empty", "full"],
-    [1, "file is not a directory", "file"],
-    [1, "below", "file/below"],
-    [1, "can't create ", "x".repeat(300)],
+    [2, "--runtime must be one of deno, node", at("a"), "--runtime=go"],
+    [1, "full is not empty", at("full")],
+    [1, "file is not a directory", at("file")],
+    [1, "below", at("file/below")],
+    [1, "can't create ", at("x".repeat(300))],
     [1, "is inside Gyre's checkout", gyre],
     [1, "is inside Gyre's checkout", `${gyre}/lib/new`],
   ];
   await Promise.all(cases.map(async ([code, reason, ...args]) => {
-    const said = await project.create(...args);
+    const said = await runMain(main, ...args);
     assertEquals([said.code, said.stdout], [code, ""], `${args}`);
     assert(/^gyre new: [^\n]*\n$/.test(said.stderr), said.stderr);
     assertStringIncludes(said.stderr, reason);
   }));
-  const help = await project.create("-h");
+  const help = await runMain(main, "-h");
   assertEquals([help.code, help.stderr], [0, ""]);
   assertStringIncludes(help.stdout, "gyre new DIR");
   assertEquals(readdirSync(project.dir).sort(), ["file", "full"]);
