@@ -5,7 +5,7 @@ import { markdownTable } from "npm:markdown-table@3.1.0";
 import { Simulation } from "../lib/sim/mod.ts";
 import { numberIn } from "../lib/util/usage.ts";
 import { readTask, usageError } from "./options.ts";
-import { RAFT_FAULTS } from "./raft_faults.ts";
+import { RAFT_FAULTS, WIPE_FAULTS } from "./raft_faults.ts";
 import { plan } from "../lib/commands/sim/plan.ts";
 
 /** How many seeds are simulated with a fault, at most. */
@@ -34,6 +34,11 @@ const TASK = {
       default: 0,
       parse: numberIn({ min: 0 }),
     },
+    wipes: {
+      value: "N",
+      help: "plant nothing: N seeds in which nodes lose their disks must pass",
+      parse: numberIn({ min: 1 }),
+    },
     list: { help: "list the faults without planting them" },
     save: { help: "write the results to bench/results/mutants-raft.md" },
     suite: { value: "NAME" },
@@ -44,20 +49,21 @@ const TASK = {
   ],
 } as const;
 const { values } = readTask(TASK);
-const { limit = Infinity, seed: firstSeed } = values;
+const { limit = Infinity, seed: firstSeed, wipes } = values;
 for (const name of ["suite", "file"] as const) {
   if (values[name] === undefined || values[name] === "raft") continue;
   console.error(
     `mutants: --${name} has no effect: there are only the faults of Raft`,
   );
 }
-const faults = Object.entries(RAFT_FAULTS)
+const ALL_FAULTS = { ...RAFT_FAULTS, ...WIPE_FAULTS };
+const faults = Object.entries(ALL_FAULTS)
   .filter(([name]) => name.includes(values.fault ?? ""))
   .slice(0, limit);
 if (faults.length === 0) {
   usageError(TASK, `no fault's name contains '${values.fault}'`);
 }
-if (values.save && faults.length < Object.keys(RAFT_FAULTS).length) {
+if (values.save && faults.length < Object.keys(ALL_FAULTS).length) {
   usageError(TASK, "--save needs all faults: leave out --fault and --limit");
 }
 if (values.list) {
@@ -68,28 +74,41 @@ if (values.list) {
 /** Simulates seeds until one fails: returns how many it took, and the check that failed. */
 async function simulate(
   seeds: number,
+  hasWipes: boolean,
 ): Promise<{ seeds: number; check: string } | undefined> {
   for (let i = 0; i < seeds; i++) {
     const seed = firstSeed + i;
-    const { options } = await plan({ seed, workload: "lin-kv" });
+    const { options, faults } = await plan({ seed, workload: "lin-kv" });
+    if (hasWipes) options.faults = [...faults, "wipe"];
     const { violations: [first] } = await new Simulation(options).run();
     if (first) return { seeds: i + 1, check: first.check };
   }
   return undefined;
 }
 
-const broken = await simulate(SEEDS_WITHOUT);
-if (broken) {
+/** Exits unless seeds pass without a planted fault. */
+async function checkUnplanted(seeds: number, hasWipes: boolean): Promise<void> {
+  const broken = await simulate(seeds, hasWipes);
+  if (broken === undefined) return;
   console.error(
-    `mutants: ${broken.check} fails without any fault, after ${broken.seeds} seeds`,
+    `mutants: ${broken.check} fails without a planted fault, at seed ${
+      firstSeed + broken.seeds - 1
+    }${hasWipes ? " with wipes" : ""}`,
   );
   Deno.exit(1);
 }
+
+await checkUnplanted(wipes ?? SEEDS_WITHOUT, true);
+if (wipes !== undefined) {
+  console.log(`${wipes.toLocaleString("en")} seeds with wipes pass`);
+  Deno.exit(0);
+}
+await checkUnplanted(SEEDS_WITHOUT, false);
 const rows: string[][] = [];
 let missed = 0;
 for (const [name, plant] of faults) {
   const repair = plant();
-  const found = await simulate(SEEDS);
+  const found = await simulate(SEEDS, name in WIPE_FAULTS);
   repair();
   if (!found) missed++;
   const seeds = found ? found.seeds.toLocaleString("en") : "not found";

@@ -3,6 +3,7 @@
  * be found by simulation: `deno task mutants`.
  */
 import { ErrorCode, RpcError } from "../lib/util/errors.ts";
+import { JournaledRaft } from "../lib/raft/journaled_raft.ts";
 import { Log } from "../lib/raft/log.ts";
 import {
   type Member,
@@ -438,5 +439,16 @@ export const RAFT_FAULTS: Readonly<Record<string, () => Repair>> = {
     replace(Replica.prototype, "command", (_, command) => (...args) => {
       command(...args).catch(() => {});
       return Promise.resolve();
+    }),
+};
+
+/** Faults that only show if a node loses its disk, and isn't told that it has restarted. */
+export const WIPE_FAULTS: Readonly<Record<string, () => Repair>> = {
+  "a server believes its launcher that it is new": () =>
+    replaceGetter(JournaledRaft.prototype, "isToldOfRestarts", () => true),
+  "a server without data takes the place of its predecessor": () =>
+    replace(JournaledRaft.prototype, "enter", (member, enter) => (founders) => {
+      const server = serverOf(member.raft.id);
+      enter(founders, founders.find((one) => serverOf(one) === server));
     }),
 };

@@ -11,6 +11,7 @@ import {
   readdirSync,
   readFileSync,
   renameSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -36,11 +37,13 @@ import type { Journal } from "./journal.ts";
  */
 export class FileJournal implements Journal {
   readonly #path: string;
+  /** The file's version after the last use; `undefined` if that is unknown. */
+  #version: string | undefined;
 
   /**
    * Opens nothing yet: the first line creates the file.
    *
-   * @param path The file. Its directory must exist, and only one process at a time may use the file.
+   * @param path The file. Its directory must exist, and only one process at a time may use the file. After another one has written to it, this one gets errors.
    */
   constructor(path: string) {
     this.#path = path;
@@ -48,6 +51,7 @@ export class FileJournal implements Journal {
 
   read(): readonly string[] {
     try {
+      this.#version = this.#versionNow();
       const text = permitted(() => readFileSync(this.#path, "utf8"));
       // The last line has no end if the process ended while it wrote that line.
       return text.split("\n").slice(0, -1);
@@ -58,13 +62,23 @@ export class FileJournal implements Journal {
   }
 
   append(line: string): void {
+    const before = this.#checkVersion();
+    this.#version = undefined; // an error may leave a part of the line
     this.#write(this.#path, "a", line);
+    const after = this.#versionNow();
+    // If the file has just been replaced, the new one may lack the line.
+    const isReplaced = before && before.split(" ")[0] !== after?.split(" ")[0];
+    this.#version = isReplaced ? before : after;
+    if (isReplaced) this.#checkVersion();
   }
 
   replace(line: string): void {
+    this.#checkVersion();
     const fresh = `${this.#path}.new`;
     this.#write(fresh, "w", line);
+    this.#checkVersion();
     permitted(() => renameSync(fresh, this.#path));
+    this.#version = this.#versionNow();
     // Without this, a power cut can restore the old file. Windows can't open a directory.
     if (platform !== "win32") keep(dirname(this.#path), "r");
   }
@@ -76,6 +90,23 @@ export class FileJournal implements Journal {
     } catch (error) {
       if ((error as { code?: unknown }).code !== "ENOENT") throw error;
     }
+  }
+
+  /** Returns the file's inode and size; `undefined` if it doesn't exist. */
+  #versionNow(): string | undefined {
+    const stats = permitted(() =>
+      statSync(this.#path, { throwIfNoEntry: false })
+    );
+    return stats && `${stats.ino} ${stats.size}`;
+  }
+
+  /** Returns the file's version. Throws if another process has changed it: both would be the same member. */
+  #checkVersion(): string | undefined {
+    const now = this.#versionNow();
+    if (!now || !this.#version || now === this.#version) return now;
+    throw new Error(
+      `another process has written to ${this.#path}: stop one of the two`,
+    );
   }
 
   #write(path: string, flags: string, line: string): void {

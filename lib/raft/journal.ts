@@ -39,4 +39,9 @@ export class MemoryJournal implements Journal {
   replace(line: string): void {
     this.#lines = [line];
   }
+
+  /** Loses all lines. */
+  wipe(): void {
+    this.#lines = [];
+  }
 }

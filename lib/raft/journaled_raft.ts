@@ -2,6 +2,7 @@
 import { describe } from "../util/guard.ts";
 import type { AnyNode } from "../node/node.ts";
 import { maybeApplied, report } from "./errors.ts";
+import { clusterIdOf, firstMemberOf, uniqueName } from "./identity.ts";
 import type { Journal } from "./journal.ts";
 import { charsPerMessage } from "./message_size.ts";
 import { type Member, memberOf } from "./messages.ts";
@@ -9,8 +10,6 @@ import type { ReplicaSettings } from "./options.ts";
 import { Raft, type StoredState } from "./raft.ts";
 import { RaftStorage } from "./storage.ts";
 
-/** The incarnation of each server in the initial configuration. */
-const FIRST_INCARNATION = "0";
 /** Returns a journal whose lines are ignored. */
 function withoutLines(journal: Journal): Journal {
   return {
@@ -34,6 +33,8 @@ export class JournaledRaft {
   readonly #onStart: (raft: Raft, members: readonly Member[]) => void;
   #raft: Raft | undefined;
   #storage: RaftStorage | undefined;
+  #founders: readonly Member[] = [];
+  #cluster: string | undefined;
   #starts = 1;
   #firstTerm = 0;
   #journalError: string | undefined;
@@ -42,7 +43,7 @@ export class JournaledRaft {
   /**
    * @param node The node.
    * @param settings Timeouts, limits and the journal.
-   * @param onStart Called once, with the initial configuration, when the Raft is created.
+   * @param onStart Called with the initial configuration when a Raft is created: at the start, and when the node enters a cluster.
    */
   constructor(
     node: AnyNode,
@@ -64,6 +65,44 @@ export class JournaledRaft {
     const { raft } = this;
     this.#useJournal(() => this.#storage?.retry(raft.stored));
     return raft;
+  }
+
+  /** Whether the node knows for certain if this is its first process. Only Maelstrom can tell it. */
+  get isToldOfRestarts(): boolean {
+    return !this.#node.startsIndependently;
+  }
+
+  /** The cluster's initial configuration; empty while the node is blank. */
+  get founders(): readonly Member[] {
+    this.#raft ??= this.#start();
+    return this.#founders;
+  }
+
+  /** Whether the node has no cluster yet. Its Raft then has no members. */
+  get isBlank(): boolean {
+    return this.founders.length === 0;
+  }
+
+  /** The cluster's id, if it has one. */
+  get cluster(): string | undefined {
+    return this.isBlank ? undefined : this.#cluster;
+  }
+
+  /** Whether a message with a cluster's id is from this node's cluster. */
+  isOwn({ cluster }: { cluster?: string | undefined }): boolean {
+    return !this.isBlank && cluster === this.#cluster;
+  }
+
+  /** Makes a node with an empty log part of a cluster. Throws if the journal fails. */
+  enter(founders: readonly Member[], id: Member = this.raft.id): void {
+    this.#storage?.enter(id, founders);
+    this.#raft = this.#create(id, founders);
+    this.save();
+  }
+
+  /** Like {@linkcode JournaledRaft.enter}, for a node that may have voted in another cluster. */
+  enterAsNewMember(founders: readonly Member[]): void {
+    this.enter(founders, this.#newMember());
   }
 
   /** Number of processes that have used the journal; 1 without a journal. */
@@ -102,31 +141,34 @@ export class JournaledRaft {
     }
   }
 
+  #newMember(): Member {
+    return memberOf(this.#node.nodeId, uniqueName(this.#node.random));
+  }
+
   #start(): Raft {
-    const { nodeId, nodeIds, isRestarted, isJournalOutdated, random } =
-      this.#node;
-    const { electionTimeoutMs, heartbeatMs, maxMessageSize, journal } =
-      this.#settings;
-    const members = nodeIds.map((id) => memberOf(id, FIRST_INCARNATION));
-    const incarnation = isRestarted
-      ? Math.ceil(random() * 2 ** 48).toString(36)
-      : FIRST_INCARNATION;
-    let id = memberOf(nodeId, incarnation);
-    let stored: StoredState | undefined;
-    if (journal) {
-      const storage = this.#useJournal(() => {
-        const opened = journal(nodeId);
-        return new RaftStorage(
-          isJournalOutdated ? withoutLines(opened) : opened,
-          id,
-          members,
-        );
-      });
-      this.#storage = storage;
-      ({ id, stored } = storage);
-      this.#starts = storage.starts;
-      this.#firstTerm = stored.currentTerm + 1;
-    }
+    const { nodeId, nodeIds, isRestarted, isJournalOutdated } = this.#node;
+    const { isToldOfRestarts } = this;
+    const founders = isToldOfRestarts ? nodeIds.map(firstMemberOf) : [];
+    const id = isToldOfRestarts && !isRestarted
+      ? firstMemberOf(nodeId)
+      : this.#newMember();
+    const { journal } = this.#settings;
+    if (!journal) return this.#create(id, founders);
+    const storage = this.#useJournal(() => {
+      const opened = journal(nodeId);
+      const lines = isJournalOutdated ? withoutLines(opened) : opened;
+      return new RaftStorage(lines, id, founders, nodeIds);
+    });
+    this.#storage = storage;
+    this.#starts = storage.starts;
+    this.#firstTerm = storage.stored.currentTerm + 1;
+    return this.#create(storage.id, storage.founders, storage.stored);
+  }
+
+  #create(id: Member, members: readonly Member[], stored?: StoredState): Raft {
+    const { electionTimeoutMs, heartbeatMs, maxMessageSize } = this.#settings;
+    this.#founders = members;
+    this.#cluster = clusterIdOf(members);
     const raft = new Raft({
       id,
       ...stored && { stored },
@@ -134,7 +176,7 @@ export class JournaledRaft {
       // With 1, followers would start an election between two heartbeats.
       electionTicks: Math.max(2, Math.ceil(electionTimeoutMs / heartbeatMs)),
       heartbeatTicks: 1,
-      random,
+      random: this.#node.random,
       plainElections: this.#settings.plainElections,
       maxMessageSize: charsPerMessage(this.#node, maxMessageSize),
     });

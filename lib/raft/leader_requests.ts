@@ -4,6 +4,7 @@ import { RpcError } from "../util/errors.ts";
 import type { AnyNode, RpcOptions } from "../node/node.ts";
 import { retry, type RetryOptions } from "../node/retry.ts";
 import { maybeApplied, notApplied } from "./errors.ts";
+import type { Founding } from "./founding.ts";
 import type { JournaledRaft } from "./journaled_raft.ts";
 import { checkSize } from "./message_size.ts";
 import { type Member, serverOf } from "./messages.ts";
@@ -40,6 +41,7 @@ interface PendingQuery {
 export class LeaderRequests {
   readonly #node: AnyNode;
   readonly #member: JournaledRaft;
+  readonly #founding: Founding;
   readonly #sessions: Sessions;
   readonly #settings: ReplicaSettings;
   readonly #onAccept: () => void;
@@ -57,6 +59,7 @@ export class LeaderRequests {
    *
    * @param node The node.
    * @param member The node's Raft.
+   * @param founding Knows why the node has no cluster.
    * @param sessions The results of applied commands.
    * @param settings The time limits.
    * @param onAccept Called when the Raft has accepted a request.
@@ -64,12 +67,14 @@ export class LeaderRequests {
   constructor(
     node: AnyNode,
     member: JournaledRaft,
+    founding: Founding,
     sessions: Sessions,
     settings: ReplicaSettings,
     onAccept: () => void,
   ) {
     this.#node = node;
     this.#member = member;
+    this.#founding = founding;
     this.#sessions = sessions;
     this.#settings = settings;
     this.#onAccept = onAccept;
@@ -102,7 +107,7 @@ export class LeaderRequests {
         const { leader, term } = this.#leadership;
         const { journalError } = this.#member;
         if (leader === undefined || journalError !== undefined) {
-          const text = journalError ?? "no leader is known";
+          const text = journalError ?? this.#noLeader;
           if (unavailable?.message !== text) unavailable = notApplied(text);
           throw unavailable;
         }
@@ -142,6 +147,12 @@ export class LeaderRequests {
     );
     if ("code" in result) throw new RpcError(result.code, result.text);
     return result.value;
+  }
+
+  get #noLeader(): string {
+    const reason = this.#node.startsIndependently &&
+      (this.#founding.waiting ?? this.#founding.refusal);
+    return reason ? `no leader is known: ${reason}` : "no leader is known";
   }
 
   /** Fails the requests to the previous leader if the leader or the term has changed. */
@@ -261,6 +272,6 @@ export class LeaderRequests {
   }
 }
 
-function keyOf({ session, number }: SessionCommand): string {
-  return `${number} ${session}`;
+function keyOf({ session, number, process }: SessionCommand): string {
+  return `${number} ${session} ${process}`;
 }

@@ -9,7 +9,7 @@ import type { SessionCommand } from "./sessions.ts";
 const SMALL = 10_000;
 /** Limits from this many bytes on have room for a small command and all other fields. */
 const NORMAL_LIMIT = 4 * SMALL;
-/** The longest incarnation of a member: 48 random bits. */
+/** The longest incarnation of a member, and id of a cluster: 48 random bits. */
 const LONGEST_INCARNATION = "z".repeat(10);
 const LARGEST = Number.MAX_SAFE_INTEGER;
 
@@ -32,6 +32,7 @@ function replicate(node: AnyNode, command: unknown): string {
       entries: [{ term: LARGEST, command }],
       leaderCommit: LARGEST,
       round: LARGEST,
+      cluster: node.startsIndependently ? LONGEST_INCARNATION : undefined,
     },
   });
 }

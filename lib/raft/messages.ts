@@ -150,4 +150,6 @@ export type RaftMessage = Payload & {
   to: Member;
   /** The sender's term. */
   term: number;
+  /** The id of the sender's cluster, if it has one. */
+  cluster?: string | undefined;
 };

@@ -14,12 +14,14 @@ interface Hello {
    * server changes the configuration.
    */
   membersIndex: number | undefined;
+  cluster: string | undefined;
 }
 
 /** The body of a `raft_welcome`: the leader's answer. */
 interface Welcome {
   to: Member;
   membersIndex: number;
+  cluster: string | undefined;
 }
 
 /**
@@ -50,14 +52,23 @@ export class Rejoining {
   }
 
   /**
-   * Asks all other nodes to add this one, unless a committed configuration
-   * contains it. An uncommitted one is not enough: the next leader may not have it.
+   * Asks all other nodes to add this one, unless it is a member. A node that
+   * starts independently also asks while it has no leader: a process without its
+   * journal may have replaced it.
    */
   sayHello(): void {
-    const { id, commitIndex, log: { members, membersIndex } } =
-      this.#member.raft;
-    if (members.includes(id) && membersIndex <= commitIndex) return;
-    const hello: Hello = { member: id, membersIndex: this.#membersIndex };
+    const { raft: { id, leader, commitIndex, log }, cluster } = this.#member;
+    // The next leader may not have an uncommitted configuration.
+    const isAdmitted = log.members.includes(id) &&
+      log.membersIndex <= commitIndex;
+    const mayBeReplaced = this.#node.startsIndependently &&
+      leader === undefined;
+    if (isAdmitted && !mayBeReplaced) return;
+    const hello: Hello = {
+      member: id,
+      membersIndex: this.#membersIndex,
+      cluster,
+    };
     for (const server of this.#node.nodeIds) {
       if (server === this.#node.nodeId) continue;
       sendToPeer(this.#node, server, { type: "raft_hello", ...hello });
@@ -65,8 +76,9 @@ export class Rejoining {
   }
 
   #handleWelcome({ src, body }: Message): void {
-    const { to, membersIndex } = body as unknown as Welcome;
+    const { to, membersIndex, cluster } = body as unknown as Welcome;
     checkPeer(this.#node, src);
+    if (!this.#member.isOwn({ cluster })) return;
     if (
       to !== this.#member.raft.id || membersIndex === this.#membersIndex
     ) return;
@@ -79,12 +91,17 @@ export class Rejoining {
     const raft = this.#member.writtenRaft;
     const { role, commitIndex, log: { membersIndex } } = raft;
     checkPeer(this.#node, src);
+    if (!this.#member.isOwn(hello)) return;
     if (role !== "leader" || membersIndex > commitIndex) return;
     if (hello.membersIndex === membersIndex) {
       raft.admit(hello.member);
       return this.#onAdmit();
     }
-    const welcome: Welcome = { to: hello.member, membersIndex };
+    const welcome: Welcome = {
+      to: hello.member,
+      membersIndex,
+      cluster: hello.cluster,
+    };
     sendToPeer(this.#node, src, { type: "raft_welcome", ...welcome });
   }
 }

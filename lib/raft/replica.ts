@@ -2,7 +2,10 @@
 import type { Message } from "../rpc/message.ts";
 import type { AnyNode, RpcOptions } from "../node/node.ts";
 import { notApplied, report } from "./errors.ts";
+import { Founding } from "./founding.ts";
+import { clusterIdOf, uniqueName } from "./identity.ts";
 import { JournaledRaft } from "./journaled_raft.ts";
+import { LauncherLink } from "./launcher_link.ts";
 import { LeaderRequests } from "./leader_requests.ts";
 import {
   type Entry,
@@ -50,7 +53,10 @@ const HELLO_TICKS = 2;
  */
 const SNAPSHOT_CHARS_PER_ENTRY = 100;
 
-const rafts = new WeakMap<AnyNode, Raft>();
+const rafts = new WeakMap<
+  AnyNode,
+  { raft: Raft; cluster: string | undefined }
+>();
 
 /**
  * The Raft of a node with a {@linkcode Replica}, for checks and displays.
@@ -59,7 +65,12 @@ const rafts = new WeakMap<AnyNode, Raft>();
  * @returns `undefined` for a node without a replica, and before `init`.
  */
 export function raftOf(node: AnyNode): Raft | undefined {
-  return rafts.get(node);
+  return rafts.get(node)?.raft;
+}
+
+/** The id of the cluster of a node with a {@linkcode Replica}, if it has one. */
+export function clusterOf(node: AnyNode): string | undefined {
+  return rafts.get(node)?.cluster;
 }
 
 /**
@@ -79,7 +90,12 @@ export class Replica<Command, Query> {
   readonly #member: JournaledRaft;
   readonly #requests: LeaderRequests;
   readonly #rejoining: Rejoining;
+  readonly #founding: Founding;
+  readonly #launcher: LauncherLink;
+  /** The name of this process in its commands, if nodes start independently. */
+  #process: string | undefined;
   #ticks = 0;
+  #hasTickedRaft = false;
   #isFlushScheduled = false;
   /** The number of the next command in this process. */
   #nextNumber = 0;
@@ -105,7 +121,7 @@ export class Replica<Command, Query> {
     this.#settings = settings;
     const member = new JournaledRaft(node, settings, (raft, members) => {
       this.#sessions.setMembers(members);
-      rafts.set(node, raft);
+      rafts.set(node, { raft, cluster: clusterIdOf(members) });
     });
     this.#member = member;
     if (settings.journal) {
@@ -116,7 +132,14 @@ export class Replica<Command, Query> {
         member.attempt(() => member.raft);
       });
     }
-    node.every(settings.heartbeatMs, () => member.attempt(() => this.#tick()));
+    this.#founding = new Founding(node, member, settings.electionTimeoutMs);
+    this.#launcher = new LauncherLink(node, member, this.#founding);
+    node.every(settings.heartbeatMs, () => {
+      member.attempt(() => this.#tick());
+      if (node.startsIndependently) {
+        member.attempt(() => this.#launcher.report());
+      }
+    });
     for (const type of MESSAGE_TYPES) {
       node.on(type, (message) => member.attempt(() => this.#receive(message)));
     }
@@ -125,6 +148,7 @@ export class Replica<Command, Query> {
     this.#requests = new LeaderRequests(
       node,
       member,
+      this.#founding,
       this.#sessions,
       settings,
       flushSoon,
@@ -153,7 +177,10 @@ export class Replica<Command, Query> {
         const first = (starts - 1) * 2 ** 32;
         const [settled = number] = this.#unsettled;
         const numbers = { number: first + number, settled: first + settled };
-        return { command: { session, ...numbers, command } };
+        const { startsIndependently, random } = this.#node;
+        const sender = startsIndependently &&
+          { process: this.#process ??= uniqueName(random) };
+        return { command: { session, ...numbers, ...sender, command } };
       },
       { ...limits, idempotent: true },
     ).finally(() => this.#unsettled.delete(number));
@@ -178,18 +205,25 @@ export class Replica<Command, Query> {
   // ---- Input of the Raft ----
 
   #tick(): void {
+    const { isBlank } = this.#member;
     const raft = this.#member.writtenRaft;
     if (!this.#mayContactPeers) return;
-    const isFirstTick = this.#ticks === 0;
-    if (this.#ticks++ % HELLO_TICKS === 0) this.#rejoining.sayHello();
-    if (isFirstTick && this.#leadsFirst) raft.campaign();
+    if (this.#ticks++ % HELLO_TICKS === 0) {
+      if (!isBlank) this.#rejoining.sayHello();
+      if (isBlank || this.#node.startsIndependently) this.#founding.tick();
+    }
+    if (isBlank) return;
+    if (!this.#hasTickedRaft && this.#leadsFirst) raft.campaign();
     else raft.tick();
+    this.#hasTickedRaft = true;
     this.#flush();
   }
 
   #receive({ src, body }: Message): void {
     const message = body as unknown as RaftMessage;
     checkPeer(this.#node, src);
+    this.#founding.heard(message);
+    if (!this.#member.isOwn(message)) return;
     if (message.to !== this.#member.raft.id) return; // to an earlier incarnation
     this.#member.writtenRaft.step(message);
     this.#flushSoon();
@@ -242,8 +276,10 @@ export class Replica<Command, Query> {
         (query) => this.#resultOf(() => this.#machine.read(query as Query)),
       );
     }
+    const { cluster } = this.#member;
     for (const message of messages) {
-      sendToPeer(this.#node, serverOf(message.to), { ...message });
+      const body = cluster ? { ...message, cluster } : { ...message };
+      sendToPeer(this.#node, serverOf(message.to), body);
     }
     this.#compact();
   }

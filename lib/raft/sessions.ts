@@ -9,12 +9,19 @@ export interface SessionCommand {
   number: number;
   /** All commands of the session with a lower number are settled: no one needs their results any more. */
   settled: number;
+  /**
+   * The process that sent it, if nodes start independently. One whose journal was
+   * restored from a copy reuses numbers, and must not get another one's results.
+   */
+  process?: string | undefined;
   /** The state machine's command. */
   command: unknown;
 }
 
 /** The result of a command: a value, or an error that the state machine threw. */
-export type Result = { value: unknown } | { code: number; text: string };
+export type Result =
+  & ({ value: unknown } | { code: number; text: string })
+  & Pick<SessionCommand, "process">;
 
 interface Session {
   settled: number;
@@ -52,10 +59,11 @@ export class Sessions {
    * The result of an applied command.
    *
    * @param command The command.
-   * @returns `undefined` if the command is not applied yet, or is settled.
+   * @returns `undefined` if the command is not applied yet or is settled, or another process has used its number.
    */
-  resultOf({ session, number }: SessionCommand): Result | undefined {
-    return this.#sessions.get(session)?.results.get(number);
+  resultOf({ session, number, process }: SessionCommand): Result | undefined {
+    const result = this.#sessions.get(session)?.results.get(number);
+    return result?.process === process ? result : undefined;
   }
 
   /**
@@ -63,17 +71,19 @@ export class Sessions {
    *
    * @param command The command.
    * @param apply Applies the state machine's command.
-   * @returns The result; `undefined` if the command is settled, or its session has ended.
+   * @returns The result; `undefined` if the command is settled, its session has ended, or another process has used its number.
    */
   apply(
-    { session: member, number, settled, command }: SessionCommand,
+    { session: member, number, settled, process, command }: SessionCommand,
     apply: (command: unknown) => Result,
   ): Result | undefined {
     const session = this.#sessions.get(member);
     if (session === undefined || number < session.settled) return undefined;
     let result = session.results.get(number);
     if (result === undefined) {
-      session.results.set(number, result = apply(command));
+      result = apply(command);
+      if (process !== undefined) result = { ...result, process };
+      session.results.set(number, result);
     }
     if (settled > session.settled) {
       session.settled = settled;
@@ -81,7 +91,7 @@ export class Sessions {
         if (known < settled) session.results.delete(known);
       }
     }
-    return result;
+    return result.process === process ? result : undefined;
   }
 
   /** Returns all sessions, for a snapshot. */

@@ -1,4 +1,5 @@
 /** Stores the persistent state of a member (figure 2 of the Raft paper) in a journal. */
+import { firstMemberOf } from "./identity.ts";
 import type { Journal } from "./journal.ts";
 import { show } from "../rpc/message.ts";
 import { Log } from "./log.ts";
@@ -10,8 +11,8 @@ import {
 } from "./messages.ts";
 import type { StoredState } from "./raft.ts";
 
-/** The format that is written. Format 1 is the same without the field `format`. */
-const FORMAT = 2;
+/** The newest format. Format 2 lacks `founders`, and format 1 also lacks `format`. */
+const FORMAT = 3;
 
 /** The journal's first line: the whole state. */
 interface PersistentState {
@@ -21,6 +22,8 @@ interface PersistentState {
   /** The node and its cluster: "n1 of n1,n2,n3". */
   node: string;
   member: Member;
+  /** The cluster's initial configuration; empty while the node is blank. The default is the first member of each node. */
+  founders?: readonly Member[] | undefined;
   currentTerm: number;
   votedFor?: Member | undefined;
   snapshot: Snapshot;
@@ -39,6 +42,8 @@ interface Change
 export class RaftStorage {
   /** The state at the end of the previous process. */
   readonly stored: StoredState;
+  /** The cluster's initial configuration at that time. */
+  readonly founders: readonly Member[];
   readonly #journal: Journal;
   /** The state that the journal contains. */
   readonly #written: PersistentState;
@@ -50,19 +55,27 @@ export class RaftStorage {
    *
    * @param journal The journal.
    * @param member The member's id if the journal is empty.
-   * @param members The initial configuration.
+   * @param members The initial configuration if the journal is empty.
+   * @param nodeIds The ids of all nodes.
    * @throws {Error} The journal has a line that is not JSON, belongs to another node, or has a newer format. It is not changed.
    */
-  constructor(journal: Journal, member: Member, members: readonly Member[]) {
+  constructor(
+    journal: Journal,
+    member: Member,
+    members: readonly Member[],
+    nodeIds: readonly string[] = members.map(serverOf),
+  ) {
     this.#journal = journal;
     const log = new Log(members);
     const { snapshot } = log;
-    const node = `${serverOf(member)} of ${members.map(serverOf).sort()}`;
+    const node = `${serverOf(member)} of ${[...nodeIds].sort()}`;
+    const firstMembers = nodeIds.map(firstMemberOf);
     const empty: PersistentState = {
       format: FORMAT,
       starts: 0,
       node,
       member,
+      founders: `${members}` === `${firstMembers}` ? undefined : members,
       currentTerm: 0,
       snapshot,
       entries: [],
@@ -80,7 +93,8 @@ export class RaftStorage {
         }, not to ${node}: use a separate journal for each node, and new ones for each cluster`,
       );
     }
-    this.#written = { ...state, format: FORMAT };
+    this.#written = { ...state };
+    this.founders = state.founders ?? firstMembers;
     for (const change of changes) this.#change(change);
     this.#written.starts++;
     this.#replace();
@@ -98,6 +112,12 @@ export class RaftStorage {
   /** Number of processes that have used the journal, including this one. */
   get starts(): number {
     return this.#written.starts;
+  }
+
+  /** Changes the member and its cluster. The next write replaces the whole state. */
+  enter(member: Member, founders: readonly Member[]): void {
+    Object.assign(this.#written, { member, founders });
+    this.#isComplete = false;
   }
 
   /**
@@ -150,6 +170,8 @@ export class RaftStorage {
 
   #replace(): void {
     this.#isComplete = false;
+    // Earlier versions can still read a journal that needs nothing new.
+    this.#written.format = this.#written.founders ? FORMAT : 2;
     this.#journal.replace(JSON.stringify(this.#written));
     this.#isComplete = true;
   }
@@ -158,7 +180,7 @@ export class RaftStorage {
 /** Throws if a newer version has written the journal. */
 function checkFormat(state: Partial<PersistentState> | null): void {
   const format = state?.format ?? 1;
-  if (format === 1 || format === FORMAT) return;
+  if ([1, 2, FORMAT].includes(format)) return;
   throw new Error(
     `the journal has format ${
       show(format)

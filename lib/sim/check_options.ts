@@ -289,7 +289,9 @@ function checkLatency(latency: Latency | undefined, name: string): void {
 function checkFaults(faults: readonly (Fault | string)[]): void {
   checkList(faults, "faults");
   const kinds = faults.filter((fault) => typeof fault === "string");
-  for (const kind of kinds) checkOneOf(kind, FAULT_KINDS, "faults");
+  for (const kind of kinds) {
+    checkOneOf(kind, [...FAULT_KINDS, "wipe"], "faults");
+  }
   if (kinds.length === faults.length) return;
   if (kinds.length > 0) {
     throw new TypeError(
@@ -305,6 +307,7 @@ function checkFaults(faults: readonly (Fault | string)[]): void {
     const details = FAULT_DETAILS[fault.kind];
     const known = ["kind", "at", "until", ...details];
     if (fault.kind === "partition") known.push("drops");
+    if (fault.kind === "crash") known.push("wipe");
     checkNames(
       fault,
       Object.fromEntries(known.map((detail) => [detail, true])),

@@ -48,6 +48,7 @@ const EFFECTS: Readonly<Record<FaultKind, string>> = {
   slow: "messages from one node to another take longer",
   partition: "some nodes can’t reach others",
   crash: "nodes lose their memory, and restart",
+  wipe: "nodes lose their disks, and restart",
   pause: "nodes stop for a while",
   drift: "a node’s clock is too fast or too slow",
   "wall-clock": "a node’s date and time jump",

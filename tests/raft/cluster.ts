@@ -12,6 +12,7 @@ import {
 import { MemoryJournal } from "../../lib/raft/journal.ts";
 import type { Raft } from "../../lib/raft/raft.ts";
 import { raftOf } from "../../lib/raft/replica.ts";
+import { type Launch as Settings, LAUNCHER } from "../../lib/raft/status.ts";
 import type { HistoryEntry } from "../../lib/checkers/history.ts";
 import { nextMacrotask } from "../../lib/testing/macrotask.ts";
 import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
@@ -26,6 +27,7 @@ export interface Launch {
   restarted?: boolean;
   max_message_bytes?: number;
   journal_outdated?: boolean;
+  node_ids?: string[];
 }
 
 /** Options of a {@linkcode Cluster}. */
@@ -79,6 +81,8 @@ export class Cluster {
   readonly replies: { from: string; body: Body }[] = [];
   /** All requests of the client. Their `msg_id` is the index. */
   readonly history: HistoryEntry[] = [];
+  /** Decides which messages the network loses. */
+  loses: (body: Body, dest: string) => boolean = () => false;
   readonly #options: ClusterOptions;
   readonly #journals: Map<string, MemoryJournal> | undefined;
   readonly #random: Random;
@@ -91,8 +95,13 @@ export class Cluster {
     this.#journals = options.hasDisks ? new Map() : undefined;
   }
 
-  /** Starts the process of a node, with its journal if it has one. */
-  start(id: string, launch: Launch = {}, usesJournal = true): void {
+  /** Starts the process of a node, with its journal if it has one, and with the settings of `gyre up`. */
+  start(
+    id: string,
+    launch: Launch = {},
+    settings?: Settings,
+    usesJournal = true,
+  ): void {
     const random = new Random(this.#random.int(2 ** 32), id);
     const process = new Process(this.#clock, random);
     this.#processes.set(id, process);
@@ -112,6 +121,14 @@ export class Cluster {
     const limit = { max_message_bytes: maxBytes };
     const body = { type: "init", msg_id: 0, ...names, ...limit, ...launch };
     node.receive(JSON.stringify({ src: "launcher", dest: id, body }));
+    if (settings === undefined) return;
+    const answer = { type: "raft_launch", ...settings };
+    node.receive(JSON.stringify({ src: LAUNCHER, dest: id, body: answer }));
+  }
+
+  /** The journal of a node that has been started. */
+  journal(id: string): MemoryJournal {
+    return this.#journals!.get(id)!;
   }
 
   /** Ends the process of a node. */
@@ -197,6 +214,7 @@ export class Cluster {
     const { maxBytes = Infinity } = this.#options;
     if (encoder.encode(line).length > maxBytes) return;
     const { src, dest, body } = JSON.parse(line);
+    if (this.loses(body, dest)) return;
     const receive = () => {
       if (dest === CLIENT) return this.#complete(src, body);
       const process = this.#processes.get(dest);

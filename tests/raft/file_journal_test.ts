@@ -12,12 +12,28 @@ Deno.test("file journal: `read` returns all complete lines", () => {
   assertEquals(read(), ["ä", "b"]);
   Deno.writeTextFileSync(path, '{"c', { append: true });
   assertEquals(read(), ["ä", "b"]);
+  assertEquals(journal.read(), ["ä", "b"]);
   journal.replace("d");
   assertEquals(read(), ["d"]);
   assertEquals([...Deno.readDirSync(dir)].map(({ name }) => name), ["n1"]);
   Deno.removeSync(dir, { recursive: true });
   assertThrows(() => journal.replace("e"), Error, `${path}.new`);
   assertThrows(() => journal.append("e"), Error, path);
+});
+
+Deno.test("file journal: once another process has written to it, writes fail and change nothing", () => {
+  const dir = Deno.makeTempDirSync();
+  const open = () => new FileJournal(`${dir}/n1`);
+  const [first, second] = [open(), open()];
+  first.replace("a");
+  second.read();
+  first.append("b");
+  assertThrows(() => second.replace("a"), Error, "another process has written");
+  second.replace(second.read().join());
+  assertThrows(() => first.append("c"), Error, "another process has written");
+  assertThrows(() => first.replace("c"), Error, "another process has written");
+  assertEquals(open().read(), ["a,b"]);
+  Deno.removeSync(dir, { recursive: true });
 });
 
 Deno.test({

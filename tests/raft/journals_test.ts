@@ -42,7 +42,7 @@ for (const { name: format, isDirectory } of Deno.readDirSync(recorded)) {
     assertEquals(await read(cluster), acknowledged);
     for (const id of NODE_IDS) {
       const [line] = new FileJournal(`${directory}/${id}`).read();
-      assertEquals(JSON.parse(line!).format, 2); // the current format
+      assertEquals(JSON.parse(line!).format, 2); // a cluster without an id needs no newer format
     }
     // The replaced entry of a former leader does not come back.
     const lost = await cluster.ask("n1", { type: "read", key: "lost" });
@@ -74,7 +74,7 @@ Deno.test("a journal of a newer format is refused and not changed", async () => 
   assertEquals(errors.length, 1);
   assertStringIncludes(
     errors[0]![1],
-    "the journal has format 99, but this version reads only formats up to 2: use the version that wrote it, or a new journal in a new cluster",
+    "the journal has format 99, but this version reads only formats up to 3: use the version that wrote it, or a new journal in a new cluster",
   );
   assertEquals(Deno.readTextFileSync(path), lines);
   Deno.removeSync(path);

@@ -8,16 +8,18 @@ const KEY_DOES_NOT_EXIST = 20;
 
 Deno.test("raft, restarts: a node that lost its memory doesn't lose an acknowledged write", async () => {
   for (const seed of SEEDS) {
-    const cluster = new Cluster({ seed });
-    cluster.start("n1", NEW);
-    cluster.start("n2", NEW);
+    const cluster = new Cluster({ seed, hasDisks: true });
+    for (const id of ["n1", "n2", "n3"]) cluster.start(id, NEW);
     await cluster.advance(1000);
+    await cluster.kill("n3");
+    await cluster.advance(2000);
     const write = { type: "write", key: "x", value: seed };
     assertEquals((await cluster.ask("n2", write)).type, "write_ok");
     cluster.pause("n1");
     await cluster.kill("n2");
+    cluster.journal("n2").wipe();
     cluster.start("n2", RESTARTED);
-    cluster.start("n3", NEW);
+    cluster.start("n3", RESTARTED);
     const read = { type: "read", key: "x" };
     const before = cluster.replies.length;
     for (let ms = 0; ms < 5000; ms += 100) {
@@ -66,8 +68,9 @@ Deno.test("raft, restarts: a new cluster elects a leader without its first node,
     const cluster = new Cluster({ seed });
     // Without the field, Maelstrom may not have started n1 yet.
     const [launch, ms] = seed < 15 ? [NEW, 3000] : [{}, 13_000];
-    cluster.start("n2", launch);
-    cluster.start("n3", launch);
+    const settings = launch === NEW ? { isNew: true } : undefined;
+    cluster.start("n2", launch, settings);
+    cluster.start("n3", launch, settings);
     await cluster.advance(ms);
     const { leader } = cluster;
     assert(leader !== undefined, `seed ${seed}`);
@@ -85,7 +88,7 @@ Deno.test("raft, restarts: a node with an outdated journal rejoins the cluster",
     for (const id of ["n1", "n2", "n3"]) cluster.start(id, NEW);
     await cluster.advance(1000);
     await cluster.kill("n2");
-    cluster.start("n2", RESTARTED, false);
+    cluster.start("n2", RESTARTED, undefined, false);
     await cluster.advance(3000);
     const write = { type: "write", key: "x", value: seed };
     assertEquals((await cluster.ask("n2", write)).type, "write_ok");

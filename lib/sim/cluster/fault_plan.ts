@@ -4,12 +4,18 @@ import {
   type Fault,
   type FaultKind,
   type FaultWindow,
+  type NodeFault,
   type PartitionShape,
   SHAPES,
 } from "../trace/fault.ts";
 
 /** The longest downtime of a quick restart, in ms. */
 const QUICK_RESTART_MS = 50;
+/**
+ * With wipes, faults end after this share of their period. A new cluster then needs
+ * all nodes once, before a majority must make progress alone.
+ */
+const WIPES_SHARE = 0.65;
 
 /**
  * Returns the links that a partition cuts: for each receiving node, the senders
@@ -154,6 +160,10 @@ function planFault(
         : window.until;
       return { kind, ...window, until, node };
     }
+    case "wipe": {
+      const crash = planFault(random, "crash", nodes, window) as NodeFault;
+      return { ...crash, wipe: true };
+    }
     case "pause":
       return { kind, ...window, node };
     case "drift":
@@ -181,6 +191,13 @@ export interface FaultPlanOptions {
   needs?: number;
   /** The nodes that may crash. */
   crashes?: "all" | "minority" | undefined;
+}
+
+/** Whether nodes may lose their disks. */
+export function hasWipes(faults: FaultPlanOptions["faults"] = []): boolean {
+  return faults.some((fault) =>
+    typeof fault === "string" ? fault === "wipe" : "wipe" in fault && fault.wipe
+  );
 }
 
 /** The planned faults of a simulation. */
@@ -218,16 +235,14 @@ export function planAllFaults(
     new Random(seed, "faults"),
     kinds,
     nodeIds,
-    durationMs,
+    hasWipes(kinds) ? Math.floor(WIPES_SHARE * durationMs) : durationMs,
   );
   const random = new Random(seed, "recovery");
   const needed = needs ?? Math.floor(nodeIds.length / 2) + 1;
   const shuffled = random.shuffle(nodeIds);
   const others = shuffled.slice(needed);
-  if (crashes === "minority") {
-    const majority = Math.floor(nodeIds.length / 2) + 1;
-    planned = limitCrashes(planned, nodeIds, shuffled.slice(majority));
-  }
+  const minority = shuffled.slice(Math.floor(nodeIds.length / 2) + 1);
+  planned = limitCrashes(planned, nodeIds, minority, crashes);
   const stopping = (["crash", "pause", "partition"] as const)
     .filter((kind) => kinds.includes(kind));
   if (recoveryMs === 0 || stopping.length === 0) {
@@ -243,14 +258,16 @@ export function planAllFaults(
   };
 }
 
-/** Moves crashes to the nodes that may crash. Removes them if there are none. */
+/** Moves wipes to a minority, and crashes if only it may crash. Removes them if it is empty. */
 function limitCrashes(
   faults: readonly Fault[],
   nodeIds: readonly string[],
   mayCrash: readonly string[],
+  crashes: "all" | "minority",
 ): Fault[] {
   return faults.flatMap((fault) => {
     if (fault.kind !== "crash") return [fault];
+    if (crashes === "all" && !fault.wipe) return [fault];
     if (mayCrash.includes(fault.node)) return [fault];
     const node = mayCrash[nodeIds.indexOf(fault.node) % mayCrash.length];
     return node === undefined ? [] : [{ ...fault, node }];

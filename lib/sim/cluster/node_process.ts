@@ -8,6 +8,7 @@ import {
   type NodeOptions,
   type Transport,
 } from "../../node/node.ts";
+import { MemoryJournal } from "../../raft/journal.ts";
 import { type Clock, MAX_DELAY_MS } from "../../util/clock.ts";
 import { type Deferred, deferred } from "../../util/deferred.ts";
 import type { Random } from "../../util/random.ts";
@@ -77,6 +78,10 @@ export class NodeProcess implements ObservedProcess {
   wallOffsetMs = 0;
   /** Whether the simulation is ending. Periodic work no longer runs then. */
   ending = false;
+  /** The disk. It survives crashes. */
+  readonly journal: MemoryJournal = new MemoryJournal();
+  /** Whether the disk is lost before the next start. */
+  losesDisk = false;
   /** The monotonic clock. */
   readonly clock: ProcessClock;
   /** The timers of this incarnation. */
@@ -183,6 +188,8 @@ export class NodeProcess implements ObservedProcess {
   /** Starts the process, with an empty memory. */
   start(): void {
     this.incarnation++;
+    if (this.losesDisk) this.journal.wipe();
+    this.losesDisk = false;
     const firstMsgId = this.#options.firstMsgId();
     this.#observer.started(firstMsgId);
     this.timers = new ProcessTimers();

@@ -142,8 +142,9 @@ export function observed(
       this.#observer = observer;
     }
 
-    /** In Maelstrom, the `msg_id` of `init` shows this. */
+    /** In Maelstrom, the `msg_id` of `init` shows this. With wipes, `init` says it, and is wrong. */
     override get isRestarted(): boolean {
+      if (this.startsIndependently) return super.isRestarted;
       return this.#observer.incarnation > 1;
     }
 

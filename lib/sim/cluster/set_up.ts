@@ -2,6 +2,7 @@
 import { ErrorCode } from "../../util/errors.ts";
 import type { Facts } from "../../checkers/facts.ts";
 import type { Message } from "../../rpc/message.ts";
+import type { LaunchInfo } from "../../node/init.ts";
 import type { SendBody } from "../../node/node.ts";
 import { SET_UP_CLIENT } from "../../maelstrom/clients.ts";
 import { type HandledRequest, silenceOf } from "./observed_node.ts";
@@ -69,16 +70,18 @@ export class SetUp {
    * @param nodeIds The nodes' ids.
    * @param prepare The workload's request to each node, if there is one.
    * @param clusterIds The ids that `init` lists, if there are nodes that need no set-up.
+   * @param launch Further fields of `init`.
    */
   constructor(
     world: SetUpWorld,
     nodeIds: readonly string[],
     prepare: SendBody | undefined,
     clusterIds: readonly string[] = nodeIds,
+    launch: LaunchInfo = {},
   ) {
     this.#world = world;
     this.#requests = [
-      (node_id) => ({ type: "init", node_id, node_ids: clusterIds }),
+      (node_id) => ({ type: "init", node_id, node_ids: clusterIds, ...launch }),
       ...prepare === undefined ? [] : [() => prepare],
     ];
     this.#progress = new Map(

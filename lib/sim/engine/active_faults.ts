@@ -75,8 +75,11 @@ export class ActiveFaults {
     const fields = JSON.stringify(details).slice(1, -1);
     recorder.event("fault", `"fault":${number},${fields}`);
     network.begin(fault);
-    if (fault.kind === "crash") processes.get(fault.node)?.crash();
-    else if (fault.kind === "pause") processes.get(fault.node)?.pause();
+    if (fault.kind === "crash") {
+      const process = processes.get(fault.node);
+      if (process && fault.wipe) process.losesDisk = true;
+      process?.crash();
+    } else if (fault.kind === "pause") processes.get(fault.node)?.pause();
     else this.#adjustProcesses();
     timeline.at(Math.max(timeline.us, until * 1000), () => this.end(fault));
   }

@@ -12,6 +12,7 @@ import { type Envelope, messageOf, seal } from "../cluster/envelope.ts";
 import { InFlightMessages } from "../cluster/in_flight_messages.ts";
 import type { Network } from "../cluster/network.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
+import { LAUNCHER } from "../../raft/status.ts";
 import type { SetUp } from "../cluster/set_up.ts";
 import type { SimulationCounts } from "../result.ts";
 import type { Clients } from "./clients.ts";
@@ -255,6 +256,7 @@ export class Delivery {
   /** Maelstrom stops reading the output of a node that sends a message to an unknown id. "nobody" is used for stray messages. */
   #checkReceiver(src: string, dest: string): void {
     if (!this.#parts.processes.has(src) || dest === "nobody") return;
+    if (dest === LAUNCHER) return; // only nodes that start as in `gyre up` write to it
     const text = `${src} wrote to "${dest}", which does not exist`;
     this.#parts.recorder.violated("addressed", text, src, {
       kind: "unknown-receiver",

@@ -21,7 +21,7 @@ import {
   type SometimesCounts,
 } from "../../checkers/sometimes.ts";
 import { messageOf, seal } from "../cluster/envelope.ts";
-import { planAllFaults } from "../cluster/fault_plan.ts";
+import { hasWipes, planAllFaults } from "../cluster/fault_plan.ts";
 import type { InFlightMessages } from "../cluster/in_flight_messages.ts";
 import type {
   Intervention,
@@ -167,6 +167,8 @@ export class Engine {
       },
       this.#nodeIds,
       workload?.prepare?.(topology(this.#options.topology, this.#nodeIds)),
+      this.#nodeIds,
+      hasWipes(options.faults) ? { restarted: false } : {},
     );
     const recoveryMs = this.#recoveryMs;
     const { faults, healthy } = planAllFaults(

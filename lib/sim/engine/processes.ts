@@ -1,7 +1,6 @@
 /** Creates the processes of a simulation's nodes. */
 import { TextLineStream } from "../../stdio/text_line_stream.ts";
 import { Node } from "../../node/node.ts";
-import { MemoryJournal } from "../../raft/journal.ts";
 import { SetUpProcess } from "../../testing/simulated_process.ts";
 import { Random } from "../../util/random.ts";
 import { NodeProcess, type ProcessWorld } from "../cluster/node_process.ts";
@@ -24,7 +23,6 @@ export function createProcess(
 ): NodeProcess {
   const { seed, setUp, nodeOptions = {}, nodeClass = Node, bytes } = options;
   const ObservedNode = observed(nodeClass);
-  const journal = new MemoryJournal();
   const ids = new Random(seed, `ids ${id}`);
   const process: NodeProcess = new NodeProcess(world, {
     id,
@@ -40,7 +38,7 @@ export function createProcess(
     },
     random: new Random(seed, `host ${id}`),
     create(options, observer) {
-      const { incarnation } = process;
+      const { incarnation, journal } = process;
       const numbers = new Random(seed, `numbers ${id} ${incarnation}`);
       const random = () => numbers.fraction();
       const node = new ObservedNode({ random, ...options }, observer);

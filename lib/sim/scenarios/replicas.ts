@@ -4,7 +4,7 @@ import type { AnyNode } from "../../node/node.ts";
 import { MESSAGE_TYPES, serverOf } from "../../raft/messages.ts";
 import { REPLICA_DEFAULTS, type ReplicaOptions } from "../../raft/options.ts";
 import type { Raft } from "../../raft/raft.ts";
-import { raftOf } from "../../raft/replica.ts";
+import { clusterOf, raftOf } from "../../raft/replica.ts";
 import { linKv } from "../../workloads/lin_kv.ts";
 import { replicatedKafka } from "../../workloads/replicated_kafka.ts";
 import {
@@ -137,10 +137,21 @@ export function replica(
 /** Disturbances end after this time: the cluster must then make progress. */
 const DISTURBED_MS = 6000;
 
+/** The node of the first process with each disk. */
+const firstNodes = new WeakMap<SimulatedProcess["journal"], AnyNode>();
+
+/** Returns a function that tells whether a node has restarted. After a wipe, the node doesn't know. */
+function restart(node: AnyNode, { journal }: SimulatedProcess): () => boolean {
+  if (!firstNodes.has(journal)) firstNodes.set(journal, node);
+  const isFirst = firstNodes.get(journal) === node;
+  return () => node.startsIndependently ? !isFirst : node.isRestarted;
+}
+
 /** Returns a function that tells whether disturbances of this node are over. */
-function disturbance(node: AnyNode): () => boolean {
+function disturbance(node: AnyNode, process: SimulatedProcess): () => boolean {
   const until = node.now() + DISTURBED_MS;
-  return () => node.isRestarted || node.now() > until;
+  const isRestarted = restart(node, process);
+  return () => isRestarted() || node.now() > until;
 }
 
 /**
@@ -155,11 +166,13 @@ function disturbance(node: AnyNode): () => boolean {
  */
 function addElections(
   node: AnyNode,
-  { random }: SimulatedProcess,
+  process: SimulatedProcess,
   quietAtMs: number,
   everyMs = 100,
 ): void {
-  const isOver = disturbance(node);
+  const { random } = process;
+  const isOver = disturbance(node, process);
+  const isRestarted = restart(node, process);
   const stop = node.every(everyMs, () => {
     if (isOver()) return stop();
     const raft = raftOf(node);
@@ -168,13 +181,14 @@ function addElections(
     if (role === "leader") raft.transferLeadership(random.pick(members));
     else {
       // As if the leader had sent it: followers vote although they hear a leader.
-      const body = { type: "timeoutNow", from: id, to: id, term };
+      const cluster = clusterOf(node);
+      const body = { type: "timeoutNow", from: id, to: id, term, cluster };
       const { nodeId } = node;
       node.receive(JSON.stringify({ src: nodeId, dest: nodeId, body }));
     }
   });
   node.after(quietAtMs, () => {
-    if (node.isRestarted) return; // its clock started later
+    if (isRestarted()) return; // its clock started later
     const raft = raftOf(node);
     const other = raft?.log.members.find((member) => member !== raft.id);
     if (other !== undefined) raft!.transferLeadership(other);
@@ -188,7 +202,7 @@ function addElections(
 function withStorm(setUp: SetUp, latencyMs: number, quietAtMs: number): SetUp {
   return (node, process) => {
     const { random } = process;
-    const isOver = disturbance(node);
+    const isOver = disturbance(node, process);
     intercept(node, (type, handler) => (...request) => {
       if (!RAFT_TYPES.has(type) || isOver()) return handler(...request);
       const laterMs = 1 + random.int(10 * latencyMs);

@@ -75,6 +75,11 @@ export interface NodeFault extends FaultWindow {
   kind: "crash" | "pause";
   /** The node. */
   node: string;
+  /**
+   * Whether a crash also loses the node's disk. All nodes of such a simulation are
+   * initialized as by `gyre up`, and none is told that it has restarted.
+   */
+  wipe?: boolean;
 }
 
 /** A node's monotonic clock runs too fast or too slow. */
@@ -128,10 +133,10 @@ export type Fault =
   | BusyFault
   | ThrowFault;
 
-/** A kind of fault. */
-export type FaultKind = Fault["kind"];
+/** A kind of fault. "wipe" plans crashes with {@linkcode NodeFault.wipe}, of the same minority of the nodes. */
+export type FaultKind = Fault["kind"] | "wipe";
 
-/** All kinds of faults. */
+/** The kinds of faults that a seed may choose: all except "wipe", which changes how nodes start. */
 export const FAULT_KINDS: readonly FaultKind[] = [
   "loss",
   "duplication",
@@ -186,7 +191,7 @@ function detailsOf(fault: Fault): string {
   switch (fault.kind) {
     case "crash":
     case "pause":
-      return `node ${fault.node}`;
+      return `node ${fault.node}${fault.wipe ? " loses its disk" : ""}`;
     case "partition":
       return `${fault.shape}: ${partitionText(fault.drops ?? {})}`;
     case "slow":

@@ -1,0 +1,69 @@
+/** A replica's side of the messages in `status.ts`. */
+import type { AnyNode } from "../node/node.ts";
+import type { Founding } from "./founding.ts";
+import type { JournaledRaft } from "./journaled_raft.ts";
+import { sendToPeer } from "./peers.ts";
+import { type Launch, LAUNCHER, type ReplicaStatus } from "./status.ts";
+
+/** The longest time between two reports, in ms. */
+const REPORT_MS = 250;
+
+/**
+ * Reports a replica's status to its launcher. The replica speaks first, as other
+ * programs may end at a message that they don't know. A launcher that doesn't
+ * answer gets no further report.
+ */
+export class LauncherLink {
+  readonly #node: AnyNode;
+  readonly #member: JournaledRaft;
+  readonly #founding: Founding;
+  #isAnswered = false;
+  #last: { summary: string; atMs: number } | undefined;
+
+  /** Registers the handler of `raft_launch`. */
+  constructor(node: AnyNode, member: JournaledRaft, founding: Founding) {
+    this.#node = node;
+    this.#member = member;
+    this.#founding = founding;
+    node.on("raft_launch", ({ src, body }) => {
+      if (src !== LAUNCHER) return;
+      const { isNew, workload } = body as unknown as Launch;
+      founding.launch = { isNew, workload };
+      this.#isAnswered = true;
+    });
+  }
+
+  /** Sends the status if it has changed, or if the last report is old. */
+  report(): void {
+    if (this.#last !== undefined && !this.#isAnswered) return;
+    const status = this.#status();
+    const summary = JSON.stringify({
+      ...status,
+      raft: { ...status.raft, commitIndex: 0 },
+      pendingRpcs: 0,
+    });
+    const atMs = this.#node.now();
+    if (
+      summary === this.#last?.summary && atMs < this.#last.atMs + REPORT_MS
+    ) return;
+    this.#last = { summary, atMs };
+    sendToPeer(this.#node, LAUNCHER, { type: "raft_status", ...status });
+  }
+
+  #status(): ReplicaStatus {
+    const pendingRpcs = this.#node.pendingCount;
+    const { journalError } = this.#member;
+    if (journalError !== undefined) return { journalError, pendingRpcs };
+    const { waiting, refusal } = this.#founding;
+    if (waiting !== undefined) return { waiting, pendingRpcs };
+    const { founders, raft } = this.#member;
+    const { id: member, role, currentTerm: term, leader, commitIndex } = raft;
+    const isMember = raft.log.members.includes(member);
+    const isFounder = founders.includes(member);
+    return {
+      raft: { member, isMember, isFounder, role, term, leader, commitIndex },
+      refusal,
+      pendingRpcs,
+    };
+  }
+}
