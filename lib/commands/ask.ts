@@ -1,2 +1,36 @@
 /** `gyre ask`: sends a request to a node of `gyre up`. */
-export { ask as main } from "./up.ts";
+import { ask, readRequest, showReply } from "../nats/ask.ts";
+import { checkToken } from "../nats/subjects.ts";
+import { runCommand, UsageError } from "../util/command_line.ts";
+import { CLUSTER_FLAGS, ENVIRONMENT, withCluster } from "./cluster_flags.ts";
+
+const LINE = {
+  name: "gyre ask",
+  does: "sends a request to a node of gyre up",
+  usage: ["NODE TYPE FIELD=VALUE … [options]", "n1 write key=x value=1"],
+  flags: CLUSTER_FLAGS,
+  positionals: true,
+  notes: [
+    ENVIRONMENT,
+    "Exit code: 0 a reply, 1 an error or no reply, 2 wrong arguments.",
+  ],
+};
+
+/** Runs `gyre ask`, and returns the exit code. */
+export function main(args: readonly string[]): Promise<number> {
+  return runCommand(LINE, args, ({ values, positionals, rest }) => {
+    const [node, type, ...fields] = [...positionals, ...rest];
+    if (node === undefined || type === undefined) {
+      throw new UsageError(
+        "name a node and the type of a request, such as gyre ask n1 read key=x",
+      );
+    }
+    checkToken("the node", node);
+    const body = readRequest(type, fields);
+    return withCluster(LINE.name, values, async (connection, subjects) => {
+      const reply = await ask(connection, subjects, node, body);
+      console.log(showReply(reply));
+      return reply.type !== "error";
+    });
+  });
+}

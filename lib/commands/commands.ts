@@ -11,6 +11,7 @@ export const COMMANDS = {
   playground: "shows a simulated cluster in your browser",
   up: "runs a cluster over NATS, on one or several machines",
   ask: "sends a request to a node of gyre up",
+  status: "shows the nodes of gyre up",
 } as const;
 
 /** The running program: the binary, the npm package's command, or `main.ts`. */

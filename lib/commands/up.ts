@@ -1,119 +1,139 @@
-/** `gyre up` and `gyre ask`: a cluster of Maelstrom nodes over NATS. */
+/** `gyre up`: runs a cluster of Maelstrom nodes over NATS. */
+import { resolve } from "node:path";
 import process from "node:process";
-import { UsageError } from "../util/command_line.ts";
-import type { LineProcess } from "../process/line_process.ts";
-import { ask as request, showReply } from "../nats/ask.ts";
+import { parseArgs } from "node:util";
+import { Host, type HostOptions } from "../nats/host.ts";
+import { readLogin, sameLogin } from "../nats/login.ts";
+import { findProgram, problemWithProgram } from "../process/program_file.ts";
 import {
-  ASK_HELP,
-  type AskOptions,
-  readAsk,
-  readUp,
-  UP_HELP,
-  type UpOptions,
-} from "./up_options.ts";
-import { type Admission, admit } from "../nats/admission.ts";
-import {
-  type Connection,
-  ConnectionFailure,
-  connectTo,
-} from "../nats/connection.ts";
-import { Launcher } from "../nats/launcher.ts";
-import { forgetLogin, hasSecret, showServers } from "../nats/login.ts";
-import { startServer } from "../nats/server.ts";
-import { serveServices } from "../nats/services.ts";
-import { Subjects } from "../nats/subjects.ts";
+  type Arguments,
+  type CommandLine,
+  type Flags,
+  runCommand,
+  UsageError,
+} from "../util/command_line.ts";
 import { deferred } from "../util/deferred.ts";
 import { inQuotes } from "../util/shell.ts";
+import { didYouMean } from "../util/suggest.ts";
+import { CLUSTER_FLAGS, ENVIRONMENT, token } from "./cluster_flags.ts";
+import type { Self } from "./commands.ts";
+import { SUBCOMMANDS } from "./nodes.ts";
 
-const FAILED = 1;
-const WRONG_ARGUMENTS = 2;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+/** The flags that make a workload another kind of node, with their defaults. */
+const VARIANTS: Readonly<Record<string, string>> = {
+  log: "gossip",
+  on: "gossip",
+};
 
-/** How to start gyre itself: the program, and the arguments before the workload. */
-export interface Self {
-  file: string;
-  args: readonly string[];
-}
+const FLAGS = {
+  nodes: {
+    value: "LIST",
+    help: "ids of all nodes, the same on all machines",
+    default: "n1,n2,n3",
+    parse: ids,
+  },
+  only: {
+    value: "LIST",
+    help: "the nodes to run here (default: all)",
+    parse: ids,
+  },
+  new: {
+    help:
+      "start an empty cluster, and set old journals aside. Stop all nodes first, and use it once, on all machines or a majority",
+  },
+  ...CLUSTER_FLAGS,
+} as const satisfies Flags;
 
-/**
- * Reads arguments, and reports wrong ones.
- *
- * @returns The options, or the exit code.
- */
-function read<T>(
-  name: string,
-  help: string,
-  parse: () => T | "help",
-): T | number {
-  try {
-    const options = parse();
-    if (options !== "help") return options;
-    console.log(help);
-    return 0;
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    console.error(`gyre ${name}: ${error.message} (try gyre ${name} --help)`);
-    return WRONG_ARGUMENTS;
-  }
-}
+const LINE: CommandLine<typeof FLAGS> = {
+  name: "gyre up",
+  does: "runs a cluster of Maelstrom nodes over NATS",
+  usage: [
+    "WORKLOAD [options]          a workload of gyre, such as lin-kv",
+    "[options] -- PROGRAM ARGS   any program that runs a node",
+  ],
+  flags: FLAGS,
+  positionals: true,
+  notes: [
+    ENVIRONMENT,
+    "If there is no server at an address of this machine, it starts one there, unless --only or a login is given.",
+    "Exit code: 0 stopped, 1 can't start or go on, 2 wrong arguments.",
+  ],
+  hint: ({ unknownOption }, [first = ""]) =>
+    unknownOption !== undefined && Object.hasOwn(SUBCOMMANDS, first)
+      ? ` (options of the node come after --, as in gyre up ${first} -- ${unknownOption})`
+      : "",
+};
 
-/**
- * Runs `gyre ask`.
- *
- * @param args Its arguments.
- * @returns The exit code.
- */
-export async function ask(args: readonly string[]): Promise<number> {
-  const options = read<AskOptions>("ask", ASK_HELP, () => readAsk(args));
-  if (typeof options === "number") return options;
-  const { login, cluster, node, body } = options;
-  try {
-    const connection = await connectTo(login, {
-      print: (text) => console.error(`gyre ask: ${text}`),
-      isPatient: false,
+/** Runs `gyre up` until a signal ends it, and returns the exit code. */
+export function main(args: readonly string[], self: Self): Promise<number> {
+  return runCommand(LINE, args, async (parsed) => {
+    const { nodes: nodeIds, only = nodeIds, cluster, nats, user } =
+      parsed.values;
+    const stranger = only.find((id) => !nodeIds.includes(id));
+    if (stranger !== undefined) {
+      throw new UsageError(
+        `--only names ${stranger}, which is not one of the nodes ${nodeIds}: add it to --nodes`,
+      );
+    }
+    const { command, ...program } = programOf(parsed, self);
+    const summary = summaryOf(parsed.values, only, command); // before the login is forgotten
+    const ended = deferred<void>();
+    const host = new Host({
+      ...{ nodeIds, only, cluster, isNew: parsed.values.new, ...program },
+      login: readLogin(nats, user, process.env),
+      report,
+      log: (source, text) =>
+        console.error(
+          `${source.padEnd(8)} ${new Date().toISOString()} ${text}`,
+        ),
+      onFailure: ended.reject,
     });
-    const reply = await request(connection, new Subjects(cluster), node, body);
-    console.log(showReply(reply));
-    await connection.close();
-    return reply.type === "error" ? FAILED : 0;
-  } catch (error) {
-    const { message } = error as Error;
-    const isUnreachable = error instanceof ConnectionFailure &&
-      error.isUnreachable;
-    const hint = isUnreachable ? ". gyre up starts a cluster" : "";
-    console.error(`gyre ask: ${message}${hint}`);
-    return FAILED;
-  }
+    for (const signal of SIGNALS) process.once(signal, () => ended.resolve());
+    try {
+      const started = host.start().then(() => {
+        for (const [topic, text] of summary) report(topic, text);
+      });
+      await Promise.race([started, ended.promise]);
+      await ended.promise;
+      return 0;
+    } catch (error) {
+      console.error(`gyre up: ${(error as Error).message}`);
+      return 1;
+    } finally {
+      await host.stop();
+    }
+  });
 }
 
-/**
- * Runs `gyre up` until a signal ends it.
- *
- * @param args Its arguments.
- * @param self How to start gyre itself.
- * @returns The exit code.
- */
-export async function up(args: readonly string[], self: Self): Promise<number> {
-  const options = read<UpOptions>("up", UP_HELP, () => readUp(args));
-  if (typeof options === "number") return options;
-  const interrupted = deferred<void>();
-  for (const signal of SIGNALS) process.once(signal, interrupted.resolve);
-  const cluster = new Cluster(options, self);
-  try {
-    await Promise.race([cluster.start(), interrupted.promise]);
-    await interrupted.promise;
-    return 0;
-  } catch (error) {
-    console.error(`gyre up: ${(error as Error).message}`);
-    return FAILED;
-  } finally {
-    await cluster.stop();
-  }
+function report(topic: string, text: string): void {
+  console.log(`${topic.padEnd(8)} ${text}`);
 }
 
-/** Prints a line about the server. */
-function printStatus(text: string): void {
-  console.error(`nats     ${text}`);
+/** Returns the topics and texts to print when the nodes run. */
+function summaryOf(
+  { nats, user, cluster }: Arguments<typeof FLAGS>["values"],
+  only: readonly string[],
+  command: string,
+): [string, string][] {
+  const { options, variables } = sameLogin(nats, user, process.env);
+  const isDefault = cluster === FLAGS.cluster.default;
+  const flags = Object.entries({
+    ...options,
+    ...!isDefault && { "--cluster": cluster },
+  })
+    .map(([name, value]) => `${name} ${quoted(value)} `).join("");
+  const lines: [string, string][] = [
+    [
+      "nodes",
+      `${only.join(", ")} ${only.length === 1 ? "runs" : "run"} ${command}`,
+    ],
+    ["ask", `gyre ask ${flags}${only[0]} TYPE FIELD=VALUE …`],
+  ];
+  if (variables.length > 0) {
+    lines.push(["login", `gyre ask also needs ${variables.join(", ")}`]);
+  }
+  return [...lines, ["stop", "Ctrl-C"]];
 }
 
 /** Quotes an argument for a shell if necessary. */
@@ -121,114 +141,68 @@ function quoted(text: string): string {
   return /^[\w.,:/-]+$/.test(text) ? text : inQuotes(text);
 }
 
-/** The part of a cluster that runs here. */
-class Cluster {
-  readonly #options: UpOptions;
-  readonly #self: Self;
-  readonly #subjects: Subjects;
-  #server: LineProcess | undefined;
-  #connection: Connection | undefined;
-  #admission: Admission | undefined;
-  #launchers: readonly Launcher[] = [];
-
-  constructor(options: UpOptions, self: Self) {
-    this.#options = options;
-    this.#self = self;
-    this.#subjects = new Subjects(options.cluster);
-  }
-
-  /** Starts everything, and waits for the nodes. */
-  async start(): Promise<void> {
-    const { nodeIds, only, isNew, file, args } = this.#options;
-    const connection = this.#connection = await this.#connect();
-    forgetLogin(process.env);
-    const program = file === undefined
-      ? { file: this.#self.file, args: [...this.#self.args, ...args] }
-      : { file, args };
-    this.#launchers = only.map((id) =>
-      new Launcher(connection, this.#subjects, {
-        id,
-        nodeIds,
-        isNew,
-        print: (line) => console.error(`${id.padEnd(8)} ${line}`),
-        ...program,
-      })
-    );
-    const { restarted, outdated } = this.#admission = await admit(
-      connection,
-      this.#subjects,
-      {
-        ...this.#options,
-        hasJournal: args.some((arg) => arg.split("=", 1)[0] === "--journal"),
-        tell: (id) => this.#launchers[only.indexOf(id)]!.presence,
-        print: printStatus,
-      },
-    );
-    if (only.includes(nodeIds[0]!)) {
-      const services = await serveServices(connection, this.#subjects);
-      if (only.length < nodeIds.length) {
-        console.log(
-          `services ${
-            services.join(", ")
-          } run here; their data is lost when this ends`,
-        );
-      }
-    }
-    for (const launcher of this.#launchers) {
-      const { id } = launcher;
-      await launcher.start(restarted.has(id), outdated.has(id));
-    }
-    await Promise.all(this.#launchers.map(({ ready }) => ready));
-    this.#announce();
-  }
-
-  #announce(): void {
-    const { only, file, args, access } = this.#options;
-    const command = [file ?? "gyre", ...args].join(" ");
-    const verb = only.length === 1 ? "runs" : "run";
-    console.log(`nodes    ${only.join(", ")} ${verb} ${command}`);
-    const options = Object.entries(access.options)
-      .map(([name, value]) => `${name} ${quoted(value)} `).join("");
-    console.log(`ask      gyre ask ${options}${only[0]} TYPE FIELD=VALUE …`);
-    if (access.variables.length > 0) {
-      console.log(
-        `login    gyre ask also needs ${access.variables.join(", ")}`,
-      );
-    }
-    console.log("stop     Ctrl-C");
-  }
-
-  async #connect(): Promise<Connection> {
-    const { login, nodeIds, only } = this.#options;
-    const address = showServers(login);
-    // A server of its own would have no login, and other machines can't reach it.
-    const mayStart = /^(127\.0\.0\.1|localhost):\d+$/.test(address) &&
-      only.length === nodeIds.length && !hasSecret(login);
-    const options = { print: printStatus, isPatient: !mayStart };
-    try {
-      const connection = await connectTo(login, options);
-      console.log(`nats     ${connection.client.getServer()}`);
-      return connection;
-    } catch (error) {
-      const isUnreachable = error instanceof ConnectionFailure &&
-        error.isUnreachable;
-      if (!mayStart || !isUnreachable) throw error;
-    }
-    this.#server = await startServer(address);
-    console.log(`nats     ${address}, started for this cluster`);
-    return connectTo(login, options);
-  }
-
-  /** Ends the nodes, then the server. */
-  async stop(): Promise<void> {
-    const failed = this.#launchers.filter(({ isReady }) => !isReady);
-    await Promise.all(this.#launchers.map((launcher) => launcher.stop()));
-    if (this.#connection?.isUp) {
-      await Promise.all(failed.map(({ id }) => this.#admission?.forget(id)));
-    }
-    await this.#connection?.close();
-    await this.#server?.stop();
-  }
+function ids(text: string, name: string): string[] {
+  const ids = text.split(",").map((id) => token(id.trim(), name));
+  if (new Set(ids).size === ids.length) return ids;
+  throw new UsageError(`--${name} names a node twice: ${text}`);
 }
 
-export { up as main };
+/** The program of the nodes, and its command line for people. */
+type Program =
+  & Pick<HostOptions, "file" | "args" | "workload" | "journals">
+  & { command: string };
+
+function programOf(
+  { positionals, rest }: Arguments<typeof FLAGS>,
+  self: Self,
+): Program {
+  const [workload, extra] = positionals;
+  if (workload === undefined) return foreignProgram(rest);
+  if (!Object.hasOwn(SUBCOMMANDS, workload)) {
+    const similar = didYouMean(workload, Object.keys(SUBCOMMANDS));
+    throw new UsageError(
+      `there is no workload '${workload}'${similar} (a program comes after --, as in gyre up -- ${
+        positionals.join(" ")
+      })`,
+    );
+  }
+  if (extra !== undefined) {
+    throw new UsageError(
+      `Unexpected argument '${extra}' (arguments of the node come after --, as in gyre up ${workload} -- ${extra})`,
+    );
+  }
+  // The node checks its own flags.
+  const text = { type: "string" } as const;
+  const options = { journal: text, log: text, on: text };
+  const { journal, ...values } =
+    parseArgs({ args: rest, options, strict: false }).values;
+  const variants = Object.entries(values)
+    .filter(([name, value]) => name in VARIANTS && value !== VARIANTS[name])
+    .map(([name, value]) => `--${name} ${value}`);
+  return {
+    file: self.file,
+    args: [...self.args, workload, ...rest],
+    workload: [workload, ...variants].join(" "),
+    journals: typeof journal === "string" ? journal : undefined,
+    command: ["gyre", workload, ...rest].join(" "),
+  };
+}
+
+function foreignProgram([program, ...args]: readonly string[]): Program {
+  if (program === undefined) {
+    throw new UsageError(
+      "name a workload, such as gyre up lin-kv, or a program, such as gyre up -- ./node",
+    );
+  }
+  const file = /[\\/]/.test(program)
+    ? resolve(program)
+    : findProgram(program) ?? resolve(program);
+  const problem = problemWithProgram(file);
+  if (problem !== undefined) throw new UsageError(problem);
+  return {
+    file,
+    args,
+    journals: undefined,
+    command: [file, ...args].join(" "),
+  };
+}

@@ -1,13 +1,16 @@
 /** `gyre ask`: sends one request to a node of a cluster on NATS. */
 import { type Body, decode } from "../rpc/message.ts";
 import { deferred } from "../util/deferred.ts";
+import { UsageError } from "../util/command_line.ts";
 import type { RpcError } from "../util/errors.ts";
 import type { Connection } from "./connection.ts";
 import { Endpoint } from "./endpoint.ts";
-import type { Subjects } from "./subjects.ts";
+import { notRunning, type Subjects } from "./subjects.ts";
 
 /** How long to wait for the reply, in ms. */
 const TIMEOUT_MS = 5000;
+/** How long to wait for a sign of life before the request is sent, in ms. */
+const PING_MS = 3000;
 
 /**
  * Sends a request, and waits for the reply.
@@ -41,26 +44,42 @@ export async function ask(
       "the NATS server doesn't let this user ask nodes: log in as another one",
     );
   }
-  const timer = setTimeout(
-    () =>
-      fail(
-        0,
-        `no reply from ${dest} within ${
-          TIMEOUT_MS / 1000
-        } s: its gyre up shows whether it crashed`,
-      ),
-    TIMEOUT_MS,
-  );
-  const line = JSON.stringify({ src, dest, body: { ...body, msg_id: 1 } });
+  // The server reports a missing node only if nobody watches its subjects. After
+  // silence, error 1 is only true if the request has not been sent.
+  let timer = setTimeout(() => resolve(notRunning(dest)), PING_MS);
   try {
+    const alive = signOfLife(connection, subjects, endpoint, dest);
+    const early = await Promise.race([promise, alive]);
+    if (early !== undefined) return early;
+    clearTimeout(timer);
+    const text = `no reply from ${dest} within ${
+      TIMEOUT_MS / 1000
+    } s: its gyre up shows whether it crashed`;
+    timer = setTimeout(() => fail(0, text), TIMEOUT_MS);
+    const line = JSON.stringify({ src, dest, body: { ...body, msg_id: 1 } });
     endpoint.send(line, { dest, msgId: 1 });
+    return await promise;
   } catch (error) {
     fail((error as RpcError).code, (error as RpcError).message);
+    return await promise;
+  } finally {
+    clearTimeout(timer);
+    endpoint.close();
   }
-  const reply = await promise;
-  clearTimeout(timer);
-  endpoint.close();
-  return reply;
+}
+
+/** Resolves if a node answers a ping, or the question that earlier versions know. */
+function signOfLife(
+  { client }: Connection,
+  subjects: Subjects,
+  endpoint: Endpoint,
+  dest: string,
+): Promise<void> {
+  return new Promise((resolve, reject) => {
+    endpoint.ping(dest).then(resolve, reject);
+    client.request(subjects.presence(dest), "", { timeout: PING_MS })
+      .then(() => resolve(), () => {});
+  });
 }
 
 /**
@@ -68,7 +87,7 @@ export async function ask(
  *
  * @param type The request's type.
  * @param fields Its fields, such as `key=x` or `value=1`. A value that is JSON is taken as such, any other as text.
- * @throws {TypeError} A field has no `=`, or is given twice.
+ * @throws {UsageError} A field has no `=`, or is given twice.
  */
 export function readRequest(
   type: string,
@@ -78,11 +97,11 @@ export function readRequest(
   for (const field of fields) {
     const at = field.indexOf("=");
     if (at < 1) {
-      throw new TypeError(`write fields as NAME=VALUE, not '${field}'`);
+      throw new UsageError(`write fields as NAME=VALUE, not '${field}'`);
     }
     const [name, text] = [field.slice(0, at), field.slice(at + 1)];
     if (Object.hasOwn(body, name)) {
-      throw new TypeError(`the field '${name}' is given twice`);
+      throw new UsageError(`the field '${name}' is given twice`);
     }
     try {
       body[name] = JSON.parse(text);

@@ -1,34 +1,32 @@
 // deno-lint-ignore-file no-import-prefix
-/** Loads the NATS client only when it is needed: it consists of optional packages. */
+/** Loads the NATS client only when it is needed: it is an optional package. */
 import { createRequire } from "node:module";
 import process from "node:process";
-
-export type { KV, KvEntry } from "npm:@nats-io/kv@3.4.0";
+import { correctTls, type Transport } from "./tls.ts";
 
 /** The NATS client. */
 export type Client = typeof import("@nats-io/transport-node");
-/** Its key-value stores. */
-export type KeyValueClient = typeof import("npm:@nats-io/kv@3.4.0");
 
 /**
  * Loads the client.
  *
  * @throws {Error} It is not installed.
  */
-export function importClient(): Promise<Client> {
-  return installed(
-    "@nats-io/transport-node",
-    import("@nats-io/transport-node"),
-  );
-}
-
-/**
- * Loads the client for key-value stores.
- *
- * @throws {Error} It is not installed.
- */
-export function importKeyValueClient(): Promise<KeyValueClient> {
-  return installed("@nats-io/kv", import("npm:@nats-io/kv@3.4.0"));
+export async function importClient(): Promise<Client> {
+  const global = globalThis as { Deno?: { build: { standalone?: boolean } } };
+  // In the minified bundle of a binary, the client's CommonJS finds no `require`.
+  if (global.Deno?.build.standalone && !("require" in global)) {
+    Object.assign(global, { require: createRequire(import.meta.url) });
+  }
+  const [client, { NodeTransport }] = await Promise.all([
+    installed("@nats-io/transport-node", import("@nats-io/transport-node")),
+    installed(
+      "@nats-io/transport-node/lib/node_transport.js",
+      import("npm:@nats-io/transport-node@3.4.0/lib/node_transport.js"),
+    ),
+  ]);
+  correctTls(NodeTransport.prototype as unknown as Transport);
+  return client;
 }
 
 async function installed<T>(
@@ -46,7 +44,7 @@ async function installed<T>(
   } catch (error) {
     if (!isMissing(error)) throw error;
     throw new Error(
-      "the NATS client is missing: run npm install @nats-io/transport-node@3.4.0 @nats-io/kv@3.4.0",
+      "the NATS client is missing: run npm install @nats-io/transport-node@3.4.0",
     );
   }
 }

@@ -1,5 +1,4 @@
 /** Connects to a NATS server, and stays connected. */
-import { isIP } from "node:net";
 import type {
   ConnectionOptions,
   NatsConnection,
@@ -57,6 +56,9 @@ export class ConnectionFailure extends Error {
 function reasonOf({ name, message }: Error): string {
   if (name === "TimeoutError") return "it doesn't answer";
   const [line = ""] = message.split("\n", 1);
+  if (/altnames|not valid for name|NotValidForName/i.test(line)) {
+    return `${line}: use an address that its certificate names`;
+  }
   return /certificate|issuer|self.signed/i.test(line)
     ? `${line}: NATS_CA must name the file of its certificate authority`
     : line;
@@ -66,6 +68,7 @@ function reasonOf({ name, message }: Error): string {
 export class Connection {
   /** The client. */
   readonly client: NatsConnection;
+  readonly #onReconnect: (() => void)[] = [];
   #isUp = true;
 
   /**
@@ -87,6 +90,11 @@ export class Connection {
     return this.client.info?.max_payload ?? Infinity;
   }
 
+  /** Calls a function whenever the server is back. */
+  onReconnect(fn: () => void): void {
+    this.#onReconnect.push(fn);
+  }
+
   async #watch(print: (text: string) => void): Promise<void> {
     let last = "";
     const printOnce = (text: string) => {
@@ -102,6 +110,7 @@ export class Connection {
       } else if (status.type === "reconnect") {
         this.#isUp = true;
         printOnce("connected again");
+        for (const fn of this.#onReconnect) fn();
       } else if (status.type === "error" && !isOfSubscription(status.error)) {
         printOnce(status.error.message);
       }
@@ -180,7 +189,7 @@ async function connectOnce(
     ...user === undefined ? {} : { user },
     ...password === undefined ? {} : { pass: password },
     ...token === undefined ? {} : { token },
-    ...tls === undefined ? {} : { tls: { ...tls, ...hostOf(servers) } },
+    ...tls === undefined ? {} : { tls },
     ...credentials === undefined ? {} : {
       authenticator: credsAuthenticator(new TextEncoder().encode(credentials)),
     },
@@ -188,13 +197,4 @@ async function connectOnce(
   const client = await connect(options);
   client.setServers([...servers]); // it has forgotten those that were down
   return client;
-}
-
-/**
- * For a server with an IP address, the client would look for "localhost" in the
- * certificate. This option of `node:tls` makes it look for the address.
- */
-function hostOf(servers: readonly string[]): { host?: string } {
-  const [host = ""] = servers.map((server) => server.replace(/:\d+$/, ""));
-  return servers.length === 1 && isIP(host) ? { host } : {};
 }

@@ -13,15 +13,21 @@ export interface Recipient {
   msgId: number | undefined;
 }
 
+/** Asks whether an endpoint is open, and its answer. Without a `src`, earlier versions ignore both. */
+const PING = '{"ping":true}';
+const PONG = '{"pong":true}';
+
 /** The address of a node, a service or a client in a cluster. */
 export class Endpoint {
-  /** The ids from which it has had messages. */
+  /** The nodes from which it has had messages. */
   readonly heard: Set<string> = new Set();
+  readonly #nodeIds: ReadonlySet<string>;
   readonly #connection: Connection;
   readonly #subjects: Subjects;
   readonly #id: string;
   readonly #receive: (line: string) => void;
   readonly #decoder = new TextDecoder();
+  #onPong = () => {};
   #subscription: Subscription | undefined;
 
   /**
@@ -29,13 +35,16 @@ export class Endpoint {
    * @param subjects The cluster's subjects.
    * @param id The id of the node, service or client.
    * @param receive Gets each message.
+   * @param nodeIds The senders to record in `heard`.
    */
   constructor(
     connection: Connection,
     subjects: Subjects,
     id: string,
     receive: (line: string) => void,
+    nodeIds: readonly string[] = [],
   ) {
+    this.#nodeIds = new Set(nodeIds);
     this.#connection = connection;
     this.#subjects = subjects;
     this.#id = id;
@@ -105,6 +114,15 @@ export class Endpoint {
     );
   }
 
+  /**
+   * Resolves when another endpoint has confirmed that it is open. If the server
+   * knows that it isn't, a reply with error 1 arrives instead.
+   */
+  ping(dest: string): Promise<void> {
+    this.send(PING, { dest, msgId: 0 });
+    return new Promise((resolve) => this.#onPong = resolve);
+  }
+
   #checkLength(line: string): void {
     const limit = this.#connection.maxMessageBytes;
     if (3 * line.length <= limit) return; // a character has up to 3 bytes
@@ -117,6 +135,7 @@ export class Endpoint {
   }
 
   #take({ subject, data }: Msg): void {
+    if (this.#subscription === undefined) return;
     const { src, msgId } = this.#subjects.parse(subject);
     if (msgId !== undefined) {
       const body = { ...notRunning(src), in_reply_to: msgId };
@@ -124,8 +143,10 @@ export class Endpoint {
       return;
     }
     const line = this.#decoder.decode(data);
+    if (line === PING) return this.send(PONG, { dest: src, msgId: undefined });
+    if (line === PONG) return this.#onPong();
     if (!isFrom(line, src)) return;
-    this.heard.add(src);
+    if (this.#nodeIds.has(src)) this.heard.add(src);
     this.#receive(line);
   }
 }

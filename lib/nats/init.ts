@@ -5,10 +5,8 @@ export const STARTER = "gyre-up";
 
 /** What a node can't find out by itself. */
 export interface InitOptions {
-  /** Whether the node has run before, and may have lost its memory. */
+  /** Whether the node is known to have run before. `false` proves nothing. */
   isRestarted: boolean;
-  /** Whether the node has run without its journal since it last used it. */
-  isJournalOutdated: boolean;
   /** Whether the user wants an empty cluster: the node must not continue an old journal. */
   isNew: boolean;
   /** The size of the longest message that the server accepts, in bytes. */
@@ -25,7 +23,7 @@ export interface InitOptions {
 export function initLine(
   id: string,
   nodeIds: readonly string[],
-  { isRestarted, isJournalOutdated, isNew, maxMessageBytes }: InitOptions,
+  { isRestarted, isNew, maxMessageBytes }: InitOptions,
 ): string {
   return JSON.stringify({
     // Maelstrom numbers its messages from 0 in each run: the journal is set aside.
@@ -39,7 +37,6 @@ export function initLine(
       node_ids: nodeIds,
       restarted: isRestarted,
       max_message_bytes: maxMessageBytes,
-      ...isJournalOutdated && { journal_outdated: true },
     },
   });
 }

@@ -1,13 +1,16 @@
 /** Runs one node as a process, and connects its stdin and stdout to NATS. */
-import { devNull } from "node:os";
-import { LineProcess, type ProcessExit } from "../process/line_process.ts";
+import process from "node:process";
+import type { ProcessExit } from "../process/line_process.ts";
+import { LAUNCHER } from "../raft/status.ts";
 import type { SendBody } from "../node/handler.ts";
 import { decode, type Message } from "../rpc/message.ts";
 import { ErrorCode, type RpcError } from "../util/errors.ts";
 import type { Connection } from "./connection.ts";
 import { Endpoint } from "./endpoint.ts";
 import { initLine, STARTER } from "./init.ts";
-import type { Presence } from "./presence.ts";
+import { MAX_UNREAD_MIB, NodeProcess } from "./node_process.ts";
+import type { NodeState, Settings } from "./presence.ts";
+import { ReplicaWatch } from "./replica_watch.ts";
 import { notRunning, type Subjects } from "./subjects.ts";
 
 /** The first pause before a crashed node is started again, in ms. It doubles with each crash in a row, ... */
@@ -18,13 +21,13 @@ const MAX_PAUSE_MS = 10_000;
 const SILENT_MS = 5000;
 /** A node that ran for so many ms has not crashed in a row. */
 const STABLE_MS = 10_000;
+/** The shortest time between two lines about dropped messages, in ms. */
+const DROP_LOG_MS = 5000;
 
 /** Options of a {@linkcode Launcher}. */
-export interface LauncherOptions {
+export interface LauncherOptions extends Settings {
   /** The node's id. */
   id: string;
-  /** The ids of all nodes. */
-  nodeIds: readonly string[];
   /** Whether the user wants an empty cluster. */
   isNew: boolean;
   /** The path of the program. */
@@ -33,6 +36,8 @@ export interface LauncherOptions {
   args: readonly string[];
   /** Prints a line about the node. */
   print(line: string): void;
+  /** Called if the node can't take part with its data. */
+  onRefused(error: Error): void;
 }
 
 /** Runs a node, and restarts it if it crashes. */
@@ -43,14 +48,17 @@ export class Launcher {
   readonly #subjects: Subjects;
   readonly #options: LauncherOptions;
   readonly #endpoint: Endpoint;
-  #process: LineProcess | undefined;
+  #process: NodeProcess | undefined;
+  #watch: ReplicaWatch | undefined;
+  /** Whether the current process has answered `init`. */
+  #isInitialized = false;
+  #dropped = 0;
+  #dropLog: ReturnType<typeof setTimeout> | undefined;
   #startedAt = 0;
   #pauseMs = 0;
   #restart: ReturnType<typeof setTimeout> | undefined;
   #silence: ReturnType<typeof setTimeout> | undefined;
   #isRestarted = false;
-  #isJournalOutdated = false;
-  #isReady = false;
   #isStopping = false;
   #onReady: () => void = () => {};
 
@@ -72,6 +80,7 @@ export class Launcher {
       subjects,
       options.id,
       (line) => this.#receive(line),
+      options.nodeIds,
     );
     this.ready = new Promise((resolve) => this.#onReady = resolve);
   }
@@ -81,53 +90,57 @@ export class Launcher {
     return this.#options.id;
   }
 
-  /** Whether the node has ever answered `init`. */
-  get isReady(): boolean {
-    return this.#isReady;
-  }
-
-  /** What other nodes may know about this one. */
-  get presence(): Pick<Presence, "heard"> & Partial<Presence> {
-    const heard = [...this.#endpoint.heard];
-    return this.#process === undefined
-      ? { heard }
-      : { heard, pid: this.#process.pid };
+  /** The state of the node, for its announcements. */
+  get state(): NodeState {
+    const uptimeMs = Math.round(performance.now() - this.#startedAt);
+    return {
+      pid: this.#process?.pid ?? process.pid,
+      heard: [...this.#endpoint.heard],
+      dropped: this.#dropped,
+      ...this.#isInitialized && { uptimeMs, ...this.#watch?.state },
+    };
   }
 
   /**
    * Starts the node.
    *
-   * @param isRestarted Whether it has run before, and may have lost its memory.
-   * @param isJournalOutdated Whether it has run without its journal since it last used it.
+   * @param isRestarted Whether it is known to have run before.
    * @throws {Error} The server refuses the node, or the program can't be started.
    */
-  async start(isRestarted: boolean, isJournalOutdated: boolean): Promise<void> {
+  async start(isRestarted: boolean): Promise<void> {
+    if (this.#isStopping) return;
     this.#isRestarted = isRestarted;
-    this.#isJournalOutdated = isJournalOutdated;
-    if (isJournalOutdated) {
-      this.#options.print(
-        "has run without its journal, which is out of date: gets the data from the other nodes",
-      );
-    }
     await this.#launch();
     await this.#endpoint.open(); // after `init` has been written
   }
 
+  /** Stops passing on messages, for good. */
+  disconnect(): void {
+    this.#isStopping = true;
+    this.#endpoint.close();
+  }
+
   /** Ends the node. */
   async stop(): Promise<void> {
-    this.#isStopping = true;
-    clearTimeout(this.#restart);
-    clearTimeout(this.#silence);
-    this.#endpoint.close();
+    this.disconnect();
+    for (const timer of [this.#restart, this.#silence, this.#dropLog]) {
+      clearTimeout(timer);
+    }
     await this.#process?.stop();
   }
 
   async #launch(): Promise<void> {
-    const { id, nodeIds, isNew, file, args, print } = this.#options;
-    this.#process = await LineProcess.start({
+    const { id, nodeIds, file, args, print } = this.#options;
+    const isRestarted = this.#isRestarted;
+    const isNew = this.#options.isNew && !isRestarted;
+    this.#watch = new ReplicaWatch({
+      ...this.#options,
+      isNew,
+      send: (line) => this.#write(line),
+    });
+    this.#process = await NodeProcess.start({
       file,
       args,
-      logFile: devNull,
       onLine: (line) => this.#send(line),
       onLog: print,
       onExit: (exit) => this.#ended(exit),
@@ -138,18 +151,34 @@ export class Launcher {
       () => print("has not replied to init yet: nodes reply with init_ok"),
       SILENT_MS,
     );
-    this.#process.send(initLine(id, nodeIds, {
-      isRestarted: this.#isRestarted || this.#isReady,
-      isJournalOutdated: this.#isJournalOutdated && !this.#isReady,
-      isNew,
-      maxMessageBytes: this.#connection.maxMessageBytes,
-    }));
+    const { maxMessageBytes } = this.#connection;
+    this.#write(initLine(id, nodeIds, { isRestarted, isNew, maxMessageBytes }));
+  }
+
+  /** Writes a line to the node, unless too much is unread. */
+  #write(line: string): void {
+    if (this.#process?.send(line) !== false) return;
+    this.#dropped++;
+    if (this.#dropLog === undefined) this.#logDrops();
+  }
+
+  /** Logs the number of dropped messages, and again later if it has grown. */
+  #logDrops(): void {
+    const logged = this.#dropped;
+    this.#options.print(
+      `has ${MAX_UNREAD_MIB} MiB of unread messages: further ones are dropped, ${logged} so far`,
+    );
+    this.#dropLog = setTimeout(() => {
+      this.#dropLog = undefined;
+      if (this.#dropped > logged) this.#logDrops();
+    }, DROP_LOG_MS);
   }
 
   #ended({ code, signal }: ProcessExit): void {
     clearTimeout(this.#silence);
     if (this.#isStopping) return;
     this.#process = undefined;
+    this.#isInitialized = false;
     const wasStable = performance.now() - this.#startedAt > STABLE_MS;
     this.#pauseMs = wasStable || this.#pauseMs === 0
       ? MIN_PAUSE_MS
@@ -164,7 +193,7 @@ export class Launcher {
 
   /** Passes a message on to the node. While there is none, requests get an error. */
   #receive(line: string): void {
-    if (this.#process !== undefined) return this.#process.send(line);
+    if (this.#process !== undefined) return this.#write(line);
     const { src, body } = decode(line);
     if (body.msg_id === undefined || body.in_reply_to !== undefined) return;
     this.#reply(src, { ...notRunning(this.id), in_reply_to: body.msg_id });
@@ -188,6 +217,7 @@ export class Launcher {
     }
     const { src, dest, body } = message;
     if (dest === STARTER) return this.#initialized(message);
+    if (dest === LAUNCHER) return this.#watch!.take(body);
     if (src !== id) {
       return print(`sent a message as ${src}, which is dropped: ${start}`);
     }
@@ -204,7 +234,8 @@ export class Launcher {
     if (body.type !== "init_ok") {
       return this.#options.print(`init failed: ${JSON.stringify(body)}`);
     }
-    this.#isReady = true;
+    this.#isInitialized = true;
+    this.#isRestarted = true; // for the next process
     this.#onReady();
   }
 
@@ -218,7 +249,7 @@ export class Launcher {
     if (body.in_reply_to === undefined) {
       if (body.msg_id === undefined) return;
       const reply = { ...error, in_reply_to: body.msg_id };
-      this.#process!.send(JSON.stringify({ src: dest, dest: id, body: reply }));
+      this.#write(JSON.stringify({ src: dest, dest: id, body: reply }));
     } else if (code === ErrorCode.malformedRequest) {
       // The request may have had an effect.
       const { in_reply_to } = body;

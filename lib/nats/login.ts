@@ -57,8 +57,10 @@ export function readLogin(
     );
   }
   const source = given === undefined ? VARIABLES.url : "--nats";
-  const addresses = (given ?? (env[VARIABLES.url] || DEFAULT_SERVER))
-    .split(",").map((text) => readAddress(source, text.trim()));
+  const addresses = readAddresses(
+    source,
+    given ?? (env[VARIABLES.url] || DEFAULT_SERVER),
+  );
   const [{ login }] = addresses as [Address];
   const [credentials, ca, cert, key] = ([
     "credentials",
@@ -102,29 +104,46 @@ function readFile(
 interface Address {
   server: string;
   isEncrypted: boolean;
+  /** The text before the `@`. */
+  secret: string | undefined;
   login: Partial<Pick<Login, "user" | "password" | "token">>;
 }
 
-function readAddress(source: string, text: string): Address {
+/** Reads addresses with commas between them. No error shows a part of a text with a login. */
+function readAddresses(source: string, text: string): Address[] {
+  const parts = text.split(",").map((part) => part.trim());
+  const addresses = parts.map(readAddress);
+  const [first] = addresses;
+  // After a comma in a password, its parts may look like addresses.
+  const isValid = (one: Address | undefined) =>
+    one !== undefined && [undefined, first?.secret].includes(one.secret);
+  if (addresses.every(isValid)) return addresses as Address[];
+  throw new UsageError(
+    text.includes("@")
+      ? `${source} must be nats://USER:PASSWORD@HOST:PORT, with one login for all servers: write , @ % and spaces in a password as %2C %40 %25 and %20, or set ${VARIABLES.password}`
+      : `${source} must be HOST:PORT with a port up to 65535, such as ${DEFAULT_SERVER}, not '${
+        parts[addresses.indexOf(undefined)]
+      }'`,
+  );
+}
+
+function readAddress(text: string): Address | undefined {
   const { scheme, secret, host, port = DEFAULT_PORT } =
     ADDRESS.exec(text)?.groups ?? {};
-  if (host === undefined) {
-    const shown = text.replace(/.*@/, "…@");
-    throw new UsageError(
-      `${source} must be HOST:PORT, such as ${DEFAULT_SERVER}, not '${shown}'`,
-    );
+  if (host === undefined || Number(port) > 65_535) return undefined;
+  try {
+    const [name, ...rest] = (secret ?? "").split(":").map(decodeURIComponent);
+    return {
+      server: `${host}:${port}`,
+      isEncrypted: scheme?.toLowerCase() === "tls",
+      secret,
+      login: !name ? {} : rest.length === 0
+        ? { token: name } // as all NATS clients read it
+        : { user: name, password: rest.join(":") },
+    };
+  } catch {
+    return undefined; // a % without two digits
   }
-  const [name, password] = (secret ?? "").split(":").map(decodeURIComponent);
-  if (Number(port) > 65_535) {
-    throw new UsageError(`${source} has no valid port: ${port}`);
-  }
-  return {
-    server: `${host}:${port}`,
-    isEncrypted: scheme?.toLowerCase() === "tls",
-    login: !name ? {} : password === undefined
-      ? { token: name } // as all NATS clients read it
-      : { user: name, password },
-  };
 }
 
 /** How another command logs in as this one does. */

@@ -1,12 +1,13 @@
 /**
  * Connects a node directly to a cluster that `gyre up` runs over NATS, without a
- * process of its own, and connects clients. Needs the npm packages
- * `@nats-io/transport-node` and `@nats-io/kv`.
+ * process of its own, and connects clients. Needs the npm package
+ * `@nats-io/transport-node`.
  *
  * @module
  */
 import process from "node:process";
 import { type AnyNode, idOf, type LogLevel } from "../node/node.ts";
+import { LAUNCHER } from "../raft/status.ts";
 import { currentProcess } from "../stdio/current_process.ts";
 import { stderrLog } from "../stdio/log.ts";
 import { SERVE_DEFAULTS } from "../stdio/serve.ts";
@@ -18,6 +19,7 @@ import { type Connection, connectTo } from "./connection.ts";
 import { Endpoint } from "./endpoint.ts";
 import { initLine, STARTER } from "./init.ts";
 import { readLogin } from "./login.ts";
+import { ReplicaWatch } from "./replica_watch.ts";
 import { checkToken, Subjects } from "./subjects.ts";
 
 /** Options of {@linkcode connect} and {@linkcode serve}. */
@@ -56,17 +58,16 @@ export interface ClusterOptions {
    */
   password?: string | undefined;
   /**
-   * Whether to start an empty cluster. Use it once, on all nodes, if all have lost
-   * their data.
+   * Whether to start an empty cluster. Stop all nodes first, and use it once, on
+   * all nodes or a majority. Remove their journals yourself.
    *
    * @default {false}
    */
   isNew?: boolean | undefined;
   /**
-   * Whether the nodes have journals, so that the cluster goes on after all of them
-   * have stopped. Otherwise a new cluster begins then.
+   * Has no effect.
    *
-   * @default {false}
+   * @deprecated Nodes find out by themselves whether their cluster goes on.
    */
   hasJournal?: boolean | undefined;
   /**
@@ -95,6 +96,11 @@ const CLUSTER_OPTIONS: Record<keyof ClusterOptions, true> = {
 export interface Membership {
   /** Closes the node, sends its last messages, and closes the connection. */
   close(): Promise<void>;
+  /**
+   * Resolves with the reason if the node was closed because it must not go on,
+   * for example because another process has replaced it.
+   */
+  readonly evicted: Promise<Error>;
 }
 
 /**
@@ -115,7 +121,7 @@ export interface Membership {
  *
  * @param node The node.
  * @param options Its id, the cluster and the server.
- * @throws {Error} The server refuses the login or the node, the node is already running, or its `init` has failed.
+ * @throws {Error} The server refuses the login or the node, a running node objects, or its `init` has failed.
  * @throws {TypeError} An option is unknown, or `nodeIds` lacks the `id`.
  */
 export async function connect(
@@ -123,8 +129,7 @@ export async function connect(
   options: ClusterOptions,
 ): Promise<Membership> {
   checkNames(options, CLUSTER_OPTIONS, "connect");
-  const { id, nodeIds, cluster = "gyre", server, user, isNew = false } =
-    options;
+  const { id, nodeIds, cluster = "gyre", server, user } = options;
   checkToken("'id'", id);
   checkToken("'cluster'", cluster);
   if (nodeIds !== undefined && !nodeIds.includes(id)) {
@@ -142,58 +147,82 @@ export async function connect(
     { print, isPatient: true },
   );
   try {
-    const subjects = new Subjects(cluster);
-    const endpoint = new Endpoint(
-      connection,
-      subjects,
-      id,
-      (line) => node.receive(line),
-    );
-    const { restarted, outdated } = nodeIds === undefined
-      ? { restarted: new Set(), outdated: new Set() }
-      : await admit(connection, subjects, {
-        cluster,
-        nodeIds,
-        only: [id],
-        isNew,
-        hasJournal: options.hasJournal === true,
-        tell: () => ({ heard: [...endpoint.heard] }),
-        print,
-      });
-    const isRestarted = restarted.has(id);
-    const { maxMessageBytes } = connection;
-    const init = initLine(id, nodeIds ?? [id], {
-      isRestarted,
-      isJournalOutdated: outdated.has(id),
-      isNew,
-      maxMessageBytes,
+    return await join(node, connection, new Subjects(cluster), {
+      ...options,
+      log,
+      print,
     });
-    await initialize(node, connection, endpoint, init, log);
   } catch (error) {
     await connection.close();
     throw error;
   }
-  return {
-    async close() {
-      await node.close();
-      await connection.client.flush().catch(() => {}); // there may be no server
-      await connection.close();
-    },
-  };
 }
 
-/** Connects a node to its endpoint, and waits for its reply to `init`. */
-async function initialize(
+type Log = (level: LogLevel, text: string) => unknown;
+
+/** Admits a node or a client, and initializes it. */
+async function join(
+  node: AnyNode,
+  connection: Connection,
+  subjects: Subjects,
+  options: ClusterOptions & { log: Log; print: (text: string) => void },
+): Promise<Membership> {
+  const { id, nodeIds, isNew = false, log, print } = options;
+  const receive = (line: string) => node.receive(line);
+  const endpoint = new Endpoint(connection, subjects, id, receive, nodeIds);
+  const close = async () => {
+    await node.close();
+    await connection.client.flush().catch(() => {}); // there may be no server
+    await connection.close();
+  };
+  const evicted = deferred<Error>();
+  const evict = (error: Error) => {
+    endpoint.close();
+    log("error", error.message);
+    close().then(() => evicted.resolve(error));
+  };
+  const watch = new ReplicaWatch({
+    ...{ id, isNew, onRefused: evict },
+    send: (line) => queueMicrotask(() => receive(line)),
+    print: (text) => void log("info", text),
+  });
+  const startedAt = node.now();
+  let isInitialized = false;
+  const restarted = nodeIds && await admit(connection, subjects, {
+    ...{ nodeIds, only: [id], isNew, print, onEvicted: evict },
+    stateOf: () => ({
+      ...watch.state,
+      pid: process.pid,
+      heard: [...endpoint.heard],
+      pendingRpcs: node.pendingCount,
+      uptimeMs: isInitialized ? Math.round(node.now() - startedAt) : undefined,
+    }),
+  });
+  const initialized = attach(node, connection, endpoint, watch, log);
+  await endpoint.open();
+  const { maxMessageBytes } = connection;
+  const isRestarted = restarted?.has(id) ?? false;
+  receive(
+    initLine(id, nodeIds ?? [id], { isRestarted, isNew, maxMessageBytes }),
+  );
+  await initialized;
+  isInitialized = true;
+  return { close, evicted: evicted.promise };
+}
+
+/** Connects a node to its endpoint. The result settles with its reply to `init`. */
+function attach(
   node: AnyNode,
   connection: Connection,
   endpoint: Endpoint,
-  init: string,
-  log: (level: LogLevel, text: string) => unknown,
+  watch: ReplicaWatch,
+  log: Log,
 ): Promise<void> {
   const { promise: initialized, resolve, reject } = deferred<void>();
   node.connect({
     send() {}, // the node calls `sendTo` in place of it
     sendTo(line, dest, msgId) {
+      if (dest === LAUNCHER) return watch.take(JSON.parse(line).body);
       if (dest !== STARTER) return endpoint.send(line, { dest, msgId });
       const { body } = JSON.parse(line);
       if (body.type === "init_ok") resolve();
@@ -206,9 +235,7 @@ async function initialize(
     caughtUp: () => connection.client.flush().catch(() => {}),
     log,
   });
-  await endpoint.open();
-  node.receive(init);
-  await initialized;
+  return initialized;
 }
 
 /**
@@ -228,7 +255,7 @@ async function initialize(
  *
  * @param node The node.
  * @param options Its id, the cluster and the server.
- * @returns The exit code: 0, or 1 if the node can't be connected.
+ * @returns The exit code: 0, or 1 if the node can't be connected or must not go on.
  * @throws {TypeError} An option is unknown.
  */
 export async function serve(
@@ -247,7 +274,8 @@ export async function serve(
       signals.received,
     ]);
     if (typeof membership === "string") return 0; // a signal
-    const signal = await signals.received;
+    const signal = await Promise.race([signals.received, membership.evicted]);
+    if (signal instanceof Error) return 1;
     signals.stop(); // a second signal ends the process at once
     await membership.close();
     log("info", `stopped at ${signal}`);

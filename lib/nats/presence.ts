@@ -1,141 +1,101 @@
-/** Tells which nodes of a cluster are running, and where. */
-import { hostname } from "node:os";
-import process from "node:process";
+/**
+ * Running nodes announce themselves. The server stores nothing, and nobody waits
+ * for an answer: a subscriber may be a watcher, or a machine without power.
+ */
+import type { ReplicaStatus } from "../raft/status.ts";
 import type { Connection } from "./connection.ts";
 import type { Subjects } from "./subjects.ts";
 
-/** How long a running node may take to answer, in ms. */
-const ANSWER_MS = 500;
+/** The time between two announcements of a node, in ms. */
+export const ANNOUNCE_MS = 1000;
 
-/** What a running node tells about itself. */
-export interface Presence {
-  /** The id of its process, or of its launcher's while it is restarted. */
+/** The state of a node's process. */
+export interface NodeState {
+  /** The id of its process, or of its launcher's while there is none. */
   pid: number;
-  /** The machine. */
-  host: string;
-  /** The nodes from which it has had messages. */
+  /** Absent unless the process runs and has answered `init`. */
+  uptimeMs?: number | undefined;
+  /** The other nodes from which it has had messages. */
   heard: readonly string[];
-  /** The run of the cluster that it takes part in; `undefined` before it has joined one. */
-  run?: string | undefined;
+  pendingRpcs?: number | undefined;
+  /** The number of messages that were dropped because it didn't read them. */
+  dropped?: number | undefined;
+  /** The latest report of its replica, and the report's age. */
+  replica?: (ReplicaStatus & { ageMs: number }) | undefined;
 }
 
-/** Tells other processes that run the same node about this one. */
-interface Claim extends Pick<Presence, "pid" | "host"> {
-  /** The unique name of the process that runs the node. */
-  owner: string;
+/** The settings that all nodes of a cluster must share. */
+export interface Settings {
+  nodeIds: readonly string[];
+  /** The name of one of Gyre's workloads; absent for other programs. */
+  workload?: string | undefined;
 }
+
+/** An announcement. */
+export interface Presence extends NodeState, Settings {
+  /** The node's id. It comes from the subject, which the server checks. */
+  id: string;
+  /** The unique name of the launcher. */
+  owner: string;
+  host: string;
+  /** The launcher's start on its wall clock, in ms. It only decides which of two gives way. */
+  startedAt: number;
+  /** Whether the launcher is still looking for conflicts. The others answer at once. */
+  isStarting: boolean;
+  /** Whether it was started with `--new`. */
+  isNew: boolean;
+}
+
+/** The fields that the announcements of earlier versions lack. */
+const DEFAULTS = {
+  nodeIds: [],
+  heard: [],
+  startedAt: 0,
+  isStarting: false,
+  isNew: false,
+};
 
 /**
- * Answers questions about a node, until the connection closes. Another process may
- * have started the same node while this one had no connection, so both say so when
- * it is back.
+ * Subscribes to announcements, until the connection closes.
  *
- * @param connection The connection to the server.
- * @param subjects The cluster's subjects.
- * @param id The node's id.
- * @param tell Returns what is known about it; by default, it runs in this process.
- * @param print Prints a line about another process that runs the node.
+ * @param id The node whose announcements to get, or "*" for all.
+ * @param hear Gets each one, and `undefined` for a call of {@linkcode callRoll}.
+ * @returns Whether the server allows it.
  */
-export function announce(
+export async function listen(
   { client }: Connection,
   subjects: Subjects,
   id: string,
-  tell: () => Pick<Presence, "heard"> & Partial<Presence>,
-  print: (text: string) => void,
-): void {
-  const subject = subjects.presence(id);
-  const owner: string = crypto.randomUUID();
-  const rivals = new Set([owner]);
-  const present = () => ({ pid: process.pid, host: hostname(), ...tell() });
-  const claim = () => {
-    const { pid, host } = present();
-    client.publish(subject, JSON.stringify({ owner, pid, host }));
-  };
-  client.subscribe(subject, {
+  hear: (presence: Presence | undefined) => void,
+): Promise<boolean> {
+  let isAllowed = true;
+  client.subscribe(subjects.presence(id), {
     callback(error, message) {
-      if (error) return; // the server has refused the node's messages, too
-      if (message.reply) {
-        message.respond(JSON.stringify(present()));
-        return;
-      }
-      const rival = message.json<Claim>();
-      if (rivals.has(rival.owner)) return;
-      rivals.add(rival.owner);
-      print(
-        `${id} runs twice, also as process ${rival.pid} on ${rival.host}: stop one of them`,
-      );
-      claim(); // so that the other one knows, too
+      if (error) return void (isAllowed = false);
+      if (message.reply) return; // a question to an earlier version
+      if (message.data.length === 0) return hear(undefined);
+      const presence = parse(message.string());
+      const id = subjects.parse(message.subject).src;
+      if (presence) hear({ ...presence, id });
     },
   });
-  (async () => {
-    for await (const { type } of client.status()) {
-      if (type === "reconnect") claim();
-    }
-  })();
+  await client.flush().catch(() => {}); // a server that is away gets it later
+  return isAllowed;
 }
 
-/**
- * Asks a node about itself.
- *
- * @returns `undefined` if it is not connected, "silent" if it doesn't answer.
- */
-async function askNode(
-  connection: Connection,
-  subjects: Subjects,
-  id: string,
-): Promise<Presence | "silent" | undefined> {
+function parse(text: string): Presence | undefined {
   try {
-    const reply = await connection.client
-      .request(subjects.presence(id), "", { timeout: ANSWER_MS });
-    return reply.json<Presence>();
-  } catch (error) {
-    const { name, cause } = error as Error;
-    if (name === "TimeoutError") return "silent";
-    if ((cause as Error | undefined)?.name === "NoResponders") return undefined;
-    throw error;
+    const presence: Presence = { ...DEFAULTS, ...JSON.parse(text) };
+    const { owner, nodeIds, heard } = presence;
+    const isValid = typeof owner === "string" && Array.isArray(nodeIds) &&
+      Array.isArray(heard);
+    return isValid ? presence : undefined;
+  } catch {
+    return undefined;
   }
 }
 
-/**
- * Whether a node takes part in a run of the cluster. A paused one may.
- *
- * @param connection The connection to the server.
- * @param subjects The cluster's subjects.
- * @param id The node's id.
- * @param run The id of the run.
- */
-export async function mayTakePart(
-  connection: Connection,
-  subjects: Subjects,
-  id: string,
-  run: string,
-): Promise<boolean> {
-  const answer = await askNode(connection, subjects, id);
-  return answer === "silent" || answer?.run === run;
-}
-
-/**
- * Finds out whether a node is running. Waits for a node that is connected but
- * doesn't answer, as it is paused or has just lost its power.
- *
- * @param connection The connection to the server.
- * @param subjects The cluster's subjects.
- * @param id The node's id.
- * @param print Prints a line about the wait.
- * @returns `undefined` if it is not running.
- */
-export async function findNode(
-  connection: Connection,
-  subjects: Subjects,
-  id: string,
-  print: (text: string) => void,
-): Promise<Presence | undefined> {
-  for (let isFirst = true;; isFirst = false) {
-    const answer = await askNode(connection, subjects, id);
-    if (answer !== "silent") return answer;
-    if (!isFirst) continue;
-    print(
-      `${id} is connected, but doesn't answer: waiting until it does, or until the server drops it`,
-    );
-  }
+/** Asks all running nodes to announce themselves now. */
+export function callRoll({ client }: Connection, subjects: Subjects): void {
+  client.publish(subjects.presence(`c${crypto.randomUUID()}`));
 }

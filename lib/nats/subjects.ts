@@ -3,7 +3,7 @@ import { UsageError } from "../util/command_line.ts";
 import type { SendBody } from "../node/handler.ts";
 import { ErrorCode } from "../util/errors.ts";
 
-/** The receiver of questions about running nodes. No node may have this id. */
+/** The receiver of announcements of running nodes. No node may have this id. */
 const PRESENCE = "up";
 
 /**
@@ -59,7 +59,7 @@ export class Subjects {
     return `${this.#cluster}.${src}.${dest}.${msgId}`;
   }
 
-  /** The subject of questions whether a node is running. */
+  /** The subject of a node's announcements; those of all nodes for "*". */
   presence(node: string): string {
     return `${this.#cluster}.${PRESENCE}.${node}`;
   }

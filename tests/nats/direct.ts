@@ -4,20 +4,13 @@ import { TextLineStream } from "@std/streams/text-line-stream";
 import { linKv, Node, type RpcError } from "../../lib/mod.ts";
 import { connect } from "../../lib/nats/node.ts";
 import { root } from "../process.ts";
-import {
-  assertMatch,
-  client,
-  retry,
-  Server,
-  startJetStream,
-  test,
-} from "./support.ts";
+import { assertMatch, client, retry, Server, test } from "./support.ts";
 
 const nodeIds = ["n1", "n2", "n3"];
 const log = () => {};
 
 test("connect: nodes form a cluster, and a restarted node rejoins it", async () => {
-  await using server = await startJetStream();
+  await using server = await Server.start();
   const join = async (id: string) => {
     const node = new Node();
     linKv(node);
@@ -40,7 +33,7 @@ test("connect: nodes form a cluster, and a restarted node rejoins it", async () 
 });
 
 test("if several processes start the same node at the same time, one succeeds", async () => {
-  await using server = await startJetStream();
+  await using server = await Server.start();
   const start = () =>
     connect(new Node(), { id: "n1", nodeIds, server: server.address, log });
   for (let round = 0; round < 5; round++) {
@@ -50,7 +43,7 @@ test("if several processes start the same node at the same time, one succeeds", 
     );
     assertEquals(errors.length, 2, errors.join());
     for (const error of errors) {
-      assertMatch(error, /^n1 (is already running|has just been started)/);
+      assertMatch(error, /^n1 is already running/);
     }
     for (const result of results) {
       if (result.status === "fulfilled") await result.value.close();

@@ -12,13 +12,15 @@ const KEYS = 3;
 const PAUSE_MS = 20;
 
 /** Clients that send random operations of `lin-kv` to random nodes. */
-export class Load {
+export class Load implements AsyncDisposable {
   readonly history: HistoryEntry[] = [];
   readonly #running: Promise<void>[];
+  readonly #seed: number;
   #isOver = false;
   #value = 0;
 
-  constructor(server: string, nodeIds: readonly string[]) {
+  constructor(server: string, nodeIds: readonly string[], seed = 0) {
+    this.#seed = seed;
     this.#running = Array.from(
       { length: CLIENTS },
       (_, i) => this.#run(`${i}`, server, nodeIds),
@@ -26,7 +28,7 @@ export class Load {
   }
 
   async #run(name: string, server: string, nodeIds: readonly string[]) {
-    const random = new Random(Math.floor(Math.random() * 2 ** 32), name);
+    const random = new Random(this.#seed, name);
     await using one = await client(server);
     while (!this.#isOver) {
       const f = random.pick(["read", "write", "cas"]);
@@ -73,10 +75,14 @@ export class Load {
     }
   }
 
-  /** Ends the clients. Checks that the operations were linearizable. */
-  async check(): Promise<void> {
+  async [Symbol.asyncDispose]() {
     this.#isOver = true;
     await Promise.all(this.#running);
+  }
+
+  /** Ends the clients. Checks that the operations were linearizable. */
+  async check(): Promise<void> {
+    await this[Symbol.asyncDispose]();
     const wrong = checkRegisters(this.history, undefined, {
       checkRefusals: true,
     }).filter(({ outcome }) => outcome !== "pass");

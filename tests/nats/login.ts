@@ -1,7 +1,8 @@
 /** Logins, permissions and TLS. */
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { connect as connectRaw, nkeys } from "@nats-io/transport-node";
 import { Node } from "../../lib/mod.ts";
+import { readLogin } from "../../lib/nats/login.ts";
 import { connect } from "../../lib/nats/node.ts";
 import { root } from "../process.ts";
 import {
@@ -9,6 +10,7 @@ import {
   client,
   freeAddress,
   output,
+  retry,
   Server,
   temporary,
   test,
@@ -29,10 +31,9 @@ async function startWith(
 async function startDocumented(): Promise<Server> {
   const docs = await Deno.readTextFile(new URL("docs/cluster.md", root));
   const [, conf] = docs.match(/```\n(listen: [^`]* users = [^`]*)```/)!;
-  const data = await Deno.makeTempDir({ dir: temporary });
   const address = freeAddress();
   return await startWith(
-    conf!.replace("0.0.0.0:4222", address).replace("nats-data", data),
+    conf!.replace("0.0.0.0:4222", address),
     address,
   );
 }
@@ -82,6 +83,10 @@ test("a node can't send as another", async () => {
   n3.publish("gyre.n1.n2", message("n2")); // the server refuses the subject
   const { value } = await errors.next();
   assertEquals(value.type, "error");
+  // Nor may it answer a message of its own that names that subject for the reply.
+  const own = n3.subscribe("gyre.n3.n3", { max: 1 });
+  n3.publish("gyre.n3.n3", "", { reply: "gyre.n1.n2" });
+  for await (const request of own) request.respond(message("n2"));
   n3.publish("gyre.n1.n3", message("n2")); // n1 refuses the sender
   const hidden = message("n3").replace(/}$/, ',"s\\u0072c":"n2"}');
   assertEquals(JSON.parse(hidden).src, "n2");
@@ -125,6 +130,50 @@ test("a login may be in NATS_URL, but not in a command line", async () => {
   assertEquals(code, 2);
   assertMatch(stderr, /^gyre ask: --nats must not contain a login.*NATS_URL/);
   assert(!stderr.includes("s3cret"), stderr);
+});
+
+test("a password in NATS_URL works, or is refused without being shown", async () => {
+  await using server = await startWith(
+    'authorization { user: ann, password: "s3c:r,t" }',
+  );
+  const read = (password: string) =>
+    readLogin(undefined, undefined, {
+      NATS_URL: `nats://ann:${password}@${server.address}`,
+    });
+  for (
+    const password of ["s3c,ret", "4711,s3c", "s3c%ret", "s3c ret", "a@s3c,t"]
+  ) {
+    const { message } = assertThrows(() => read(password), Error, "%2C");
+    assert(!/s3c|4711|ret/.test(message), message);
+  }
+  const env = { NATS_URL: `nats://ann:s3c:r%2Ct@${server.address}` };
+  const { stdout } = await output(["ask", "n1", "echo"], { env });
+  assertEquals(stdout, "error 1: n1 is not running");
+});
+
+test("nodes run with the permissions that earlier versions documented", async () => {
+  await using server = await startWith(`authorization { users = [
+    { user: n1, password: one, permissions: { allow_responses: true
+      publish: ["gyre.*.n1", "gyre.up.*"]
+      subscribe: ["gyre.n1.>", "gyre.up.n1", "_INBOX.n1.>"] } }
+    { user: client, password: ask } ] }`);
+  const nats = ["--nats", server.address];
+  await using up = await Up.start([
+    "echo",
+    "--nodes",
+    "n0,n1",
+    "--only",
+    "n1",
+    ...nats,
+  ], {
+    env: { NATS_USER: "n1", NATS_PASSWORD: "one" },
+  });
+  await up.line(/^nats .* may not subscribe to gyre\.up\.\*: allow that/);
+  const env = { NATS_USER: "client", NATS_PASSWORD: "ask" };
+  const { stdout } = await output(["ask", "n1", "echo", "echo=1", ...nats], {
+    env,
+  });
+  assertEquals(stdout, "echo_ok echo=1");
 });
 
 test("gyre up names the variables that gyre ask needs, without their values", async () => {
@@ -199,8 +248,10 @@ test("a credentials file works", async () => {
   assertMatch(missing.stderr, /^gyre ask: NATS_CREDS must .*\/none\.creds.*$/);
 });
 
-/** Makes a certificate for 127.0.0.1, signed by itself. */
-async function certificate(): Promise<{ cert: string; key: string }> {
+/** Makes a certificate for an IP address, signed by itself. */
+async function certificate(
+  ip: string,
+): Promise<{ cert: string; conf: string }> {
   const directory = await Deno.makeTempDir({ dir: temporary });
   const [cert, key] = [`${directory}/cert.pem`, `${directory}/key.pem`];
   const { success, stderr } = await new Deno.Command("openssl", {
@@ -208,30 +259,52 @@ async function certificate(): Promise<{ cert: string; key: string }> {
       ...["req", "-x509", "-newkey", "ec", "-pkeyopt"],
       ...["ec_paramgen_curve:prime256v1", "-nodes", "-days", "1"],
       ...["-keyout", key, "-out", cert, "-subj", "/CN=gyre"],
-      ...["-addext", "subjectAltName=IP:127.0.0.1"],
+      ...["-addext", `subjectAltName=IP:${ip}`],
+      ...["-addext", "basicConstraints=critical,CA:FALSE"],
     ],
   }).output();
   assert(success, new TextDecoder().decode(stderr));
-  return { cert, key };
+  return { cert, conf: `tls { cert_file: "${cert}", key_file: "${key}" }` };
 }
 
-test("TLS needs the server's certificate authority; without it, one line says so", async () => {
-  const { cert, key } = await certificate();
-  await using server = await startWith(
-    `tls { cert_file: "${cert}", key_file: "${key}" }`,
-  );
-  const ask = ["ask", "n1", "echo", "--nats", server.address];
-  const { stdout } = await output(ask, { env: { NATS_CA: cert } });
-  assertEquals(stdout, "error 1: n1 is not running");
-  for (const args of [ask, ["up", "echo", "--nats", server.address]]) {
-    const { code, stderr } = await output(args);
-    assertEquals(code, 1);
-    assertMatch(
-      stderr,
-      /^gyre (ask|up): no connection to the NATS server at .*: self-signed certificate: NATS_CA must .*$/,
-    );
-  }
-});
+const compiled = Deno.env.get("GYRE_BIN");
+for (const binary of compiled ? [undefined, compiled] : [undefined]) {
+  const how = binary ? "the binary" : "the source";
+
+  test(`TLS with ${how}: a cluster serves requests, and moves to its second server`, async () => {
+    const { cert, conf } = await certificate("127.0.0.1");
+    await using a = await startWith(conf);
+    const b = freeAddress();
+    const env = { NATS_URL: `${a.address},${b}`, NATS_CA: cert };
+    const options = { env, binary };
+    await using up = await Up.start(["lin-kv"], options);
+    const run = async (...args: string[]) =>
+      assertEquals((await output(args, options)).code, 0);
+    await retry(() => run("ask", "n1", "write", "key=x", "value=1"));
+    await a.kill();
+    await using _b = await startWith(conf, b);
+    await up.line(/^nats .* connected again$/);
+    await retry(() => run("ask", "n2", "read", "key=x"));
+    await retry(() => run("status"));
+  });
+
+  test(`TLS with ${how}: an unknown authority or another name is refused with one line`, async () => {
+    const { cert, conf } = await certificate("127.0.0.2");
+    await using server = await startWith(conf);
+    for (const command of [["ask", "n1", "echo"], ["up", "echo"]]) {
+      for (const env of [{}, { NATS_CA: cert }]) {
+        const args = [...command, "--nats", server.address];
+        const { code, stderr } = await output(args, { env, binary });
+        const advice = env.NATS_CA ? "use an address that" : "NATS_CA must";
+        assertMatch(
+          stderr,
+          RegExp(`^gyre \\w+: no connection to .*: ${advice} .*$`),
+        );
+        assertEquals(code, 1);
+      }
+    }
+  });
+}
 
 test("tls:// refuses a server without TLS", async () => {
   await using server = await Server.start();

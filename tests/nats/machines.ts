@@ -1,15 +1,6 @@
 /** Clusters of several machines, which crash or lose their disks. */
-import { assert, assertEquals, assertRejects } from "@std/assert";
-import type { RpcError } from "../../lib/mod.ts";
-import {
-  client,
-  retry,
-  Server,
-  startJetStream,
-  temporary,
-  test,
-  Up,
-} from "./support.ts";
+import { assert, assertEquals } from "@std/assert";
+import { client, retry, Server, temporary, test, Up } from "./support.ts";
 
 const NODES = ["n1", "n2", "n3"];
 
@@ -31,13 +22,16 @@ async function disks(): Promise<Record<string, string>> {
 }
 
 test("with one node paused and another without its disk, no node reports an existing key as missing", async () => {
-  await using server = await startJetStream();
+  await using server = await Server.start();
   const { address } = server;
   const disk = await disks();
   await using n1 = await startMachine(address, "n1", disk["n1"]!);
   await using n2 = await startMachine(address, "n2", disk["n2"]!);
+  await using n3 = await startMachine(address, "n3", disk["n3"]!);
   await using c1 = await client(address);
   const read = (id: string) => c1.node.rpc(id, { type: "read", key: "x" });
+  await retry(() => c1.node.rpc("n3", { type: "write", key: "y", value: 1 }));
+  await n3.end("SIGKILL");
   await retry(() => c1.node.rpc("n1", { type: "write", key: "x", value: 1 }));
   await retry(() => read("n2"));
 
@@ -47,7 +41,7 @@ test("with one node paused and another without its disk, no node reports an exis
   await using _n2 = await startMachine(address, "n2", disk["n2"]!);
   await using _n3 = await startMachine(address, "n3", disk["n3"]!);
   const codes = new Set<number>();
-  // Without the record of the first n2, n2 and n3 elect a leader within 1 s.
+  // If n2 took itself for new, n2 and n3 would elect a leader within 1 s.
   const end = performance.now() + 3000;
   while (performance.now() < end) {
     for (const id of ["n2", "n3"]) {
@@ -70,7 +64,7 @@ test("with one node paused and another without its disk, no node reports an exis
 });
 
 test("acknowledged writes survive a crash of all machines", async () => {
-  await using server = await startJetStream();
+  await using server = await Server.start();
   const { address } = server;
   const disk = await disks();
   const start = () =>
@@ -101,7 +95,7 @@ test("acknowledged writes survive a crash of all machines", async () => {
 });
 
 test("a node that ran without its journal rejoins the cluster with it", async () => {
-  await using server = await startJetStream();
+  await using server = await Server.start();
   const { address } = server;
   const disk = await disks();
   const start = (id: string) => startMachine(address, id, disk[id]!);
@@ -118,7 +112,7 @@ test("a node that ran without its journal rejoins the cluster with it", async ()
 });
 
 test("without journals, a new cluster starts after all machines have stopped", async () => {
-  await using server = await startJetStream();
+  await using server = await Server.start();
   const { address } = server;
   await using c1 = await client(address);
   for (const _ of ["first", "second"]) {
@@ -134,8 +128,8 @@ test("without journals, a new cluster starts after all machines have stopped", a
   }
 });
 
-test("after the loss of all journals, --new starts an empty cluster", async () => {
-  await using server = await startJetStream();
+test("--new on all machines starts an empty cluster", async () => {
+  await using server = await Server.start();
   const { address } = server;
   await using c1 = await client(address);
   const disk = await disks();
@@ -150,19 +144,15 @@ test("after the loss of all journals, --new starts an empty cluster", async () =
   const write = { type: "write", key: "x", value: 1 };
   await retry(() => c1.node.rpc("n1", write));
   await stop(first);
-  for (const id of NODES) await Deno.remove(disk[id]!, { recursive: true });
-  const waiting = await start();
-  const { code } = await assertRejects<RpcError>(() => c1.node.rpc("n1", read));
-  assertEquals(code, 11);
-  await stop(waiting);
   const empty = await start("--new");
   await retry(() =>
-    c1.node.rpc("n1", read).catch(({ code }) => assertEquals(code, 20))
+    c1.node.rpc("n1", read).then(() => 0, ({ code }) => code)
+      .then((code) => assertEquals(code, 20))
   );
   await stop(empty);
 });
 
-test("without JetStream, a restarted node learns from the others that it ran before", async () => {
+test("without journals, a restarted node gets the data from the others", async () => {
   await using server = await Server.start();
   const { address } = server;
   await using c1 = await client(address);
@@ -176,5 +166,5 @@ test("without JetStream, a restarted node learns from the others that it ran bef
   await using again = await start("n2");
   const read = { type: "read", key: "x" };
   assertEquals((await retry(() => c1.node.rpc("n2", read)))["value"], 1);
-  await again.line(/^nats .*no JetStream/);
+  await again.line(/^n2 .* has rejoined the cluster/);
 });

@@ -4,7 +4,7 @@ import { assert } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { type AnyNode, Node } from "../../lib/mod.ts";
 import { LineProcess } from "../../lib/process/line_process.ts";
-import { findProgram } from "../../lib/process/program_file.ts";
+import { findServer } from "../../lib/nats/server.ts";
 import { type ClusterOptions, connect } from "../../lib/nats/node.ts";
 import { root } from "../process.ts";
 
@@ -15,11 +15,11 @@ addEventListener("unload", () => {
 });
 
 /** Whether there is a real server to test with. */
-export const hasServer: boolean = findProgram("nats-server") !== undefined;
+export const hasServer: boolean = findServer() !== undefined;
 
-/** Defines a test that needs a server. It is skipped if there is none. */
+/** Defines a test that needs a server. Without one it is skipped, or fails in CI. */
 export function test(name: string, fn: () => Promise<void>): void {
-  Deno.test({ name, fn, ignore: !hasServer });
+  Deno.test({ name, fn, ignore: !hasServer && Deno.env.get("CI") !== "true" });
 }
 
 /** A node of `lin-kv` that also returns the state of its Raft. */
@@ -50,14 +50,19 @@ export function freeAddress(): string {
 interface CommandOptions {
   /** Environment variables. */
   env?: Record<string, string>;
+  /** A compiled `gyre` to run in place of the source. */
+  binary?: string | undefined;
 }
 
-/** How long a command may take that ends by itself, in ms. */
+/** How long a command may take to end by itself or to print a line, in ms. */
 const COMMAND_MS = 30_000;
 
-function gyre(args: readonly string[], options: Deno.CommandOptions = {}) {
-  return new Deno.Command(Deno.execPath(), {
-    args: ["run", "--no-check", "-A", "main.ts", ...args],
+function gyre(
+  args: readonly string[],
+  { binary, ...options }: Deno.CommandOptions & CommandOptions = {},
+) {
+  return new Deno.Command(binary ?? Deno.execPath(), {
+    args: binary ? [...args] : ["run", "--no-check", "-A", "main.ts", ...args],
     cwd: root,
     stdin: "null",
     stdout: "piped",
@@ -112,13 +117,17 @@ export async function running(pids: readonly number[]): Promise<number[]> {
 export class Up implements AsyncDisposable {
   readonly lines: string[] = [];
   readonly #process: Deno.ChildProcess;
-  readonly #reading: Promise<void>[];
+  readonly #reading: Promise<void>;
   #changed = Promise.withResolvers<void>();
 
   constructor(args: readonly string[], options?: CommandOptions) {
     this.#process = gyre(["up", ...args], options).spawn();
     const { stdout, stderr } = this.#process;
-    this.#reading = [stdout, stderr].map((stream) => this.#read(stream));
+    this.#reading = Promise.all([stdout, stderr].map((one) => this.#read(one)))
+      .then(() => {
+        this.#changed.reject(new Error(`ended:\n${this.lines.join("\n")}`));
+        this.#changed.promise.catch(() => {});
+      });
   }
 
   /** Starts a cluster, and waits until its nodes are ready. */
@@ -140,12 +149,13 @@ export class Up implements AsyncDisposable {
       this.#changed.resolve();
       this.#changed = Promise.withResolvers();
     }
-    this.#changed.reject(new Error(`ended:\n${this.lines.join("\n")}`));
-    this.#changed.promise.catch(() => {});
   }
 
   /** Resolves with the first line from an index that matches. */
   async line(pattern: RegExp, from = 0): Promise<string> {
+    // The end of the process makes the wait fail, with its lines.
+    const timer = setTimeout(() => this[Symbol.asyncDispose](), COMMAND_MS);
+    using _timer = { [Symbol.dispose]: () => clearTimeout(timer) };
     for (;;) {
       const found = this.lines.slice(from).find((line) => pattern.test(line));
       if (found !== undefined) return found;
@@ -163,8 +173,13 @@ export class Up implements AsyncDisposable {
   /** Sends a signal, and waits for the end. Returns the exit code. */
   async end(signal: Deno.Signal): Promise<number> {
     this.#process.kill(signal);
+    return await this.exitCode();
+  }
+
+  /** Waits for the end. */
+  async exitCode(): Promise<number> {
     const { code } = await this.#process.status;
-    await Promise.allSettled(this.#reading);
+    await this.#reading;
     return code;
   }
 
@@ -203,7 +218,7 @@ export class Server implements AsyncDisposable {
     const { promise: ready, resolve, reject } = Promise.withResolvers<void>();
     const log: string[] = [];
     this.#process = await LineProcess.start({
-      file: "nats-server",
+      file: findServer() ?? "nats-server",
       args: ["--addr", host, "--port", port, ...this.#args],
       logFile: "/dev/null",
       onLine: () => {},
@@ -228,12 +243,6 @@ export class Server implements AsyncDisposable {
   async [Symbol.asyncDispose]() {
     await this.#process!.stop();
   }
-}
-
-/** Starts a server that remembers which nodes have run. */
-export async function startJetStream(): Promise<Server> {
-  const directory = await Deno.makeTempDir({ dir: temporary });
-  return await Server.start(["--jetstream", "--store_dir", directory]);
 }
 
 /** A client, and its end. */

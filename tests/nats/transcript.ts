@@ -16,7 +16,7 @@ import {
 
 if (!hasServer) {
   console.error(
-    "!!! NO nats-server in the PATH: gyre up, gyre ask and @gyre/node/nats are NOT tested !!!",
+    "!!! NO nats-server (apt install nats-server): gyre up, gyre ask and @gyre/node/nats are NOT tested !!!",
   );
 }
 
@@ -118,7 +118,9 @@ test("without a server, gyre ask prints a one-line error", async () => {
 test("a program that doesn't reply to init is reported", async () => {
   const args = ["--nodes", "n1", "--nats", freeAddress(), "--", "sleep", "60"];
   await using up = new Up(args);
-  await up.line(/^n1 +has not replied to init yet: nodes reply with init_ok$/);
+  await up.line(
+    /^n1 +\S+ has not replied to init yet: nodes reply with init_ok$/,
+  );
 });
 
 Deno.test("gyre ask refuses a field that is given twice", async () => {

@@ -1,33 +1,18 @@
 /** A node that runs twice because its processes couldn't detect each other. */
 import { assertEquals } from "@std/assert";
-import { connectTo } from "../../lib/nats/connection.ts";
-import { readLogin } from "../../lib/nats/login.ts";
-import { announce } from "../../lib/nats/presence.ts";
-import { Subjects } from "../../lib/nats/subjects.ts";
-import { freeAddress, Server, test, Up } from "./support.ts";
+import { client, freeAddress, Server, test, Up } from "./support.ts";
 
-test("processes that run the same node warn when the server is back", async () => {
+test("a silent node is replaced without waiting for it, and stops when it is back", async () => {
   await using server = await Server.start();
-  const subjects = new Subjects("gyre");
-  const login = readLogin(server.address, undefined, {});
-  const start = async (pid: number) => {
-    const warned = Promise.withResolvers<string>();
-    const connection = await connectTo(login, {
-      print: () => {},
-      isPatient: false,
-    });
-    const tell = () => ({ pid, host: "here", heard: [] });
-    announce(connection, subjects, "n1", tell, warned.resolve);
-    return { connection, warned: warned.promise };
-  };
-  const [a, b] = await Promise.all([start(1), start(2)]);
-  await server.kill();
-  await server.restart();
-  assertEquals(await Promise.all([a!.warned, b!.warned]), [
-    "n1 runs twice, also as process 2 on here: stop one of them",
-    "n1 runs twice, also as process 1 on here: stop one of them",
-  ]);
-  await Promise.all([a!.connection.close(), b!.connection.close()]);
+  const args = ["echo", "--only", "n2", "--nats", server.address];
+  await using first = await Up.start(args);
+  await first.signalAll("SIGSTOP"); // the server keeps its connection, as after a power cut
+  await using _second = await Up.start(args);
+  await first.signalAll("SIGCONT");
+  await first.line(/^gyre up: n2 has been started again as process \d+ on /);
+  assertEquals(await first.exitCode(), 1);
+  await using c1 = await client(server.address);
+  await c1.node.rpc("n2", { type: "echo", echo: 1 });
 });
 
 test("gyre up starts no server if a login or --only is given", async () => {

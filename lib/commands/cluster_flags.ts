@@ -1,0 +1,66 @@
+/** The flags that `gyre up`, `gyre ask` and `gyre status` share, and their connection. */
+import process from "node:process";
+import {
+  type Connection,
+  ConnectionFailure,
+  connectTo,
+} from "../nats/connection.ts";
+import { DEFAULT_SERVER, readLogin } from "../nats/login.ts";
+import { checkToken, Subjects } from "../nats/subjects.ts";
+import type { Flags, FlagValues } from "../util/command_line.ts";
+
+/** Accepts a name that can be part of a subject. */
+export function token(text: string, name: string): string {
+  checkToken(`--${name}`, text);
+  return text;
+}
+
+/** The server and the cluster. */
+export const CLUSTER_FLAGS = {
+  nats: {
+    value: "HOST:PORT",
+    help: `the NATS server, or several with commas (default ${DEFAULT_SERVER})`,
+  },
+  cluster: {
+    value: "NAME",
+    help: "the cluster's name; several can share a server",
+    default: "gyre",
+    parse: token,
+  },
+  user: {
+    value: "NAME",
+    help: "log in to the server; the password is in NATS_PASSWORD",
+  },
+} as const satisfies Flags;
+
+/** The paragraph of the help about the login. */
+export const ENVIRONMENT =
+  "Environment: NATS_URL, NATS_USER, NATS_PASSWORD, NATS_TOKEN, NATS_CREDS, and for TLS NATS_CA, NATS_CERT and NATS_KEY, as for the program nats.";
+
+/**
+ * Runs a command that connects to a cluster once, and prints its error as one line.
+ *
+ * @returns The exit code: 0 if `use` returns `true`, else 1.
+ * @throws {UsageError} The login is invalid.
+ */
+export async function withCluster(
+  command: string,
+  { nats, cluster, user }: FlagValues<typeof CLUSTER_FLAGS>,
+  use: (connection: Connection, subjects: Subjects) => Promise<boolean>,
+): Promise<number> {
+  const login = readLogin(nats, user, process.env);
+  const print = (text: string) => console.error(`${command}: ${text}`);
+  let connection: Connection | undefined;
+  try {
+    connection = await connectTo(login, { print, isPatient: false });
+    return await use(connection, new Subjects(cluster)) ? 0 : 1;
+  } catch (error) {
+    const isUnreachable = error instanceof ConnectionFailure &&
+      error.isUnreachable;
+    const hint = isUnreachable ? ". gyre up starts a cluster" : "";
+    print(`${(error as Error).message}${hint}`);
+    return 1;
+  } finally {
+    await connection?.close();
+  }
+}
