@@ -1,10 +1,9 @@
-/** Checks the options of a simulation, and its interventions. */
+/** Checks the options of a simulation and its interventions, by tables. */
 import { checkNames } from "../util/check_names.ts";
 import { show } from "../rpc/message.ts";
 import {
   checkFunction,
   checkObject,
-  type Names,
   NODE_OPTIONS,
 } from "../testing/check_options.ts";
 import type { Finding } from "../checkers/history.ts";
@@ -17,85 +16,73 @@ import type { NetworkOptions } from "./cluster/network.ts";
 import type { BytesOptions } from "./cluster/bytes_options.ts";
 import type { Intervention, InterventionKind } from "./cluster/intervention.ts";
 import { TOPOLOGY_SHAPES } from "../maelstrom/topology.ts";
+import {
+  anything,
+  between,
+  type Check,
+  checkFields,
+  type Checks,
+  list,
+  must,
+  object,
+  oneOf,
+  orFunction,
+  whole,
+} from "./value_checks.ts";
 
-/** The names of {@linkcode SimulationOptions}. */
-export const SIMULATION_OPTIONS: Names<SimulationOptions> = {
-  seed: true,
-  nodes: true,
-  setUp: true,
-  nodeOptions: true,
-  nodeClass: true,
-  services: true,
-  network: true,
-  bytes: true,
-  faults: true,
-  needs: true,
-  crashes: true,
-  recoveryMs: true,
-  workload: true,
-  topology: true,
-  operations: true,
-  burst: true,
-  clients: true,
-  durationMs: true,
-  clientTimeoutMs: true,
-  quietMs: true,
-  checks: true,
-  onlyFaults: true,
-  onlyOperations: true,
-  onTrace: true,
-  onLog: true,
-  maxEvents: true,
-  interventions: true,
+const DURATION = between(0, 1e12, "from 0 to 1e12 ms");
+
+const LATENCY: Checks<Latency> = {
+  distribution: oneOf(DISTRIBUTIONS),
+  meanMs: between(0, Number.MAX_VALUE, "from 0"),
+};
+const latency = object(LATENCY, Object.keys(LATENCY));
+const NETWORK_OPTIONS: Checks<NetworkOptions> = {
+  latency: (value) => latency(value, "latency"),
+  clientLatency: (value) => latency(value, "clientLatency"),
 };
 
-const NETWORK_OPTIONS: Names<NetworkOptions> = {
-  latency: true,
-  clientLatency: true,
+/** The checks of {@linkcode BytesOptions}. */
+export const BYTES_OPTIONS: Checks<BytesOptions> = {
+  lines: checkFunction,
+  maxLineBytes: anything,
+  maxOutputBytes: anything,
 };
 
-const LATENCY: Names<Latency> = { distribution: true, meanMs: true };
-
-/** The names of {@linkcode BytesOptions}. */
-export const BYTES_OPTIONS: Names<BytesOptions> = {
-  lines: true,
-  maxLineBytes: true,
-  maxOutputBytes: true,
-};
-
-/** Maximum values. More would exhaust the memory. */
-const MAX: Readonly<Record<string, number>> = {
-  nodes: 10_000,
-  clients: 100_000,
-};
-
-/** The required methods of a workload. */
-const WORKLOAD = ["generate", "request", "check"] as const satisfies readonly (
-  keyof Workload
-)[];
-
-/** The required fields of a fault besides `kind`, `at` and `until`, by kind. */
-const FAULT_DETAILS: Readonly<Record<Fault["kind"], readonly string[]>> = {
-  loss: ["probability"],
-  duplication: ["probability"],
-  reordering: ["probability"],
-  corruption: ["probability"],
-  stray: ["probability"],
-  refusal: ["probability"],
-  throw: ["probability"],
-  slow: ["src", "dest", "factor"],
-  partition: ["shape"],
-  crash: ["node"],
-  pause: ["node"],
-  drift: ["node", "rate"],
-  "wall-clock": ["node", "byMs"],
-  busy: ["node", "messageMs", "callbackMs"],
+/** The checks of {@linkcode SimulationOptions}. The engine checks those that depend on the seed. */
+export const SIMULATION_OPTIONS: Checks<SimulationOptions> = {
+  seed: whole(0),
+  nodes: whole(1, 10_000), // more would exhaust the memory
+  setUp: checkFunction,
+  nodeOptions: checkNodeOptions,
+  nodeClass: checkFunction,
+  services: checkFunction,
+  network: object(NETWORK_OPTIONS),
+  bytes: object(BYTES_OPTIONS),
+  faults: checkFaults,
+  needs: whole(1),
+  crashes: (value, name) => oneOf(["all", "minority"])(value ?? "all", name),
+  recoveryMs: DURATION,
+  workload: orFunction((value) => checkWorkload(value as Workload)),
+  topology: oneOf(TOPOLOGY_SHAPES),
+  operations: whole(0),
+  burst: whole(1),
+  clients: whole(1, 100_000),
+  durationMs: DURATION,
+  clientTimeoutMs: DURATION,
+  quietMs: DURATION,
+  checks: orFunction(checkUserChecks),
+  onlyFaults: list,
+  onlyOperations: list,
+  onTrace: checkFunction,
+  onLog: checkFunction,
+  maxEvents: whole(1),
+  interventions: list,
 };
 
 /**
  * Checks a simulation's options.
  *
- * @param options The options.
  * @throws {TypeError} An option doesn't exist or has the wrong type.
  * @throws {RangeError} An option is out of range.
  */
@@ -107,55 +94,37 @@ export function checkOptions(options: SimulationOptions): void {
       }`,
     );
   }
-  checkNames(options, SIMULATION_OPTIONS, "a simulation");
-  checkFunction(options.setUp, "setUp");
-  checkNumbers(options);
-  const { nodeOptions, network, bytes, workload, faults, checks } = options;
-  if (nodeOptions !== undefined) {
-    checkObject(nodeOptions, "nodeOptions");
-    if ("clock" in nodeOptions) {
-      throw new TypeError(
-        "'nodeOptions' can't contain 'clock': simulated nodes have a virtual clock",
-      );
-    }
-    checkNames(nodeOptions, NODE_OPTIONS, "'nodeOptions'");
+  const fields = { checks: SIMULATION_OPTIONS, required: ["seed", "setUp"] };
+  checkFields(options, fields, "a simulation");
+  const { nodes = SIMULATION_DEFAULTS.nodes, needs = 1 } = options;
+  if (needs > nodes) {
+    throw new RangeError(
+      `'needs' must be at most 'nodes', ${nodes}, got ${needs}`,
+    );
   }
-  if (network !== undefined) {
-    checkObject(network, "network");
-    checkNames(network, NETWORK_OPTIONS, "'network'");
-    checkLatency(network.latency, "latency");
-    checkLatency(network.clientLatency, "clientLatency");
+}
+
+function checkNodeOptions(value: unknown, name: string): void {
+  checkObject(value, name);
+  if ("clock" in (value as object)) {
+    throw new TypeError(
+      `'${name}' can't contain 'clock': simulated nodes have a virtual clock`,
+    );
   }
-  if (bytes !== undefined) {
-    checkObject(bytes, "bytes");
-    checkNames(bytes, BYTES_OPTIONS, "'bytes'");
-    if (bytes.lines !== undefined) checkFunction(bytes.lines, "bytes.lines");
-  }
-  if (workload !== undefined && typeof workload !== "function") {
-    checkWorkload(workload);
-  }
-  for (const name of ["services", "nodeClass", "onTrace", "onLog"] as const) {
-    if (options[name] !== undefined) checkFunction(options[name], name);
-  }
-  if (checks !== undefined && typeof checks !== "function") {
-    checkList(checks, "checks");
-    checks.forEach((one, i) => {
-      checkObject(one, `checks[${i}]`);
-      checkFunction(one.check, `checks[${i}].check`);
-    });
-  }
-  checkOneOf(options.crashes ?? "all", ["all", "minority"], "crashes");
-  const { topology = SIMULATION_DEFAULTS.topology } = options;
-  checkOneOf(topology, TOPOLOGY_SHAPES, "topology");
-  if (faults !== undefined) checkFaults(faults);
-  const { interventions } = options;
-  if (interventions !== undefined) checkList(interventions, "interventions");
+  checkNames(value as object, NODE_OPTIONS, `'${name}'`);
+}
+
+function checkUserChecks(value: unknown, name: string): void {
+  list(value, name);
+  (value as { check: unknown }[]).forEach((one, i) => {
+    checkObject(one, `${name}[${i}]`);
+    checkFunction(one.check, `${name}[${i}].check`);
+  });
 }
 
 /**
  * Checks a workload.
  *
- * @param workload The workload.
  * @throws {TypeError} It is not an object, for example a name, or a method is missing.
  */
 export function checkWorkload(workload: Workload): void {
@@ -174,7 +143,7 @@ export function checkWorkload(workload: Workload): void {
       } of @gyre/node/sim, got ${show(workload)}`,
     );
   }
-  for (const name of WORKLOAD) {
+  for (const name of ["generate", "request", "check"] as const) {
     checkFunction(workload[name], `workload.${name}`);
   }
 }
@@ -186,7 +155,6 @@ const OUTCOMES = ["pass", "fail", "unknown"] as const satisfies readonly (
 /**
  * Checks what a workload's `check` returned: a misspelt outcome must not pass.
  *
- * @param findings The returned value.
  * @throws {TypeError} It is not a list of findings, or an outcome is unknown.
  */
 export function checkFindings(findings: readonly Finding[]): void {
@@ -209,8 +177,6 @@ export function checkFindings(findings: readonly Finding[]): void {
 /**
  * Checks what one of the `checks` returned.
  *
- * @param text The returned value.
- * @param name The check's name.
  * @throws {TypeError} It is neither a text nor `undefined`.
  */
 export function checkProblem(text: unknown, name: string): void {
@@ -225,9 +191,7 @@ export function checkProblem(text: unknown, name: string): void {
 /**
  * Checks an option that selects planned faults or operations.
  *
- * @param only The selected numbers.
  * @param count The number of planned ones.
- * @param name The option's name.
  * @param what Their name in the plural.
  * @throws {RangeError} A selected number doesn't exist.
  */
@@ -237,7 +201,6 @@ export function checkOnly(
   name: string,
   what: string,
 ): void {
-  if (only !== undefined) checkList(only, name);
   const wrong = only?.find((number) =>
     !Number.isInteger(number) || number < 0 || number >= count
   );
@@ -246,52 +209,49 @@ export function checkOnly(
   throw new RangeError(`'${name}' has ${wrong}, but there are ${there}`);
 }
 
-function checkNumbers(options: SimulationOptions): void {
-  const { nodes = SIMULATION_DEFAULTS.nodes, operations = 0, seed } = options;
-  const { clients = 1, burst = 1, needs = 1, maxEvents = 1 } = options;
-  const whole = { seed, nodes, operations, clients, burst, needs, maxEvents };
-  for (const [name, value] of Object.entries(whole)) {
-    const min = name === "seed" || name === "operations" ? 0 : 1;
-    const max = MAX[name] ?? Number.MAX_SAFE_INTEGER;
-    if (Number.isSafeInteger(value) && value >= min && value <= max) continue;
-    const to = name in MAX ? ` to ${max}` : "";
-    throw new RangeError(
-      `'${name}' must be a whole number from ${min}${to}, got ${show(value)}`,
-    );
-  }
-  if (needs > nodes) {
-    throw new RangeError(
-      `'needs' must be at most 'nodes', ${nodes}, got ${needs}`,
-    );
-  }
-  const { durationMs = 0, quietMs = 0, recoveryMs = 0, clientTimeoutMs = 0 } =
-    options;
-  const times = { durationMs, quietMs, recoveryMs, clientTimeoutMs };
-  for (const [name, value] of Object.entries(times)) {
-    if (typeof value === "number" && value >= 0 && value <= 1e12) continue;
-    throw new RangeError(
-      `'${name}' must be from 0 to 1e12 ms, got ${show(value)}`,
-    );
-  }
-}
+/** The names of the required and of the optional fields of a kind of object. */
+type Details = readonly [required: string[], optional?: string[]];
 
-function checkLatency(latency: Latency | undefined, name: string): void {
-  if (latency === undefined) return;
-  checkObject(latency, name);
-  checkNames(latency, LATENCY, `'${name}'`);
-  checkOneOf(latency.distribution, DISTRIBUTIONS, `${name}.distribution`);
-  if (Number.isFinite(latency.meanMs) && latency.meanMs >= 0) return;
-  throw new RangeError(
-    `'${name}.meanMs' must be from 0, got ${show(latency.meanMs)}`,
+/** Checks the fields of a fault or an intervention. Those without a check may have any value. */
+function checkDetails(
+  value: object,
+  [required, optional = []]: Details,
+  checks: Readonly<Record<string, Check>>,
+  subject: string,
+): void {
+  const known = [...required, ...optional].map((
+    name,
+  ) => [name, checks[name] ?? anything]);
+  checkFields(value, { checks: Object.fromEntries(known) }, subject);
+  const missing = required.find((name) =>
+    Reflect.get(value, name) === undefined
   );
+  if (missing) throw new TypeError(`${subject} must have a '${missing}'`);
 }
 
-function checkFaults(faults: readonly (Fault | string)[]): void {
-  checkList(faults, "faults");
+/** The fields of a fault besides `kind`, `at` and `until`, by kind. */
+const FAULT_DETAILS: Readonly<Record<Fault["kind"], Details>> = {
+  loss: [["probability"]],
+  duplication: [["probability"]],
+  reordering: [["probability"]],
+  corruption: [["probability"]],
+  stray: [["probability"]],
+  refusal: [["probability"]],
+  throw: [["probability"]],
+  slow: [["src", "dest", "factor"]],
+  partition: [["shape"], ["drops"]],
+  crash: [["node"], ["wipe"]],
+  pause: [["node"]],
+  drift: [["node", "rate"]],
+  "wall-clock": [["node", "byMs"]],
+  busy: [["node", "messageMs", "callbackMs"]],
+};
+
+function checkFaults(value: unknown, name: string): void {
+  list(value, name);
+  const faults = value as readonly (Fault | string)[];
   const kinds = faults.filter((fault) => typeof fault === "string");
-  for (const kind of kinds) {
-    checkOneOf(kind, [...FAULT_KINDS, "wipe"], "faults");
-  }
+  for (const kind of kinds) oneOf([...FAULT_KINDS, "wipe"])(kind, name);
   if (kinds.length === faults.length) return;
   if (kinds.length > 0) {
     throw new TypeError(
@@ -300,62 +260,46 @@ function checkFaults(faults: readonly (Fault | string)[]): void {
       } is a kind, others are not`,
     );
   }
-  (faults as readonly Fault[]).forEach((fault, i) => {
-    const name = `faults[${i}]`;
-    checkObject(fault, name);
-    checkOneOf(fault.kind, FAULT_KINDS, `${name}.kind`);
-    const details = FAULT_DETAILS[fault.kind];
-    const known = ["kind", "at", "until", ...details];
-    if (fault.kind === "partition") known.push("drops");
-    if (fault.kind === "crash") known.push("wipe");
-    checkNames(
-      fault,
-      Object.fromEntries(known.map((detail) => [detail, true])),
-      `'${name}', a fault of kind '${fault.kind}'`,
-    );
-    for (const detail of details) {
-      if (detail in fault) continue;
-      throw new TypeError(
-        `'${name}', a fault of kind '${fault.kind}', must have a '${detail}'`,
-      );
-    }
-    if (fault.kind === "partition") {
-      checkOneOf(fault.shape, [...SHAPES, "links"], `${name}.shape`);
-    }
-    const { at, until } = fault;
-    if (typeof at === "number" && typeof until === "number") {
-      if (at >= 0 && until >= at) return;
-    }
-    throw new RangeError(
-      `'${name}' must have an 'at' from 0 and an 'until' not before it, in ms, got ${
-        show(fault.at)
-      } and ${show(fault.until)}`,
-    );
-  });
+  faults.forEach((fault, i) => checkFault(fault as Fault, `${name}[${i}]`));
 }
 
-/** The required and optional fields of an intervention, by kind. */
-const INTERVENTION_DETAILS: Readonly<
-  Record<
-    InterventionKind,
-    { must: readonly string[]; may?: readonly string[] }
-  >
-> = {
-  drop: { must: ["message"], may: ["copy"] },
-  deliver: { must: ["message"], may: ["copy"] },
-  delay: { must: ["message", "ms"], may: ["copy"] },
-  duplicate: { must: ["message"], may: ["copy", "ms"] },
-  cut: { must: ["src", "dest"], may: ["oneWay"] },
-  mend: { must: ["src", "dest"], may: ["oneWay"] },
-  partition: { must: ["groups"] },
-  crash: { must: ["node"] },
-  restart: { must: ["node"] },
-  pause: { must: ["node"] },
-  resume: { must: ["node"] },
-  slow: { must: ["node", "messageMs"], may: ["callbackMs"] },
-  clock: { must: ["node"], may: ["rate", "wallOffsetMs"] },
-  send: { must: ["src", "dest", "body"] },
-  ask: { must: ["client", "node", "operation"] },
+function checkFault(fault: Fault, name: string): void {
+  checkObject(fault, name);
+  const { kind, at, until, ...details } = fault;
+  oneOf(FAULT_KINDS)(kind, `${name}.kind`);
+  const [required, optional = []] = FAULT_DETAILS[kind];
+  checkDetails(
+    details,
+    [required, ["kind", "at", "until", ...optional]],
+    { shape: (shape) => oneOf([...SHAPES, "links"])(shape, `${name}.shape`) },
+    `'${name}', a fault of kind '${kind}',`,
+  );
+  const areNumbers = typeof at === "number" && typeof until === "number";
+  if (areNumbers && at >= 0 && until >= at) return;
+  throw new RangeError(
+    `'${name}' must have an 'at' from 0 and an 'until' not before it, in ms, got ${
+      show(at)
+    } and ${show(until)}`,
+  );
+}
+
+/** The fields of an intervention besides `kind`, `step` and `atMs`, by kind. */
+const INTERVENTION_DETAILS: Readonly<Record<InterventionKind, Details>> = {
+  drop: [["message"], ["copy"]],
+  deliver: [["message"], ["copy"]],
+  delay: [["message", "ms"], ["copy"]],
+  duplicate: [["message"], ["copy", "ms"]],
+  cut: [["src", "dest"], ["oneWay"]],
+  mend: [["src", "dest"], ["oneWay"]],
+  partition: [["groups"]],
+  crash: [["node"]],
+  restart: [["node"]],
+  pause: [["node"]],
+  resume: [["node"]],
+  slow: [["node", "messageMs"], ["callbackMs"]],
+  clock: [["node"], ["rate", "wallOffsetMs"]],
+  send: [["src", "dest", "body"]],
+  ask: [["client", "node", "operation"]],
 };
 
 /** All kinds of interventions. */
@@ -363,16 +307,43 @@ export const INTERVENTION_KINDS: readonly InterventionKind[] = Object.keys(
   INTERVENTION_DETAILS,
 ) as InterventionKind[];
 
-/** Matches clients' ids. */
-const CLIENT_ID = /^c[1-9]\d{0,5}$/;
 /** The highest speed of a clock. Beyond it, sums of µs would not be exact. */
 const MAX_RATE = 1000;
+const TIME = between(0, 1e12);
+
+function isClient(id: unknown): boolean {
+  return typeof id === "string" && /^c[1-9]\d{0,5}$/.test(id);
+}
+const client = must(`a client's id, such as "c1"`, isClient);
+
+/** Accepts an object whose field `name` is a string. */
+function objectWith(article: string, name: string): Check {
+  return must(
+    `an object with ${article} '${name}', a string`,
+    (value) => typeof (value as Record<string, unknown>)?.[name] === "string",
+    TypeError,
+  );
+}
+
+/** The checks of the fields of interventions that are the same in every simulation. */
+const INTERVENTION_FIELDS: Readonly<Record<string, Check>> = {
+  step: whole(0),
+  message: whole(0),
+  copy: whole(0),
+  atMs: TIME,
+  ms: TIME,
+  messageMs: TIME,
+  callbackMs: TIME,
+  rate: between(1 / MAX_RATE, MAX_RATE),
+  wallOffsetMs: between(-1e12, 1e12),
+  client,
+  body: objectWith("a", "type"),
+  operation: objectWith("an", "f"),
+};
 
 /** The parts of a simulation that interventions refer to. */
 export interface Inhabitants {
-  /** The nodes' ids. */
   nodes: readonly string[];
-  /** The services' ids. */
   services: readonly string[];
   /** Whether there is a workload. */
   asks: boolean;
@@ -381,135 +352,47 @@ export interface Inhabitants {
 /**
  * Checks an intervention.
  *
- * @param intervention The intervention.
- * @param there The parts of the simulation.
  * @throws {TypeError} The kind or a field doesn't exist.
  * @throws {RangeError} A value doesn't exist or is out of range.
  */
 export function checkIntervention(
   intervention: Intervention,
-  there: Inhabitants,
+  { nodes, services, asks }: Inhabitants,
 ): void {
   checkObject(intervention, "intervention");
   const { kind } = intervention;
-  checkOneOf(kind, INTERVENTION_KINDS, "kind");
-  const { must, may = [] } = INTERVENTION_DETAILS[kind];
-  const known = ["kind", "step", "atMs", ...must, ...may];
-  checkNames(
+  oneOf(INTERVENTION_KINDS)(kind, "kind");
+  const node = oneOf(nodes);
+  const end: Check = (id, name) =>
+    isClient(id) || oneOf([...nodes, ...services, "c1"])(id, name);
+  const [required, optional = []] = INTERVENTION_DETAILS[kind];
+  checkDetails(
     intervention,
-    Object.fromEntries(known.map((name) => [name, true])),
+    [required, ["kind", "step", "atMs", ...optional]],
+    {
+      ...INTERVENTION_FIELDS,
+      node,
+      src: kind === "send" ? client : end,
+      dest: kind === "send" ? node : end,
+      groups: (groups, name) => checkGroups(groups, name, node),
+    },
     `an intervention of kind '${kind}'`,
   );
-  const fields = intervention as unknown as Record<string, unknown>;
-  for (const name of must) {
-    if (fields[name] !== undefined) continue;
+  if (kind === "ask" && !asks) {
     throw new TypeError(
-      `an intervention of kind '${kind}' must have a '${name}'`,
+      "Cannot 'ask' as there is no 'workload': 'send' a message",
     );
   }
-  for (const name of ["step", "message", "copy"]) {
-    const value = fields[name];
-    if (value === undefined) continue;
-    if (Number.isSafeInteger(value) && value as number >= 0) continue;
-    throw new RangeError(
-      `'${name}' must be a whole number from 0, got ${show(value)}`,
-    );
-  }
-  for (const name of ["atMs", "ms", "messageMs", "callbackMs"]) {
-    checkRange(fields[name], name, 0, 1e12);
-  }
-  checkRange(fields["rate"], "rate", 1 / MAX_RATE, MAX_RATE);
-  checkRange(fields["wallOffsetMs"], "wallOffsetMs", -1e12, 1e12);
-  checkPlaces(intervention, there);
 }
 
-function checkRange(
-  value: unknown,
-  name: string,
-  min: number,
-  max: number,
-): void {
-  if (value === undefined) return;
-  if (typeof value === "number" && value >= min && value <= max) return;
+function checkGroups(groups: unknown, name: string, node: Check): void {
+  list(groups, name);
+  for (const group of groups as unknown[]) list(group, name);
+  const all = (groups as string[][]).flat();
+  for (const id of all) node(id, name);
+  const twice = all.find((id, i) => all.indexOf(id) !== i);
+  if (twice === undefined) return;
   throw new RangeError(
-    `'${name}' must be from ${min} to ${max}, got ${show(value)}`,
-  );
-}
-
-/** Checks whom an intervention names, and what it asks. */
-function checkPlaces(
-  intervention: Intervention,
-  { nodes, services, asks }: Inhabitants,
-): void {
-  switch (intervention.kind) {
-    case "cut":
-    case "mend":
-      for (const name of ["src", "dest"] as const) {
-        if (CLIENT_ID.test(intervention[name])) continue;
-        checkOneOf(intervention[name], [...nodes, ...services, "c1"], name);
-      }
-      return;
-    case "partition": {
-      checkList(intervention.groups, "groups");
-      for (const group of intervention.groups) checkList(group, "groups");
-      const all = intervention.groups.flat();
-      for (const node of all) checkOneOf(node, nodes, "groups");
-      const twice = all.find((node, i) => all.indexOf(node) !== i);
-      if (twice === undefined) return;
-      throw new RangeError(
-        `'groups' must have each node once: ${twice} is there twice`,
-      );
-    }
-    case "send":
-      checkClient(intervention.src, "src");
-      checkOneOf(intervention.dest, nodes, "dest");
-      if (typeof intervention.body?.type === "string") return;
-      throw new TypeError(
-        `'body' must be an object with a 'type', a string, got ${
-          show(intervention.body)
-        }`,
-      );
-    case "ask":
-      checkClient(intervention.client, "client");
-      checkOneOf(intervention.node, nodes, "node");
-      if (!asks) {
-        throw new TypeError(
-          "Cannot 'ask' as there is no 'workload': 'send' a message",
-        );
-      }
-      if (typeof intervention.operation?.f === "string") return;
-      throw new TypeError(
-        `'operation' must be an object with an 'f', a string, got ${
-          show(intervention.operation)
-        }`,
-      );
-    case "drop":
-    case "deliver":
-    case "delay":
-    case "duplicate":
-      return;
-    default:
-      checkOneOf(intervention.node, nodes, "node");
-  }
-}
-
-function checkClient(value: unknown, name: string): void {
-  if (typeof value === "string" && CLIENT_ID.test(value)) return;
-  throw new RangeError(
-    `'${name}' must be a client's id, such as "c1", got ${show(value)}`,
-  );
-}
-
-function checkOneOf(value: unknown, all: readonly string[], name: string) {
-  if (all.includes(value as string)) return;
-  throw new RangeError(
-    `'${name}' must be one of ${all.join(", ")}, got ${show(value)}`,
-  );
-}
-
-function checkList(value: unknown, name: string): void {
-  if (Array.isArray(value)) return;
-  throw new TypeError(
-    `'${name}' must be a list, got ${show(value)}`,
+    `'${name}' must have each node once: ${twice} is there twice`,
   );
 }

@@ -774,7 +774,7 @@ Deno.test("Simulation rejects unknown options, wrong types and indexes that don'
     ],
     [
       { faults: [{ kind: "pause", at: 0, until: 5, node: "n0", rate: 2 }] },
-      "'faults[0]', a fault of kind 'pause' has no option 'rate'",
+      "'faults[0]', a fault of kind 'pause', has no option 'rate'",
     ],
     [
       { faults: [{ kind: "partition", at: 0, until: 5, shape: "x" }] },
