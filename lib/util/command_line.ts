@@ -143,6 +143,9 @@ export function parseFlags<T extends Flags>(
   return { values, given: [...texts.keys()], positionals, rest: rest ?? [] };
 }
 
+/** Flags as `parseArgs` takes them. */
+type OptionsConfig = NonNullable<ParseArgsConfig["options"]>;
+
 function configOf(flags: Flags): OptionsConfig {
   const entries = Object.entries(flags).map(([name, { value, short }]) => [
     name,
@@ -151,56 +154,8 @@ function configOf(flags: Flags): OptionsConfig {
   return Object.fromEntries(entries);
 }
 
-/** Known options by name, as `parseArgs` of `node:util` takes them. */
-export type OptionsConfig = NonNullable<ParseArgsConfig["options"]>;
-
-/** Values of the options, by name. */
-export type OptionValues<T extends OptionsConfig> = ReturnType<
-  typeof parseArgs<{ options: T }>
->["values"];
-
 /** Matches options, but not negative numbers. */
 const OPTION = /^-[^\d.]/;
-
-/** @deprecated Use {@linkcode parseFlags} or {@linkcode runCommand}. */
-export function parseOptions<const T extends OptionsConfig>(
-  args: readonly string[],
-  options: T,
-  allowPositionals: boolean,
-  repeatable: readonly string[] = [],
-): { values: OptionValues<T>; positionals: string[] } {
-  const { values, positionals, tokens } = parseArgs({
-    args: [...args],
-    options,
-    allowPositionals: true,
-    strict: false,
-    tokens: true,
-  });
-  const seen = new Set<string>();
-  let areOptionsOver = false;
-  for (const token of tokens) {
-    if (token.kind === "option-terminator") areOptionsOver = true;
-    else if (token.kind === "positional") {
-      if (!areOptionsOver && isOption(token.value)) {
-        throw unknownOption(token.value, options);
-      }
-      if (allowPositionals) continue;
-      throw new UsageError(
-        `Unexpected argument '${token.value}'${suggest(token.value, options)}`,
-      );
-    } else {
-      if (!Object.hasOwn(options, token.name)) {
-        throw unknownOption(args[token.index]!, options);
-      }
-      checkValue(token, options[token.name]!);
-      if (seen.has(token.name) && !repeatable.includes(token.name)) {
-        throw new UsageError(`Option '--${token.name}' is given twice`);
-      }
-      seen.add(token.name);
-    }
-  }
-  return { values: values as OptionValues<T>, positionals };
-}
 
 function unknownOption(arg: string, options: OptionsConfig): UsageError {
   const [name] = arg.split("=", 1);

@@ -174,12 +174,3 @@ export function flagsHelp(flags: Flags): string {
 export const HELP_FLAG = {
   help: { short: "h", help: "show this help" },
 } as const satisfies Flags;
-
-/** @deprecated Use {@linkcode numberIn} in a table of flags. */
-export function parseNumber(
-  name: string,
-  text: string,
-  range: NumberRange,
-): number {
-  return numberIn(range)(text, name);
-}
