@@ -2,7 +2,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
-import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
 import { guard, isPosix, release } from "../process/guard.ts";
 import type {
   LineProcessOptions,
@@ -20,15 +20,15 @@ type Options = Required<Omit<LineProcessOptions, "cwd" | "logFile">>;
 export class NodeProcess {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #exited: Promise<void>;
+  /** Lines to write together, at the end of this turn of the event loop. */
+  #unsent = "";
 
   private constructor(child: ChildProcessWithoutNullStreams, options: Options) {
     this.#child = child;
     guard(this.pid);
     child.stdin.on("error", () => {}); // it has closed its input, or has ended
-    const read = (input: typeof child.stdout, take: (line: string) => void) =>
-      createInterface({ input }).on("line", (line) => line && take(line));
-    read(child.stdout, options.onLine);
-    read(child.stderr, options.onLog);
+    readLines(child.stdout, options.onLine);
+    readLines(child.stderr, options.onLog);
     this.#exited = this.#end().then(options.onExit);
   }
 
@@ -52,8 +52,15 @@ export class NodeProcess {
   /** Writes a line to its stdin. Returns `false` if the line is dropped. */
   send(line: string): boolean {
     const { stdin } = this.#child;
-    if (stdin.writableLength > MAX_UNREAD_MIB * 2 ** 20) return false;
-    if (stdin.writable) stdin.write(`${line}\n`);
+    const unread = stdin.writableLength + this.#unsent.length;
+    if (unread > MAX_UNREAD_MIB * 2 ** 20) return false;
+    if (this.#unsent === "") {
+      queueMicrotask(() => {
+        if (stdin.writable) stdin.write(this.#unsent);
+        this.#unsent = "";
+      });
+    }
+    this.#unsent += `${line}\n`;
     return true;
   }
 
@@ -83,4 +90,18 @@ export class NodeProcess {
       // All of them have ended.
     }
   }
+}
+
+/** Passes on the lines of a stream that aren't empty. `node:readline` would also split JSON at U+2028. */
+function readLines(stream: Readable, onLine: (line: string) => void): void {
+  let rest = "";
+  const take = (text: string) => {
+    const lines = text.split("\n");
+    lines[0] = rest + lines[0];
+    rest = lines.pop()!;
+    for (const line of lines.map((one) => one.trimEnd())) {
+      if (line) onLine(line);
+    }
+  };
+  stream.setEncoding("utf8").on("data", take).on("end", () => take("\n"));
 }

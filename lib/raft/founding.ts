@@ -92,10 +92,10 @@ export class Founding {
   get refusal(): string | undefined {
     const { cluster, isBlank, raft } = this.#member;
     if (isBlank || raft.leader !== undefined) return undefined;
-    for (const [id, { founders, hasLeader }] of this.#recentPeers) {
-      if (!founders || !hasLeader || clusterIdOf(founders) === cluster) {
-        continue;
-      }
+    for (const [id, peer] of this.#recentPeers) {
+      if (!peer.founders || !peer.hasLeader) continue;
+      if (clusterIdOf(peer.founders) === cluster) continue;
+      if (this.#differenceOf(peer)) continue; // it may be the wrong one
       const { nodeId } = this.#node;
       return `${nodeId} has the data of another cluster than ${id}: to join that of ${id}, remove ${nodeId}'s journal and start it again`;
     }

@@ -1,4 +1,4 @@
-/** `gyre status`, and what `gyre up` does about watchers and frozen nodes. */
+/** `gyre status`, and the log of `gyre up`, watchers and frozen nodes. */
 import { connect as connectRaw } from "@nats-io/transport-node";
 import { assert, assertEquals } from "@std/assert";
 import type { ClusterStatus } from "../../lib/nats/status.ts";
@@ -8,6 +8,7 @@ import {
   output,
   retry,
   Server,
+  temporary,
   test,
   Up,
 } from "./support.ts";
@@ -82,7 +83,26 @@ test("messages for a frozen node are dropped at the limit, counted and logged", 
   const { dropped } = (await status(server)).nodes[0]!;
   assert(dropped! >= 1 && dropped! <= 8, `${dropped}`);
   Deno.kill(n1!.pid!, "SIGCONT");
-  await retry(() => c1.node.rpc("n1", { type: "echo", echo: 1 }));
+  const request = { type: "echo", echo: "ä\u2028".repeat(50_000) };
+  const reply = await retry(() => c1.node.rpc("n1", request));
+  assertEquals(reply["echo"], request.echo);
+});
+
+test("the log shows a failed and a recovered journal", async () => {
+  const directory = await Deno.makeTempDir({ dir: temporary });
+  await Deno.mkdir(`${directory}/n1`); // in place of the file
+  await using server = await Server.start();
+  await using up = await Up.start([
+    ...["lin-kv", "--nodes", "n1", "--nats", server.address],
+    ...["--", "--journal", directory],
+  ]);
+  await up.line(/^n1 +\S+Z .*can't use its journal/);
+  await retry(async () => {
+    assertMatch(`${(await status(server)).nodes[0]?.problem}`, /its journal/);
+  });
+  await Deno.remove(`${directory}/n1`);
+  await up.line(/^n1 +\S+Z can use its journal again$/);
+  await up.line(/^n1 +\S+Z is elected leader in term 1$/);
 });
 
 test("a subscriber to all subjects changes neither a start nor error 1", async () => {
