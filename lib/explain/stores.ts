@@ -104,7 +104,7 @@ export class Stores {
     latest: Access,
     read: Access | undefined,
   ): StoreCause | undefined {
-    const { traffic, history } = this.#subject;
+    const { traffic, history, problem } = this.#subject;
     const { request, value } = access;
     const { src: node, body, sentMs } = request;
     const crash = traffic.crashOf(node, latest.request.sentMs, sentMs);
@@ -118,7 +118,11 @@ export class Stores {
         ? undefined
         : { ...cause, seen: body["from"] };
     }
-    const received = traffic.at(request.after);
+    // A program may get several messages before it reacts to the first. Then only
+    // a conflict between two operations shows which read a write relied on.
+    const isTied = problem.check !== "counter" && read &&
+      read.reply.arrivedMs <= sentMs;
+    const received = isTied ? read.reply : traffic.at(request.after);
     const asked = traffic.at(received?.request);
     if (asked?.body.type === "read" && placeOf(asked) === access.place) {
       // Nodes that find no value may all store the same empty one.

@@ -21,7 +21,7 @@ const MAX_STEPS = 8;
 /** The maximum length of a body or a result. */
 const MAX_BODY = 160;
 
-/** The kinds that only state facts. */
+/** The kinds that state facts, but don't prove a cause. */
 const FACTS: readonly AnyCause["kind"][] = [
   "conflict",
   "same-id",
@@ -29,6 +29,8 @@ const FACTS: readonly AnyCause["kind"][] = [
   "silent",
   "waiting",
   "same-wrong-sum",
+  "delivered-twice",
+  "messages-lost",
 ];
 /** The kinds that are mistakes, but need not have caused the problem. */
 const RISKS: readonly AnyCause["kind"][] = [

@@ -1,4 +1,5 @@
 /** The layout of a space-time diagram. */
+import { OptionError } from "../util/option_error.ts";
 import { isSetUpClient } from "../maelstrom/clients.ts";
 import { type Body, show } from "../rpc/message.ts";
 import { isDefinite } from "../util/errors.ts";
@@ -239,10 +240,9 @@ export class Layout {
     ];
     const unknown = wanted?.find((id) => !lanes.includes(id));
     if (unknown !== undefined) {
-      throw new RangeError(
-        `'lanes' has ${show(unknown)}, but in the trace are ${
-          lanes.join(", ")
-        }`,
+      throw new OptionError(
+        "lanes",
+        `has ${show(unknown)}, but in the trace are ${lanes.join(", ")}`,
       );
     }
     const drawn = lanes.filter((id) => wanted?.includes(id) ?? true);

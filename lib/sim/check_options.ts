@@ -1,4 +1,5 @@
 /** Checks the options of a simulation and its interventions, by tables. */
+import { OptionError } from "../util/option_error.ts";
 import { checkNames } from "../util/check_names.ts";
 import { show } from "../rpc/message.ts";
 import {
@@ -206,7 +207,7 @@ export function checkOnly(
   );
   if (wrong === undefined) return;
   const there = count === 0 ? `no ${what}` : `${what} 0 to ${count - 1}`;
-  throw new RangeError(`'${name}' has ${wrong}, but there are ${there}`);
+  throw new OptionError(name, `has ${wrong}, but there are ${there}`);
 }
 
 /** The names of the required and of the optional fields of a kind of object. */

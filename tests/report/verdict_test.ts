@@ -353,6 +353,32 @@ Deno.test("a write is an overwrite if its node was killed and has not read the k
   assertEquals(wrongSum([...write(1000, 6, "n1"), ...write(4000, 1)]), []);
 });
 
+Deno.test("two sends with one offset are traced to their reads, also if other messages came in between", () => {
+  const send = (value: number): Step => ({
+    f: "send",
+    key: "1",
+    value,
+    result: 0,
+    invokedAt: 0,
+    completedAt: 9,
+  });
+  const lines = verdictOn("kafka", [send(5), send(6)], {
+    messages: [
+      ...[1, 2].flatMap((ms) =>
+        kv(ms, "n0", { type: "read" }, { type: "read_ok", value: [] })
+      ),
+      sent(3, "c3", "n0", { type: "poll" }),
+      ...[5, 6].flatMap((ms) =>
+        kv(ms, "n0", { type: "write", value: [ms] }, { type: "write_ok" })
+      ),
+    ],
+  });
+  assertStringIncludes(
+    reasons(lines).join(),
+    "n0 read [], then another of its requests stored [5]",
+  );
+});
+
 Deno.test("a node that doesn't read replies while a handler waits is named", () => {
   const messages = (waitMs: number) =>
     [1, 2, 3, 4].flatMap((i) =>

@@ -24,8 +24,8 @@ export type Answer =
   | { runs: number; left: string }
   /** The task's result. */
   | { done: unknown }
-  /** An option names a fault or an operation that the seed doesn't have. */
-  | { refused: string }
+  /** The library refuses the options. `usage` is set if a flag names something that the seed doesn't have. */
+  | { refused: string; usage: string | undefined }
   /** The node does something that is impossible in a simulation. */
   | { forbidden: string }
   /** Another error. */
@@ -45,7 +45,7 @@ export interface Ran {
 
 /** The error of a task that failed. */
 export class WorkerError extends Error {
-  readonly kind: "refused" | "forbidden" | "error" | "stalled";
+  readonly kind: "usage" | "refused" | "forbidden" | "error" | "stalled";
 
   constructor(kind: WorkerError["kind"], text: string) {
     super(text);
@@ -116,7 +116,12 @@ export class WatchedWorker {
           end();
           return resolve(data.done as T);
         }
-        if ("refused" in data) return fail("refused", data.refused);
+        if ("refused" in data) {
+          return fail(
+            data.usage ? "usage" : "refused",
+            data.usage ?? data.refused,
+          );
+        }
         if ("forbidden" in data) return fail("forbidden", data.forbidden);
         if ("error" in data) return fail("error", data.error);
         this.#isUp = true; // it reports this once it is loaded

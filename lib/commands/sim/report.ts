@@ -1,4 +1,5 @@
 /** Formats the output of `gyre sim`. */
+import { OptionError } from "../../util/option_error.ts";
 import { quoted } from "../../util/shell.ts";
 import { plural } from "../../util/plural.ts";
 import { LOG_LEVELS, type LogLevel } from "../../node/options.ts";
@@ -403,4 +404,18 @@ export class NodesLog {
 /** Describes a fault, with its times. */
 export function faultText(fault: Fault): string {
   return `${fault.at} to ${fault.until} ms: ${describeFault(fault)}`;
+}
+
+/** The flags of options that only the library can check, because they depend on the seed or the trace. */
+const FLAGS: Readonly<Record<string, string>> = {
+  onlyFaults: "--only-faults",
+  onlyOperations: "--only-ops",
+  lanes: "--only-nodes",
+};
+
+/** Describes the library's error about such an option, with its flag. */
+export function usageText(error: unknown): string | undefined {
+  return error instanceof OptionError
+    ? `${FLAGS[error.option]} ${error.problem}`
+    : undefined;
 }

@@ -21,6 +21,7 @@ import {
   problemsText,
   ShrinkProgress,
   Summary,
+  usageText,
 } from "./report.ts";
 import { StatusLine } from "./status_line.ts";
 
@@ -58,7 +59,7 @@ export async function simulate(settings: Settings): Promise<number> {
   } catch (error) { // for example, a file can't be written
     if (error instanceof UsageError) throw error;
     const { kind, message } = error as WorkerError;
-    if (kind === "refused") refuse(message);
+    if (kind === "usage") throw new UsageError(message);
     if (kind === "forbidden" && settings.isSingle) {
       return fail(`the node ${message}`, 1);
     }
@@ -162,29 +163,14 @@ async function reproduce(
   }
 }
 
-/** Command-line names of options that only the library can check, because they depend on the seed or the trace. */
-const OPTIONS = {
-  onlyFaults: "--only-faults",
-  onlyOperations: "--only-ops",
-  lanes: "--only-nodes",
-};
-
-/** Throws a {@linkcode UsageError} if the library's error is about such an option. */
-function refuse(message: string): void {
-  const [, name] = /^'(\w+)' /.exec(message) ?? [];
-  const option = OPTIONS[name as keyof typeof OPTIONS];
-  if (option === undefined) return;
-  throw new UsageError(message.replace(`'${name}'`, option));
-}
-
 /** Draws a trace into a file, or into several files if it is too long for one. */
 function draw(file: string, trace: string[], drawn: DiagramOptions): void {
   let pages;
   try {
     pages = diagrams(trace, drawn);
   } catch (error) {
-    refuse((error as Error).message);
-    throw error;
+    const usage = usageText(error);
+    throw usage === undefined ? error : new UsageError(usage);
   }
   pages.forEach((svg, i) => {
     const name = i === 0 ? file : file.replace(/(\.\w+)?$/, `-${i + 1}$1`);

@@ -12,7 +12,7 @@ import { nextTurn } from "../../testing/macrotask.ts";
 import { beating, followed } from "./followed_node.ts";
 import { errorText, forbidProcess } from "./load.ts";
 import type { Answer, Ask, Ran } from "./pool.ts";
-import { NodesLog, shrunkText, sizeText } from "./report.ts";
+import { NodesLog, shrunkText, sizeText, usageText } from "./report.ts";
 import { linkOf, plan, type Planned, runPlanned, seedResult } from "./plan.ts";
 import { joinParent } from "./threads.ts";
 
@@ -26,7 +26,7 @@ const say = joinParent<Ask, Answer>(async (ask) => {
   } catch (error) {
     say(
       error instanceof RefusedError
-        ? { refused: error.message }
+        ? { refused: error.message, usage: usageText(error.cause) }
         : { error: errorText(error) },
     );
   }
@@ -44,7 +44,7 @@ function check({ options }: Planned): void {
   try {
     new Simulation(options);
   } catch (error) {
-    throw new RefusedError((error as Error).message);
+    throw new RefusedError((error as Error).message, { cause: error });
   }
 }
 
