@@ -9,7 +9,7 @@ export interface Failure {
   column?: number | undefined;
   /** The time at which it happened, in ms. */
   atMs?: number;
-  /** What the code had written to the console, if it could not be loaded. */
+  /** The console output of code that failed to load. */
   printed?: readonly LogLine[] | undefined;
   /** The time at which it first happened, in ms, if the run should not return there by itself. */
   firstMs?: number;

@@ -195,7 +195,7 @@ export interface Frame {
   /** The clients of the workload, and others once they have sent a request. */
   clients: readonly string[];
   waitingClients: readonly WaitingClient[];
-  /** Those of them that have given up their latest request. */
+  /** The clients that have given up their latest request. */
   unanswered: readonly string[];
   /** The receivers that are neither nodes nor clients: services, and ids that don't exist. */
   services: readonly string[];
@@ -214,8 +214,8 @@ export interface Frame {
   broken: readonly Broken[];
   /** Whether the user's code has caused an error since the last frame. */
   hasError: boolean;
-  /** What happened in the last step, if the user went a single step. */
+  /** The description of the last step, after a single step. */
   stepText?: string | undefined;
-  /** What a node of Gyre's Raft has decided in that step. */
+  /** The decision of a Raft node in that step. */
   decision?: string | undefined;
 }

@@ -126,7 +126,7 @@ export interface Panels {
   /** All faults up to the latest time that the run has reached. */
   faults: readonly PastFault[];
   verdicts: readonly Verdict[];
-  /** What to know about a run that has ended without a failed check. */
+  /** A remark on a run that has passed. */
   remark: string | undefined;
   /** Whether the workload's checker has yet to run for this state, because it takes long. */
   isCheckDue: boolean;
@@ -136,7 +136,7 @@ export interface Panels {
   diagram: string | undefined;
   /** The types of messages, in the order of their colours. */
   types: readonly string[];
-  /** Those of them that nodes have sent, other than as replies. */
+  /** The types that nodes have sent, other than as replies. */
   nodeTypes: readonly string[];
   /** Whether a message has been lost. */
   hasLosses: boolean;

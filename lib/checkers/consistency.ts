@@ -146,7 +146,6 @@ export type Anomaly =
 /**
  * The anomalies that must not occur if all of some consistency models hold.
  *
- * @param models The consistency models.
  * @throws {RangeError} A model doesn't exist.
  */
 export function prohibitedBy(

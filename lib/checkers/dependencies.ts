@@ -49,7 +49,7 @@ export interface CycleFound {
 
 /** The dependencies between the transactions of a history. */
 export class Dependencies {
-  /** Those that follow from data. */
+  /** The dependencies that follow from data. */
   readonly #all: Dependency[] = [];
   /** Transactions that are ordered by real time. */
   #inTime: readonly HistoryEntry[] = [];
@@ -59,9 +59,6 @@ export class Dependencies {
   /**
    * Adds a dependency. Ignores dependencies of a transaction on itself.
    *
-   * @param kind The reason.
-   * @param from The first transaction.
-   * @param to The second one.
    * @param label The text between the two, such as "whose 1 of key 2 was read by".
    * @param key The key as canonical JSON.
    */
@@ -80,7 +77,6 @@ export class Dependencies {
    * cycle may need it.
    *
    * @param transactions The transactions that have or may have happened.
-   * @param prohibited The prohibited anomalies.
    */
   addOrders(
     transactions: readonly HistoryEntry[],
@@ -90,17 +86,13 @@ export class Dependencies {
     if (prohibited.has("G0-process")) this.#byProcess = transactions;
   }
 
-  /**
-   * Finds the most severe prohibited cycle in each strongly connected component.
-   *
-   * @param prohibited The prohibited anomalies.
-   */
+  /** Finds the most severe prohibited cycle in each strongly connected component. */
   cycles(prohibited: ReadonlySet<Anomaly>): CycleFound[] {
     const components = this.#components();
     const component = new Map(
       components.flatMap((entries, i) => entries.map((entry) => [entry, i])),
     );
-    /** The members of each component. What is between two of them is one, too. */
+    /** Returns the members of each component. A transaction between two members is a member, too. */
     const members = (entries: readonly HistoryEntry[]) => {
       const inside: HistoryEntry[][] = components.map(() => []);
       for (const entry of entries) {
@@ -158,8 +150,6 @@ export class Dependencies {
  * stand for moments: an operation leads to the moment of its end, each moment to the
  * next one, and a moment to the operations that started after it.
  *
- * @param edges The edges are added here.
- * @param entries The operations.
  * @param numberOf Returns the number of an operation.
  * @param count The number of operations. Moments have the next numbers.
  * @returns The number of all vertices.

@@ -20,7 +20,6 @@ export interface EchoOptions {
  * Checks that each operation of one kind returned its own value.
  *
  * @param history Operations of any kinds.
- * @param f The kind to check.
  * @param options Whether a node may refuse an operation.
  */
 export function checkEcho(

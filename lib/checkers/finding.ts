@@ -26,11 +26,7 @@ export function problem(
   };
 }
 
-/**
- * Returns a finding for each of the first problems, or one that the check passed.
- *
- * @param passed The text if there are no problems.
- */
+/** Returns a finding for each of the first problems, or one that the check passed. */
 export function finding(
   check: string,
   problems: readonly Problem[],

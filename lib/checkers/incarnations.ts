@@ -5,22 +5,14 @@ import type { HistoryEntry } from "./history.ts";
 export class Incarnations {
   readonly #last: Map<string, number> = new Map();
 
-  /**
-   * Finds the last incarnation of each node.
-   *
-   * @param history The complete history.
-   */
+  /** Finds the last incarnation of each node. */
   constructor(history: readonly HistoryEntry[]) {
     for (const { node, incarnation = 0 } of history) {
       this.#last.set(node, Math.max(incarnation, this.#last.get(node) ?? 0));
     }
   }
 
-  /**
-   * Whether the process that handled an operation survived until the end.
-   *
-   * @param entry The operation.
-   */
+  /** Whether the process that handled an operation survived until the end. */
   isLast({ node, incarnation }: HistoryEntry): boolean {
     return incarnation === this.#last.get(node);
   }

@@ -120,12 +120,7 @@ export class RpcOracle {
     failures: 0,
   };
 
-  /**
-   * Creates the model of a node that has just started.
-   *
-   * @param process The node's process.
-   * @param limits The node's limits.
-   */
+  /** Creates the model of a node that has just started. */
   constructor(process: OracleWorld, limits: ObservedLimits) {
     this.#process = process;
     this.#limits = limits;
@@ -177,9 +172,7 @@ export class RpcOracle {
    * Called when the node has sent an RPC.
    *
    * @param id Its `msg_id`.
-   * @param dest The receiver.
    * @param timeoutMs Its timeout, in ms.
-   * @param signal Its signal.
    * @param mayForward Whether any other node may reply, too.
    */
   registered(
@@ -215,12 +208,7 @@ export class RpcOracle {
     return rpc;
   }
 
-  /**
-   * Called before the node gets a reply.
-   *
-   * @param reply The reply.
-   * @param number The message's number in the trace.
-   */
+  /** Called before the node gets a reply. `number` is its number in the trace. */
   arrived(reply: Message, number: number): void {
     const rpc = this.#pending.get(reply.body.in_reply_to!);
     if (rpc === undefined) {
@@ -258,9 +246,6 @@ export class RpcOracle {
   /**
    * Called when an RPC's callback is called, or its promise settled.
    *
-   * @param rpc The RPC.
-   * @param error The callback's first argument.
-   * @param reply The callback's second argument.
    * @param costMs The time that the callback takes, in ms.
    * @returns The RPC's result.
    */
@@ -328,11 +313,7 @@ export class RpcOracle {
     }
   }
 
-  /**
-   * Called when the node has reported a reap.
-   *
-   * @param report The report.
-   */
+  /** Called when the node has reported a reap. */
   reported(report: ReapReport): void {
     this.#report = report;
   }
@@ -356,7 +337,6 @@ export class RpcOracle {
   /**
    * Called when the node's turn has ended.
    *
-   * @param node The node.
    * @param timer Whether the turn started with a timer of the RPCs.
    */
   turnEnded(node: AnyNode, timer: boolean): void {
@@ -385,11 +365,7 @@ export class RpcOracle {
     this.#expiredInTurn = this.#expiredMsInTurn = 0;
   }
 
-  /**
-   * Checks the node at the end, when no RPC may be pending.
-   *
-   * @param node The node.
-   */
+  /** Checks the node at the end, when no RPC may be pending. */
   drained(node: AnyNode): void {
     const stats = node.stats();
     if (this.pending > 0 || stats.pending > 0) {

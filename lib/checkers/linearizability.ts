@@ -27,8 +27,6 @@ export interface SequentialModel<State> {
   /**
    * Whether an operation never changes the state. This makes the search much
    * shorter. By default any operation may change it.
-   *
-   * @param entry The operation.
    */
   isReadOnly?(entry: HistoryEntry): boolean;
   /**
@@ -42,7 +40,6 @@ export interface SequentialModel<State> {
    * The old name of {@linkcode SequentialModel.isReadOnly}.
    *
    * @deprecated Use `isReadOnly`.
-   * @param entry The operation.
    */
   looks?(entry: HistoryEntry): boolean;
 }

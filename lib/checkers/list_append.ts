@@ -79,7 +79,6 @@ interface List {
  * last. Only anomalies that involve them can be missed.
  *
  * @param history Operations `txn`.
- * @param options The consistency models to check.
  * @throws {RangeError} A consistency model doesn't exist.
  */
 export function checkListAppend(

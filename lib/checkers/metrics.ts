@@ -35,16 +35,12 @@ export interface SimulationMetrics {
   latencies: Record<string, LatencySummary>;
 }
 
-/** Whether an operation is one of those that clients asked by themselves. */
+/** Whether an operation belongs to the regular load. */
 function isMeasured({ final, probe }: HistoryEntry): boolean {
   return !final && !probe;
 }
 
-/**
- * Returns the latencies of successful operations, in ms, by kind.
- *
- * @param history All operations.
- */
+/** Returns the latencies of successful operations, in ms, by kind. */
 export function latenciesOf(
   history: readonly HistoryEntry[],
 ): Record<string, number[]> {
@@ -77,8 +73,6 @@ export function summarize(latencies: readonly number[]): LatencySummary {
 /**
  * Returns the metrics of a run.
  *
- * @param history All operations.
- * @param messages The numbers of messages.
  * @param latencies The latencies by name, in ms.
  */
 export function metricsOf(

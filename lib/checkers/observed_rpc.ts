@@ -22,12 +22,7 @@ export interface ObservedRpc {
   done: boolean;
 }
 
-/**
- * Whether a node may answer an RPC.
- *
- * @param rpc The RPC.
- * @param src The node's id.
- */
+/** Whether a node may answer an RPC. */
 export function mayAnswer(
   { dest, mayForward }: ObservedRpc,
   src: string,

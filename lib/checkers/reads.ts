@@ -21,29 +21,17 @@ export interface ReadOptions {
   inMemory?: boolean;
 }
 
-/**
- * Returns the successful reads at the end of the run.
- *
- * @param history The history.
- */
+/** Returns the successful reads at the end of the run. */
 export function finalReads(history: readonly HistoryEntry[]): HistoryEntry[] {
   return history.filter(({ final, status }) => final && status === "ok");
 }
 
-/**
- * Returns the additions that may have happened.
- *
- * @param history The history.
- */
+/** Returns the additions that may have happened. */
 export function addsOf(history: readonly HistoryEntry[]): HistoryEntry[] {
   return history.filter(({ f, status }) => f === "add" && status !== "fail");
 }
 
-/**
- * Returns the additions that were refused, so that they must not have happened.
- *
- * @param history The history.
- */
+/** Returns the additions that were refused, so that they must not have happened. */
 export function refusedAdds(history: readonly HistoryEntry[]): HistoryEntry[] {
   return history.filter(({ f, status }) => f === "add" && status === "fail");
 }
@@ -51,8 +39,6 @@ export function refusedAdds(history: readonly HistoryEntry[]): HistoryEntry[] {
 /**
  * Returns the successful reads with a name for each. The final ones come first,
  * because their problems are the most important.
- *
- * @param history The history.
  */
 export function readsOf(
   history: readonly HistoryEntry[],
@@ -68,11 +54,7 @@ export function readsOf(
     }));
 }
 
-/**
- * Returns the finding for a history without a successful final read.
- *
- * @param check The check's name.
- */
+/** Returns the finding for a history without a successful final read. */
 export function noFinalRead(check: string): Finding[] {
   return [undecided(check, "no final read was answered", "no-final-read")];
 }
@@ -80,9 +62,6 @@ export function noFinalRead(check: string): Finding[] {
 /**
  * Returns a function that finds the last read that the same process had answered
  * before, with `ownWrites`.
- *
- * @param history The history.
- * @param options The options of the check.
  */
 export function previousReads(
   history: readonly HistoryEntry[],

@@ -4,7 +4,7 @@ import type { HistoryEntry } from "./history.ts";
 
 /** The elements of a read, as canonical JSON, and how they differ from those of the node's previous read. */
 export interface ShownElements {
-  /** How often the read has each element. It changes with the node's next read. */
+  /** The count of each element in the read. It changes with the node's next read. */
   readonly counts: ReadonlyMap<string, number>;
   /** Elements that the previous read lacks. */
   readonly added: readonly string[];
@@ -23,11 +23,7 @@ export class ShownElementsByNode {
     { list: readonly unknown[]; counts: Map<string, number> }
   > = new Map();
 
-  /**
-   * Returns the elements of a read.
-   *
-   * @param read A read whose result is a list.
-   */
+  /** Returns the elements of a read. */
   next({ node, result }: HistoryEntry): ShownElements {
     const { list: before, counts } = this.#last.get(node) ??
       { list: [], counts: new Map<string, number>() };

@@ -125,8 +125,6 @@ function repeatedWrites(
 /**
  * Finds lost updates: transactions that read the same value of a key and then
  * wrote the key.
- *
- * @param done The transactions with a valid reply.
  */
 export function lostUpdates(done: readonly HistoryEntry[]): Problem[] {
   const updates = new Map<

@@ -65,17 +65,17 @@ export interface StoreCause extends Evidence {
 /**
  * A cause that its messages and operations describe.
  *
- * Of a wrong sum:
+ * Causes of a wrong sum:
  * - `no-messages`: the nodes sent nothing to each other or to a service.
  * - `delivered-twice`: the message arrived twice, and the sum may be too high.
  * - `messages-lost`: `count` messages between nodes were lost, and the sum may be too low.
  * - `same-wrong-sum`: all nodes agree on the wrong sum.
  *
- * Of too many messages:
+ * Causes of too many messages:
  * - `circle`: each message repeats the one before it, as soon as that has arrived.
  * - `storm`: the nodes sent `perRequest` messages per request, and the first one `count` times.
  *
- * Of a missing reply. The first message is the client's request:
+ * Causes of a missing reply. The first message is the client's request:
  * - `undelivered`: the last message, the request or its reply, was lost.
  * - `waiting`: the node sent the second message, and then never answered. A third one is its reply.
  * - `silent`: the node sent nothing after the request.

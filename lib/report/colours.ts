@@ -19,11 +19,7 @@ export const COLOURS: readonly string[] = [
   "#3d3d99",
 ];
 
-/**
- * Whether a message is a reply: to an RPC, or to a message of Raft.
- *
- * @param body The message's body.
- */
+/** Whether a message is a reply: to an RPC, or to a message of Raft. */
 export function isReply(
   { type, in_reply_to }: { type: string; in_reply_to?: unknown },
 ): boolean {
@@ -33,8 +29,6 @@ export function isReply(
 /**
  * Returns the type of a message's request. A reply has the colour of its request.
  * Raft's replies have no `in_reply_to`, but a name such as `requestVoteReply`.
- *
- * @param type The message's type.
  */
 export function baseType(type: string): string {
   return type.replace(/(_ok|Reply)$/, "");

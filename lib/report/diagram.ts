@@ -35,7 +35,6 @@ export type { Described, DiagramOptions } from "./diagram_layout.ts";
  * assertEquals(diagram(trace).startsWith("<svg"), true);
  * ```
  *
- * @param trace The lines of a trace.
  * @param options The part to draw, and its appearance.
  * @throws {RangeError} An option is out of range.
  */
@@ -49,7 +48,6 @@ export function diagram(
 /**
  * Draws a trace as {@linkcode diagram} does, and returns all pages.
  *
- * @param trace The lines of a trace.
  * @param options The part to draw, and its appearance.
  * @returns The SVG of each page, at least one.
  * @throws {RangeError} An option is out of range.

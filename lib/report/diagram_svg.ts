@@ -55,11 +55,7 @@ export class Drawing {
   /** The labels on the current page. */
   readonly #labels: Label[] = [];
 
-  /**
-   * Creates a drawing.
-   *
-   * @param layout The layout to draw.
-   */
+  /** Creates a drawing. */
   constructor(layout: Layout) {
     this.#layout = layout;
   }

@@ -2,7 +2,7 @@
 import process from "node:process";
 import type { TestProgress } from "../runner/run.ts";
 
-/** How often the line is written, in ms. */
+/** The interval between updates, in ms. */
 const INTERVAL_MS = 200;
 /** Moves to the start of the line, and clears it. */
 const CLEAR = "\r\x1b[K";
@@ -10,7 +10,7 @@ const CLEAR = "\r\x1b[K";
 /**
  * Shows the progress in one line of stderr, if that is a terminal.
  *
- * @param limitMs How long clients send requests, in ms.
+ * @param limitMs The duration of the load.
  * @param progress Returns the progress.
  * @returns Removes the line.
  */

@@ -7,7 +7,7 @@ import type { AnyCause } from "./cause_lines.ts";
 import { causesOfTest } from "./test_causes.ts";
 import { traceOf } from "../runner/trace.ts";
 
-/** What a report shows besides the result. */
+/** A report's contents besides the result. */
 export interface ReportContext {
   /** The command's arguments. */
   args: readonly string[];
@@ -40,12 +40,7 @@ h2{margin-top:2em}svg{max-width:100%;height:auto;background:#fff}
 iframe{width:min(1560px,98vw);height:1000px;margin-left:calc(50% - min(780px,49vw));border:0}
 .valid{color:#2b8a3e}.invalid,.failed{color:#d93025}.unknown{color:#b06000}`;
 
-/**
- * The report as HTML.
- *
- * @param result The test's result.
- * @param context What else it shows.
- */
+/** Returns the report as HTML. */
 export function reportPage(result: TestResult, context: ReportContext): string {
   const { args, nodeIds, verdict, logs } = context;
   const [cause] = result.outcome === "valid" ? [] : causesOfTest(result);

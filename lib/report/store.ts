@@ -17,7 +17,6 @@ export interface Store {
  * Creates the directory `store/WORKLOAD/TIME`. The links `store/latest` and
  * `store/WORKLOAD/latest` lead there.
  *
- * @param workload The workload's name.
  * @param parent The directory that contains `store`; by default the working directory.
  * @throws {StoreError} It can't be created.
  */

@@ -7,7 +7,7 @@ import { isComplete, type Load } from "./load.ts";
 import type { MessageLog } from "./message_log.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
 
-/** How long nodes may take to reach a valid state, in ms, as in Maelstrom. */
+/** Maelstrom's time limit for nodes to reach a valid state, in ms. */
 const RECOVERY_MS = 10_000;
 /** The first wait before the last requests, in ms. Each later one is twice as long: some nodes agree only if nobody asks. */
 const FIRST_WAIT_MS = 100;
@@ -17,7 +17,7 @@ const STALE_WAIT_MS = 1000;
 /** The largest history that is searched for hints, in elements: it takes about a second. */
 const MAX_HINT_SIZE = 1_000_000;
 
-/** What a conclusion is drawn from. */
+/** The parts of a test that its conclusion needs. */
 export interface ConclusionContext {
   /** Real time. */
   time: RealTime;
@@ -38,8 +38,6 @@ export type Outcome = "valid" | "invalid" | "unknown";
  * Sends the workload's last requests, and checks the history. Maelstrom waits
  * for 10 s before that. Here, the requests are repeated until the result is
  * valid, for up to 10 s.
- *
- * @param context What the conclusion is drawn from.
  */
 export async function conclude(context: ConclusionContext): Promise<Finding[]> {
   const { time, load, workload, messages } = context;
@@ -78,8 +76,6 @@ export async function conclude(context: ConclusionContext): Promise<Finding[]> {
 /**
  * Makes all checks that Maelstrom makes.
  *
- * @param workload The workload.
- * @param history All operations.
  * @param availability The part of the requests that must succeed.
  */
 export function checkHistory(
@@ -97,8 +93,6 @@ export function checkHistory(
 /**
  * Makes stricter checks than Maelstrom.
  *
- * @param workload The workload.
- * @param history All operations.
  * @returns The problems; none if the history is too large to be searched quickly.
  */
 export function findHints(
@@ -146,11 +140,7 @@ function checkAvailability(
   };
 }
 
-/**
- * The outcome of all checks together.
- *
- * @param findings What they found.
- */
+/** The outcome of all checks together. */
 export function outcomeOf(findings: readonly Finding[]): Outcome {
   if (findings.some(({ outcome }) => outcome === "fail")) return "invalid";
   const isUnknown = findings.some(({ outcome }) => outcome === "unknown");

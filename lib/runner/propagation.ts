@@ -1,4 +1,4 @@
-/** How long the elements of a set take to reach all nodes. */
+/** The time until the elements of a set have reached all nodes. */
 import type { HistoryEntry } from "../checkers/history.ts";
 
 /** The largest number of pairs of an element and a read that are looked at. */

@@ -114,8 +114,6 @@ const HISTORY = { history: historyField };
  * Creates an editor.
  *
  * @param parent The element that contains it.
- * @param first The first file.
- * @param calls The functions to call.
  */
 export function createEditor(
   parent: HTMLElement,

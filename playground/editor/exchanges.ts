@@ -5,7 +5,7 @@ export interface Exchange {
   request: { type: string } & Readonly<Record<string, unknown>>;
   /** The reply without its type. */
   reply: Readonly<Record<string, unknown>>;
-  /** What the node has to do. */
+  /** The node's task. */
   task: string;
 }
 

@@ -37,11 +37,7 @@ await kv.createIfNotExists("key", 0);
 await kv.cas("key", 0, 1); // throws unless it is 0
 await kv.update("key", (now = 0) => now + 1);</pre>`;
 
-/**
- * Returns the guide as HTML.
- *
- * @param workload The workload whose requests come first.
- */
+/** Returns the guide as HTML. */
 export function guideFor(workload: string): string {
   const isOpen = (name: string) => name === workload;
   const requests = Object.entries(EXCHANGES)

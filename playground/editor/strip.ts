@@ -22,7 +22,6 @@ const ERROR = /^(.*?) \((\d+):(\d+)\)$/s;
  * Removes types, and turns imports and exports into CommonJS. Lines keep their
  * numbers.
  *
- * @param code The code.
  * @param guard The name of a function that each loop calls with its line.
  */
 export function strip(code: string, guard?: string): Stripped {

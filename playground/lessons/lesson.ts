@@ -60,7 +60,7 @@ export interface Lesson {
   answer: string;
   /** Improved code. */
   better?: string;
-  /** What the same run shows with the improved code. */
+  /** The outcome of the same run with the better code. */
   fixed?: {
     /** The time after the action when it shows, in ms; without an action, after the mistake. */
     afterMs: number;

@@ -1,4 +1,4 @@
-/** What the help shows of the documentation of the API. */
+/** The state of the API's documentation in the help. */
 import { signal } from "@preact/signals";
 
 /** The name whose documentation is open, such as "node.every"; "" for the guide at the start. */

@@ -30,7 +30,6 @@ import {
 /**
  * Makes an intervention at the current time.
  *
- * @param action The intervention.
  * @param isTry Whether to ignore that it is not possible any more.
  * @returns Whether it was possible.
  */

@@ -18,7 +18,7 @@ const TAKES_ARROWS =
 /** A shortcut. */
 interface Key {
   does: () => void;
-  /** What it does with Shift, if that is something else. */
+  /** The action with Shift, if it differs. */
   withShift?: () => void;
   /** The elements that need the key themselves. */
   except: string;

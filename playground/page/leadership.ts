@@ -10,7 +10,7 @@ export interface Loss {
   how: "down" | "paused" | "slow" | "cut off";
 }
 
-/** Why there can't be a leader without the user's help. */
+/** An obstacle to an election that only the user can remove. */
 export type Stuck =
   /** So many nodes have lost their memory that the others can't elect a leader, and only a leader could admit them again. */
   | { step: "too few"; left: number }
@@ -82,7 +82,6 @@ export function votesNeeded({ nodes }: Frame): number {
 /**
  * Returns the effect of the last change; `undefined` if there is nothing to say.
  *
- * @param at The current state.
  * @param all The changes so far. Requests and changes to single messages are left out.
  * @param hasDisks Whether nodes keep their memory when they crash.
  */
@@ -197,7 +196,6 @@ function awaySince(changes: readonly Intervention[]): number | undefined {
 /**
  * Returns why there can't be a leader, or a leader can't go on.
  *
- * @param at All nodes.
  * @param there The largest group.
  * @param hasDisks Whether nodes keep their memory when they crash.
  */
@@ -225,9 +223,7 @@ function stuckIn(
  * Returns whether cut lines inside a group prevent a leader: no node reaches enough
  * others, or those that do have old logs, so that nobody has won for a while.
  *
- * @param at All nodes.
  * @param there The largest group.
- * @param last The last change.
  */
 function cutIn(
   at: Frame,

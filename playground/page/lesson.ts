@@ -28,7 +28,7 @@ export const doneMs = signal<number | undefined>(undefined);
 export const isDone = computed(() => doneMs.value !== undefined);
 /** The number of lessons that were begun, also the same one again. */
 export const attempt = signal(0);
-/** How often the lesson's action was repeated with better code. */
+/** The number of repeats of the lesson's action with better code. */
 export const repeated = signal(0);
 /** Whether the run with better code has yet to show the difference. */
 export const isRepeating = signal(false);

@@ -25,9 +25,9 @@ import { forgetView, isLeaving } from "./storage.ts";
  * `@1500..0.25..2..1..830`. Readers of runs skip an `@` with digits and dots.
  */
 const MOMENT = /@([\d.]*)$/;
-/** The flag if the lesson of the run is closed. */
+/** URL flag for a closed lesson. */
 const CLOSED = 1;
-/** The flag if the diagram contains clients. */
+/** URL flag for clients in the diagram. */
 const CLIENTS = 2;
 /** The flag if the page shows the message about a violation, at its time or at its cause. */
 const BROKEN = 4;

@@ -17,7 +17,6 @@ effect(() => {
  * Returns the run to repeat with the user's code: the current one, or the latest one
  * of such code before another workload or a lesson that is closed.
  *
- * @param workload The workload of the code.
  * @param from The id of the lesson whose code it was at first.
  */
 export function settingsFor(

@@ -7,7 +7,6 @@ import { intervene } from "./intervene.ts";
  * Moves a node to another group. Links inside a group stay cut if the user has cut
  * only them.
  *
- * @param node The node.
  * @param to The number of its new group. A new number adds a group.
  */
 export function regroup(node: string, to: number): Promise<void> {

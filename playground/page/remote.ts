@@ -54,7 +54,6 @@ export class Remote {
   #started = false;
   #watch: number | undefined;
 
-  /** @param url The URL of the worker's code. */
   constructor(url: string) {
     this.#url = url;
   }

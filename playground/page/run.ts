@@ -193,7 +193,6 @@ export async function isLoaded(): Promise<boolean> {
 /**
  * Starts the run again, and goes to a point of it.
  *
- * @param to The point.
  * @param done The interventions. They are shown once the worker has accepted them.
  * @param isLink Whether the run is opened at the time in its link.
  */
@@ -511,7 +510,7 @@ async function findBreak(): Promise<void> {
   notice.value = search;
   soughtMs.value = opened?.nowMs; // it returns there
   const found = await framed(remote.call("goToBreak"));
-  // How far the run was past it depends on the machine.
+  // The run's overshoot depends on the machine.
   if (found !== undefined) reachedMs.value = found.nowMs;
   // An error in the code explains the wrong answer.
   if (notice.value === search || isAboutCode(before)) notice.value = before;

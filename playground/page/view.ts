@@ -5,7 +5,7 @@ import { doneMs, guess, isRepeating } from "./lesson.ts";
 import { lesson, type PanelTab, playing, tab } from "./model.ts";
 import { storedView, storeView } from "./storage.ts";
 
-/** What a tab of the browser shows beside the run. */
+/** The state of a browser tab, apart from its run. */
 interface View {
   /** The id of the file in the editor. */
   file: string;

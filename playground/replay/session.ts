@@ -19,7 +19,7 @@ const MAX_CLIENTS = 20;
 
 /** A message in the picture. */
 interface ShownMessage extends Flying {
-  /** When it disappears, in ms: a lost one does so halfway. */
+  /** The time at which it disappears, in ms. A lost message disappears halfway. */
   untilMs: number;
 }
 
@@ -45,7 +45,6 @@ export class RecordedSession implements Session {
   /** The number of trace lines of the last frame. */
   #since = 0;
 
-  /** @param recording The run. */
   constructor(recording: Recording) {
     this.#recording = recording;
     const { nodes, trace } = recording;
@@ -174,7 +173,7 @@ export class RecordedSession implements Session {
     });
   }
 
-  /** When the last message has been shown. */
+  /** The time at which the last message disappears. */
   get #endMs(): number {
     return (this.#times.at(-1) ?? 0) + MIN_FLIGHT_MS;
   }
@@ -247,7 +246,7 @@ function isClient(id: string): boolean {
   return /^c\d+$/.test(id);
 }
 
-/** How many of the sorted times are not later than a time. */
+/** Counts the sorted times up to a time. */
 function countUntil(times: readonly number[], until: number): number {
   let [from, to] = [0, times.length];
   while (from < to) {

@@ -19,12 +19,7 @@ interface Space {
   apart: number;
 }
 
-/**
- * Returns the groups with their nodes' final places.
- *
- * @param groups The places of the nodes of each group.
- * @param space The space for them.
- */
+/** Returns the groups with their nodes' final places. */
 export function clearLines(
   groups: readonly (readonly Point[])[],
   space: Space,

@@ -22,7 +22,6 @@ export function groupOf(id: string): string | undefined {
 /**
  * Returns the groups after a node has moved.
  *
- * @param node The node.
  * @param to The number of its new group. A new number adds a group.
  */
 export function moved(node: string, to: number): string[][] {

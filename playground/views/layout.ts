@@ -49,7 +49,7 @@ const MIN_ROOM = 14;
 /** The maximum number of clients beside a node, and the distance between them, in px. */
 const MOST_BESIDE = 3;
 const NEXT: Point = { x: 36, y: 26 };
-/** How far a client is above its node, relative to their distance. At the same height, its messages to a third node would pass behind its own. */
+/** A client's height above its node, relative to their distance. At the same height, its messages to a third node would pass behind its own. */
 const LEAST_UP = 0.5;
 /** The maximum number of nodes with a label below them. */
 const MOST_LABELLED = 12;

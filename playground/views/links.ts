@@ -15,7 +15,6 @@ export interface Link {
 /**
  * Returns one line for each pair of nodes.
  *
- * @param frame The nodes and the cut links.
  * @param isApart Whether the groups of a partition are apart. There are no lines between them.
  */
 export function linksOf(

@@ -2,10 +2,7 @@
 import { type LogLine, MOST_LOG_LINES } from "../log_line.ts";
 import { ms } from "../page/model.ts";
 
-/**
- * @param all The latest lines.
- * @param isOwn Whether to show only the output of the user's code.
- */
+/** @param isOwn Whether to show only the output of the user's code. */
 export function Log({ all, isOwn: isOwnOnly = false }: {
   all: readonly LogLine[] | undefined;
   isOwn?: boolean;

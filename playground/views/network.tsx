@@ -120,7 +120,7 @@ const REACH = 12;
 const FINGER_REACH = 20;
 /** The time that passes between aiming at a moving message and hitting it, in ms. */
 const AIM_MS = 300;
-/** The distance from which it hits a line. Messages are smaller, and they move. */
+/** Hit radius of a link, in px. Messages are smaller, and they move. */
 const LINE_REACH = 9;
 
 /** Returns the message or link at a position. */

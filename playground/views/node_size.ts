@@ -44,8 +44,6 @@ export interface Form {
 /**
  * Returns the largest space for each node, as a radius in px, and the forms of the
  * groups.
- *
- * @param counts The number of nodes of each group.
  */
 export function largest(
   counts: readonly number[],

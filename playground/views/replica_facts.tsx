@@ -16,7 +16,7 @@ export function ReplicaFacts(
   );
 }
 
-/** What a leader knows about the other logs. */
+/** A leader's replication progress. */
 export function Followers({ node: { replica } }: { node: NodeView }) {
   return (
     <>

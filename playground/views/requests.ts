@@ -56,7 +56,6 @@ const MOST_VALUES = 4;
  * write.
  *
  * @param operations The number of operations that clients send by themselves.
- * @param interventions The interventions.
  */
 export function newValue(
   operations: number,

@@ -91,7 +91,7 @@ const SAID: Record<Verdict["outcome"], string> = {
   unknown: "not decided yet",
 };
 
-/** What the checks of the exercises demand, by their names. */
+/** The demands of the exercises' checks, by name. */
 const DEMANDS: Readonly<Record<string, string>> = {
   linearizable: "each read gets the latest value",
   succeeded: "each kind of request works at least once",

@@ -2,13 +2,7 @@
 import type { HistoryEntry, Operation, Snapshot } from "../../lib/sim/mod.ts";
 import type { AskedByHand } from "../panels.ts";
 
-/**
- * Returns the user's requests so far, in order.
- *
- * @param snapshot The state of the run.
- * @param history The clients' operations.
- * @param trace The lines of the trace.
- */
+/** Returns the user's requests so far, in order. */
 export function askedByHand(
   { interventions, clients, events }: Snapshot,
   history: readonly HistoryEntry[],

@@ -17,12 +17,7 @@ export interface PendingChange {
   total: number;
 }
 
-/**
- * Returns a line for each node with requests, or one for all nodes if there are many.
- *
- * @param changes The changes so far.
- * @param nowMs The current time.
- */
+/** Returns a line for each node with requests, or one for all nodes if there are many. */
 export function chartOf(
   changes: readonly PendingChange[],
   nowMs: number,

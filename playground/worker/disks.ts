@@ -58,8 +58,6 @@ export class Disks {
  * process that has ended, so the run is repeated up to the crash.
  *
  * @param options The run, with its interventions.
- * @param id The node.
- * @param atMs The time of the crash.
  * @param alive Called regularly.
  */
 async function stateAtCrash(

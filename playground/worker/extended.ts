@@ -7,7 +7,6 @@ import { activeUntil } from "../runs.ts";
 /**
  * Makes a run longer. Everything up to its {@linkcode activeUntil} stays the same.
  *
- * @param run The run.
  * @param untilMs The time until which clients send requests, at least, in ms.
  */
 export function extended(run: LinkedRun, untilMs: number): LinkedRun {

@@ -16,8 +16,6 @@ export interface LoggedError {
  * Returns the latest lines, and the last error of the user's code.
  *
  * @param log The lines that the nodes have logged. A stack follows its error, as a line of level "debug".
- * @param nowMs The current time.
- * @param own The output of the user's code.
  */
 export function logOf(
   log: readonly LogEntry[],

@@ -28,7 +28,6 @@ export function startLoopTime(atMs?: number): void {
 /**
  * Called in each round of each loop of the user's code.
  *
- * @param line The line of the loop.
  * @throws {Error} The loop has run for too long, or lets no simulated time pass.
  */
 export function guardLoop(line: number): void {

@@ -4,12 +4,7 @@ import type { Failure } from "../failure.ts";
 /** The error of code that expects a list or a set. */
 const UNUSABLE = /([\w.]+) is not (?:iterable|a function)/;
 
-/**
- * Adds the explanation to an error, if it applies.
- *
- * @param error The error.
- * @param trace The lines of the trace.
- */
+/** Adds the explanation to an error, if it applies. */
 export function explainSet(error: Failure, trace: readonly string[]): Failure {
   const names = UNUSABLE.exec(error.message)?.[1]?.split(".") ?? [];
   const field = names.find((name) =>

@@ -19,7 +19,6 @@ const CLIENT = /^c\d+$/;
  *
  * @param trace The latest {@linkcode LINES} lines of the trace.
  * @param asksForKeys Whether clients ask for keys, so that they may get such refusals.
- * @param script The code.
  */
 export function missingKeyIn(
   trace: readonly string[],

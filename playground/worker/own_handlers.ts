@@ -63,9 +63,6 @@ export function malformedIn(
 /**
  * Returns the first handler that has left a client without a reply, as an error.
  *
- * @param log The lines that the nodes have logged.
- * @param nowMs The current time.
- * @param script The code.
  * @param workload The workload, which knows the fields of replies.
  */
 export function silentIn(
@@ -131,7 +128,6 @@ export function timeoutsMatter(
  * Without `msg_id`, such a message gets no error.
  *
  * @param told The types of messages that nodes have sent each other without expecting a reply.
- * @param script The code.
  */
 export function unheardIn(
   told: readonly string[],

@@ -41,9 +41,7 @@ interface Step {
 /**
  * Returns a sentence for each node that has decided something.
  *
- * @param lines The trace lines of the step.
  * @param messageOf Returns a message by its number.
- * @param states The states before and after the step.
  */
 export function raftStepText(
   lines: readonly string[],

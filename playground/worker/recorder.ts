@@ -117,7 +117,7 @@ export class Recorder {
     return [...new Set([...hasKeys ? ["read", "write", "cas"] : [], ...types])];
   }
 
-  /** Returns those of them that nodes have sent, other than as replies. */
+  /** Returns the types that nodes have sent, other than as replies. */
   nodeTypes(lines: number): string[] {
     this.#readOn();
     return known(this.#nodeTypes, lines);

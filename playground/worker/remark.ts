@@ -34,9 +34,7 @@ export function remarkOn(
 /**
  * Returns a sentence if partitions couldn't affect the nodes.
  *
- * @param faults The faults of the run.
  * @param hasPeers Whether nodes have sent each other messages.
- * @param services The services that they have used.
  */
 export function partitionRemark(
   faults: readonly Pick<PastFault, "kind">[],

@@ -134,7 +134,6 @@ export function titleOf(
 /**
  * Describes a violation.
  *
- * @param causes The explainer's causes.
  * @param warning The first warning in the log. It is shown if no cause is known.
  */
 export function brokenOf(

@@ -34,11 +34,7 @@ export class ShownRun {
   /** The current state, if it is not that of the simulation. */
   #past: Snapshot | undefined;
 
-  /**
-   * @param options The options of the simulation.
-   * @param output The output of the user's code.
-   * @param alive Called regularly during long work.
-   */
+  /** @param alive Called regularly during long work. */
   constructor(
     options: SimulationOptions,
     output: OwnConsole,
@@ -76,7 +72,6 @@ export class ShownRun {
   /**
    * Advances to a limit, for a slice of time.
    *
-   * @param to The limit.
    * @param isStopped Returns `true` to stop before the next step.
    */
   async advance(

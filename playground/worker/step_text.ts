@@ -12,7 +12,6 @@ type Named = Pick<MessageRow, "type" | "src" | "dest" | "body">;
 /**
  * Returns a sentence.
  *
- * @param lines The trace lines of the step.
  * @param messageOf Returns a message by its number.
  */
 export function stepText(

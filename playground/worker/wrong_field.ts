@@ -25,7 +25,6 @@ export function mentionsNothing({ message }: Failure): boolean {
  * Returns the first such field as an error.
  *
  * @param fields The names of the fields that nodes have been sent, by the type of the message.
- * @param script The code.
  */
 export function wrongFieldIn(
   fields: ReadonlyMap<string, ReadonlySet<string>>,

@@ -1,4 +1,4 @@
-/** What the playground says about handlers that return nothing. */
+/** Mistakes that the playground finds in the user's handlers. */
 import { assertEquals } from "@std/assert";
 import type { HistoryEntry, LogEntry } from "../../lib/sim/mod.ts";
 import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";

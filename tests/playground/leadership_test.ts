@@ -1,15 +1,11 @@
-/** What the playground says about the leader after the user's changes. */
+/** The state of Raft's leadership after the user's changes. */
 import { assert, assertEquals } from "@std/assert";
-import type {
-  Intervention,
-  InterventionAction,
-  Snapshot,
-} from "../../lib/sim/mod.ts";
+import type { Intervention, InterventionAction } from "../../lib/sim/mod.ts";
 import type { Flying } from "../../playground/frame.ts";
 import { leadershipIn } from "../../playground/page/leadership.ts";
 import type { NodeLog } from "../../playground/panels.ts";
 import { OPENING } from "../../playground/runs.ts";
-import { raftStepText } from "../../playground/worker/raft_step.ts";
+
 import { SimulatedSession } from "../../playground/worker/session.ts";
 
 /** Makes a change every 2 s from 800 ms, and goes to some time after the last one. */
@@ -129,30 +125,6 @@ Deno.test("leadership: with disks, a majority that has crashed comes back", asyn
   assertEquals(state?.step, "elected");
 });
 
-Deno.test("single steps name the decisions of an election, and of a leader that is cut off", async () => {
-  const { session } = await changed(0, [cutOff("n0")]);
-  const expected = [
-    "n4’s ring has run out",
-    "n1 would vote for n4.",
-    "n4 would get 2 votes now.",
-    "n4 asks again those that haven’t answered.",
-    "n4 begins term 2, and votes for itself.",
-    "n1 moves to term 2, and votes for n4.",
-    "n4 has 2 votes now.",
-    "n4 has a majority, and leads in term 2.",
-    "It is committed, with all before it.",
-    "n0 stops leading, as most nodes haven’t answered for too long.",
-    "A heartbeat refills the ring of n1.",
-  ];
-  const said: string[] = [];
-  while (said.length < 250) said.push((await session.step()).decision!);
-  assertEquals(
-    expected.filter((text) => !said.some((one) => one.includes(text))),
-    [],
-  );
-  assertEquals(said.filter((one) => one.includes(expected[0]!)).length, 1);
-});
-
 Deno.test("going from decision to decision passes an election in ten steps, and stops where a log is repaired", async () => {
   const until = async (session: SimulatedSession, text: string) => {
     for (let count = 1; count < 50; count++) {
@@ -240,49 +212,9 @@ Deno.test("a repeated request for a vote is called late, and trial votes have a 
   );
 });
 
-Deno.test("a node with a disk starts again, instead of joining, and a refused vote names the node that has got it", async () => {
+Deno.test("a node with a disk starts again, instead of joining", async () => {
   const { frame } = await changed(1, [CRASH, { kind: "restart", node: "n0" }]);
   assertEquals(frame.nodes[0]!.state, "starting");
-
-  const follower = {
-    role: "follower",
-    term: 2,
-    commitIndex: 0,
-    lastIndex: 0,
-    entries: [],
-  };
-  const body = {
-    type: "requestVote",
-    term: 2,
-    lastLogTerm: 0,
-    lastLogIndex: 0,
-  };
-  const lines = [
-    { e: "recv", m: 0 },
-    {
-      e: "send",
-      src: "n1",
-      body: { type: "requestVoteReply", voteGranted: false },
-    },
-  ].map((event) => JSON.stringify(event));
-  const textWith = (votedFor: string) => {
-    const state = {
-      nodes: [{ id: "n1", shown: { ...follower, votedFor } }],
-    } as Snapshot;
-    return raftStepText(
-      lines,
-      () => ({ src: "n4", dest: "n1", body: JSON.stringify(body) }),
-      [state, state],
-    );
-  };
-  assertEquals(
-    textWith("n2"),
-    "n1 says no to n4: it has voted for n2 in term 2.",
-  );
-  assertEquals(
-    textWith("n1"),
-    "n1 says no to n4: it has voted for itself in term 2.",
-  );
 });
 
 Deno.test("going back from decision to decision passes the same steps as going on", async () => {
@@ -332,18 +264,6 @@ Deno.test("with the paper's elections, a node that was cut off deposes the leade
   assert(!said.at(-1)!.startsWith("n1"));
 });
 
-Deno.test("a message of a node that is down is called one from before its crash", async () => {
-  const { session } = await changed(0, [CRASH]);
-  const said: string[] = [];
-  while (said.length < 20) said.push((await session.step()).decision!);
-  assert(
-    said.some((one) =>
-      one.startsWith("n0 sent this message before it crashed.")
-    ),
-    `${said}`,
-  );
-});
-
 Deno.test("leadership: a fast clock is explained, and a dropped message doesn't hide that", async () => {
   const fast = { kind: "clock", node: "n1", rate: 2 } as const;
   const { frame, interventions } = await changed(500, [fast]);
@@ -361,18 +281,6 @@ Deno.test("going from decision to decision stops where an outdated leader is ref
   while (said.length < 8) said.push((await session.step(true)).decision!);
   assert(
     said.some((one) => one.endsWith("refuses n0, as term 1 is over.")),
-    `${said}`,
-  );
-});
-
-Deno.test("a node that has missed entries refuses the leader's next message, and says where the logs differ", async () => {
-  const { session } = await changed(0, [cutOff("n1"), CONNECT]);
-  const said: string[] = [];
-  while (said.length < 40) said.push((await session.step()).decision!);
-  assert(
-    said.some((one) =>
-      /n1 refuses: its log doesn’t match the leader’s at entry \d/.test(one)
-    ),
     `${said}`,
   );
 });

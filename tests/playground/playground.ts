@@ -9,7 +9,7 @@ import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
 /** The time limit for anything that a page does. Several pages share the processor. */
 export const TIMEOUT_MS = 60_000;
 
-/** How a page is opened. */
+/** Options of a new page. */
 export interface Look {
   /** The fragment of a link, with the #. */
   hash?: string;

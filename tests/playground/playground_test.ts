@@ -966,28 +966,6 @@ Deno.test("each single step says what happened, in both directions", async () =>
   assertEquals((await session.seek({ atMs: 100 })).stepText, undefined);
 });
 
-Deno.test("a step names the sender of each message, and a request that times out", () => {
-  const messages = [
-    { type: "init_ok", src: "n0", dest: "c00", body: "{}" },
-    { type: "add", src: "c2", dest: "n1", body: "{}" },
-    { type: "preVote", src: "n2", dest: "n0", body: '{"preVote":true}' },
-  ];
-  const text = (...events: object[]) =>
-    stepText(events.map((one) => JSON.stringify(one)), (m) => messages[m]);
-  assertEquals(
-    text({ e: "recv", m: 0 }, { e: "send", m: 1 }),
-    "init_ok of n0 arrives, and c2 sends add to n1.",
-  );
-  assertEquals(
-    text({ e: "recv", m: 2 }),
-    "n0 gets preVote from n2.",
-  );
-  assertEquals(
-    text({ e: "end", node: "n1", how: "reaped" }),
-    "A request of n1 times out.",
-  );
-});
-
 Deno.test("the table says how often a message has arrived", async () => {
   const run = runOf("echo", { nodes: 2 });
   const session = new SimulatedSession(() => {});

@@ -1,4 +1,4 @@
-/** How the playground reads the user's code: syntax errors, types and loops. */
+/** Syntax errors, types and loops in the user's code. */
 import { assert, assertEquals } from "@std/assert";
 import { strip } from "../../playground/editor/strip.ts";
 

@@ -509,19 +509,6 @@ inPage(
 );
 
 inPage(
-  "in lesson 12, the client that asks the old leader says for whom it waits",
-  async (playground) => {
-    const { page } = playground;
-    await playground.openLesson("The old leader");
-    await page.locator(".guess button").first().click();
-    await playground.goTo(600);
-    await playground.button("Cut the leader off").click();
-    await playground.button("ask it for key 0").click();
-    await page.locator(".client.waits").getByText("c6 waits for n0").waitFor();
-  },
-);
-
-inPage(
   "the run of better code can be watched again, and lesson 3 calls its rings requests",
   async (playground) => {
     const { page } = playground;

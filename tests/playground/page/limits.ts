@@ -44,11 +44,11 @@ inPage(
       );
       assertEquals(await put.count(), 0, code);
     }
-    // What it could do in a page without these limits, it could do here: this server is there.
+    // The server is reachable, so only the limits stopped the code.
     await (await fetch(url)).text();
     assertEquals(asked, 1);
     await server.shutdown();
-    // What was tried, and what the policy says of it; there is nothing else.
+    // Only the attempt and the policy's warnings are expected.
     const others = playground.trouble.splice(0).filter((text) =>
       text !== `request: ${url}module.js` &&
       !/Content.Security.Policy/.test(text)

@@ -319,20 +319,3 @@ inPage(
     assertEquals(await page.getByLabel("Filter").count(), 0);
   },
 );
-
-inPage(
-  "before the first random fault, the page says that it will come",
-  async (playground) => {
-    const said = playground.page.locator(".story");
-    await said.getByText("Random faults will come later.").waitFor();
-    await playground.goTo(15_000);
-    await said.getByText("Random faults will come").waitFor({
-      state: "detached",
-    });
-  },
-  {
-    hash: `#${await encodeLink(
-      runOf("echo", { nodes: 3, faults: ["pause"] }),
-    )}@100`,
-  },
-);

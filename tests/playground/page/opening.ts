@@ -1,4 +1,4 @@
-/** How the playground is built, served and opened. */
+/** Building, serving and opening the playground. */
 import { assert, assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { encodeLink } from "../../../lib/sim/mod.ts";

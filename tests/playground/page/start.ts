@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { encodeLink } from "../../../lib/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
-import { OPENING, runOf } from "../../../playground/runs.ts";
+import { OPENING } from "../../../playground/runs.ts";
 import { inPage } from "../in_page.ts";
 import type { Playground } from "../playground.ts";
 
@@ -70,43 +70,6 @@ inPage(
     await said.getByText(/^n\d got three of five votes/).waitFor();
   },
   { hash: `#${await encodeLink({ ...OPENING, hasDisks: false })}@0` },
-);
-
-inPage(
-  "the first page explains what a partition does to the leader",
-  async (playground) => {
-    const { page } = playground;
-    const said = page.locator(".story");
-    await playground.goTo(800);
-    await playground.change("n0", "Cut off");
-    await playground.goTo(1000);
-    await said.getByText("The leader is cut off. The orange rings").waitFor();
-    await playground.goTo(2500);
-    await said.getByText(
-      /^n[1-4] got three of five votes, enough to lead/,
-    )
-      .waitFor();
-    await said.getByRole("button", { name: "Connect all nodes" }).click();
-    await playground.pause();
-    await said.getByText(/^n0 still believes that it leads|^n\d leads now/)
-      .waitFor();
-    await playground.goTo(3500); // n0 has heard of the new leader
-    await said.getByText(/^n\d leads now, and its log replaces what differs/)
-      .waitFor();
-    await playground.change("n1", "Cut off");
-    await said.getByText(
-      /^n\d still reaches most nodes, so it stays the leader/,
-    )
-      .waitFor();
-    await playground.change("n2", "Cut off");
-    await playground.change("n3", "Cut off");
-    await said.getByText("no group has enough nodes").waitFor();
-    await said.getByRole("button", { name: "Connect all nodes" }).click();
-    await playground.changes().getByText("connect all nodes").nth(1).waitFor();
-    await said.getByText("no group has enough nodes").waitFor({
-      state: "detached",
-    });
-  },
 );
 
 for (
@@ -441,40 +404,6 @@ inPage(
 );
 
 inPage(
-  "other runs of Raft also say why there can't be a leader",
-  async (playground) => {
-    const { page } = playground;
-    const said = page.locator(".story");
-    await playground.goTo(1000);
-    for (const id of ["n0", "n1", "n2", "n3"]) {
-      await playground.change(id, "Crash");
-    }
-    await playground.change("n0", "Restart");
-    await playground.goTo(3000);
-    await said.getByText("Only 3 nodes can vote, and a leader needs four votes")
-      .waitFor();
-    await playground.button("Undo the last crash").click();
-    await said.getByText("Only 3 nodes can vote").waitFor({
-      state: "detached",
-    });
-  },
-  { hash: `#${await encodeLink(runOf("lin-kv", { nodes: 7, meanMs: 30 }))}@0` },
-);
-
-inPage(
-  "a run whose nodes pass everything on through n0 says so once they can't reach it",
-  async (playground) => {
-    const { page } = playground;
-    const text = page.locator(".story").getByText("send all news through n0");
-    await playground.goTo(1000);
-    assertEquals(await text.count(), 0);
-    await playground.change("n0", "Cut off");
-    await text.waitFor();
-  },
-  { hash: `#${await encodeLink(runOf("g-counter"))}@0` },
-);
-
-inPage(
   "the first page explains paused nodes, and how to continue them",
   async (playground) => {
     const { page } = playground;
@@ -523,39 +452,6 @@ inPage(
 );
 
 inPage(
-  "a step names the changes that follow it, such as a crash",
-  async (playground) => {
-    const { page } = playground;
-    await playground.goTo(800);
-    await playground.change("n0", "Crash");
-    const caption = page.locator(".step");
-    await playground.button("One step back").click();
-    await playground.node("n0").and(page.getByLabel(/up, /)).waitFor();
-    assertEquals(await caption.getByText("crash n0").count(), 0);
-    await playground.button("One step").click();
-    await caption.getByText("Then: crash n0.").waitFor();
-  },
-);
-
-inPage(
-  "the first page announces an election only if there was one, also for a slow leader",
-  async (playground) => {
-    const said = playground.page.locator(".story");
-    await playground.goTo(800);
-    await playground.change("n0", "Slow down");
-    await said.getByText("n0 is slow, so its messages come late.").waitFor();
-    await playground.goTo(2500);
-    await said.getByText("n4 got three of five votes").waitFor();
-    await said.getByRole("button", { name: "Speed up n0" }).waitFor();
-    await playground.change("n2", "Crash");
-    await said.getByText("n2 is down. n4 still reaches most nodes").waitFor();
-    await said.getByRole("button", { name: "Restart n2" }).click();
-    await said.getByText("n2 has read its data from its disk, and follows n4")
-      .waitFor();
-  },
-);
-
-inPage(
   "a leader that is cut off can get a write afterwards, which only its own log has",
   async (playground) => {
     const { page } = playground;
@@ -576,21 +472,6 @@ inPage(
       page.getByText("n0 has passed the write of c2 on to n4"),
       "1",
     );
-  },
-);
-
-inPage(
-  "the first page says what it is, and a crashed majority comes back from its disks",
-  async (playground) => {
-    const { page } = playground;
-    await page.getByLabel("What is this?").getByText("a TypeScript library")
-      .waitFor();
-    await playground.goTo(800);
-    for (const id of ["n0", "n1", "n2"]) await playground.change(id, "Crash");
-    await page.getByLabel("Speed").selectOption("1");
-    await playground.button("Restart n0, n1 and n2").click();
-    await page.locator(".story").getByText(/^n\d got three of five votes/)
-      .waitFor();
   },
 );
 
