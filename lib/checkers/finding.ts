@@ -26,7 +26,7 @@ export function problem(
   };
 }
 
-/** Returns a finding for each of the first problems, or one that the check passed. */
+/** Returns a finding for each of the first problems, or one with the text `passed` if there are none. */
 export function finding(
   check: string,
   problems: readonly Problem[],

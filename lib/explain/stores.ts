@@ -7,6 +7,9 @@ import { missingAddition } from "./missing_value.ts";
 import type { Subject } from "./subject.ts";
 import type { TracedMessage } from "./traffic.ts";
 
+/** The number of failures of `cas` that are examined. Each costs a pass over the run. */
+const MAX_CONFLICTS = 1000;
+
 /** A request that a store has answered. */
 export interface Access {
   request: TracedMessage;
@@ -92,19 +95,32 @@ export class Stores {
       const reader = `${request.src} ${place}`;
       if (request.body.type === "read") reads.set(reader, access);
       if (!isStored || !latest || !isRead.has(place)) continue;
-      const cause = this.#unaware(access, latest, reads.get(reader));
-      if (cause && (isSuspect(access) || isSuspect(latest))) return cause;
+      if (!isSuspect(access) && !isSuspect(latest)) continue;
+      const read = reads.get(reader);
+      const cause = this.#unaware(
+        access,
+        latest,
+        read,
+        !isSum && !!read && isSuspect(read),
+      );
+      if (cause) return cause;
     }
     return undefined;
   }
 
-  /** Returns the overwrite, unless the node knew the latest value. `read` is its last read of the key. */
+  /**
+   * Returns the overwrite, unless the node knew the latest value.
+   *
+   * @param read The node's last read of the key.
+   * @param isTied Whether that read belongs to one of the problem's operations.
+   */
   #unaware(
     access: Access,
     latest: Access,
     read: Access | undefined,
+    isTied: boolean,
   ): StoreCause | undefined {
-    const { traffic, history, problem } = this.#subject;
+    const { traffic, history } = this.#subject;
     const { request, value } = access;
     const { src: node, body, sentMs } = request;
     const crash = traffic.crashOf(node, latest.request.sentMs, sentMs);
@@ -118,11 +134,10 @@ export class Stores {
         ? undefined
         : { ...cause, seen: body["from"] };
     }
-    // A program may get several messages before it reacts to the first. Then only
-    // a conflict between two operations shows which read a write relied on.
-    const isTied = problem.check !== "counter" && read &&
-      read.reply.arrivedMs <= sentMs;
-    const received = isTied ? read.reply : traffic.at(request.after);
+    // A program may get several messages before it reacts to the first.
+    const received = isTied && read!.reply.arrivedMs <= sentMs
+      ? read!.reply
+      : traffic.at(request.after);
     const asked = traffic.at(received?.request);
     if (asked?.body.type === "read" && placeOf(asked) === access.place) {
       // Nodes that find no value may all store the same empty one.
@@ -193,9 +208,11 @@ export class Stores {
     const adds = this.#subject.history.filter(({ f, status, value }) =>
       f === "add" && status === "ok" && value !== 0
     );
-    for (const access of this.accesses) {
-      const { request: { body: { from, to } }, reply } = access;
-      if (reply.body["code"] !== ErrorCode.preconditionFailed) continue;
+    const failed = this.accesses.filter(({ reply }) =>
+      reply.body["code"] === ErrorCode.preconditionFailed
+    );
+    for (const access of failed.slice(0, MAX_CONFLICTS)) {
+      const { from, to } = access.request.body;
       const add = adds.find((add) =>
         isDuring(access, add) && add.value === Number(to) - Number(from)
       );

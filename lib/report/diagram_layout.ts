@@ -5,25 +5,7 @@ import { type Body, show } from "../rpc/message.ts";
 import { isDefinite } from "../util/errors.ts";
 import { baseType, COLOURS, FAILED, isReply, REFUSED } from "./colours.ts";
 import { describeFault, type Fault } from "../sim/trace/fault.ts";
-
-/** An event of a trace. */
-export interface TraceEvent {
-  t: number;
-  e: string;
-  m?: number;
-  src?: string;
-  dest?: string;
-  body?: Body;
-  node?: string;
-  id?: number;
-  how?: string;
-  fault?: number;
-  kind?: string;
-  check?: string;
-  text?: string;
-  why?: string;
-  texts?: Record<string, string>;
-}
+import type { TraceEvent } from "../sim/trace/event.ts";
 
 /** A message's description: see {@linkcode DiagramOptions.describe}. */
 export interface Described {

@@ -42,6 +42,10 @@ export interface TraceEvent {
   kind?: string;
   /** By receiver: the senders that a partition cuts off. */
   drops?: Readonly<Record<string, readonly string[]>>;
+  /** The check of a violation. */
+  check?: string;
+  /** By node: the texts of a note. */
+  texts?: Record<string, string>;
   /** The text of a violation, or of an unfinished line. */
   text?: string;
 }
