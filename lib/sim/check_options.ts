@@ -44,14 +44,14 @@ const NETWORK_OPTIONS: Checks<NetworkOptions> = {
 };
 
 /** The checks of {@linkcode BytesOptions}. */
-export const BYTES_OPTIONS: Checks<BytesOptions> = {
+const BYTES_OPTIONS: Checks<BytesOptions> = {
   lines: checkFunction,
   maxLineBytes: anything,
   maxOutputBytes: anything,
 };
 
 /** The checks of {@linkcode SimulationOptions}. The engine checks those that depend on the seed. */
-export const SIMULATION_OPTIONS: Checks<SimulationOptions> = {
+const SIMULATION_OPTIONS: Checks<SimulationOptions> = {
   seed: whole(0),
   nodes: whole(1, 10_000), // more would exhaust the memory
   setUp: checkFunction,

@@ -2,7 +2,6 @@
 import { show } from "../rpc/message.ts";
 import type { NodeOptions } from "../node/node.ts";
 import type { Names } from "../testing/check_options.ts";
-import { BYTES_OPTIONS, SIMULATION_OPTIONS } from "./check_options.ts";
 import type { SimulationOptions } from "./options.ts";
 import type { BytesOptions } from "./cluster/bytes_options.ts";
 
@@ -90,19 +89,28 @@ const FIELDS: Names<LinkedRun> = {
   source: true,
 };
 
-/** The options that a link doesn't contain. */
-const OMITTED: Names<Omit<SimulationOptions, keyof LinkedOptions>> = {
-  setUp: true,
-  nodeClass: true,
-  services: true,
-  crashes: true,
-  workload: true,
-  checks: true,
-  onTrace: true,
-  onLog: true,
+/** Importing the simulator's table of checks would put all checkers into the playground's page. */
+const OPTIONS: Names<LinkedOptions> = {
+  seed: true,
+  nodes: true,
+  nodeOptions: true,
+  network: true,
+  bytes: true,
+  faults: true,
+  needs: true,
+  recoveryMs: true,
+  topology: true,
+  operations: true,
+  burst: true,
+  clients: true,
+  durationMs: true,
+  clientTimeoutMs: true,
+  quietMs: true,
+  onlyFaults: true,
+  onlyOperations: true,
+  maxEvents: true,
+  interventions: true,
 };
-
-const OPTIONS = without(SIMULATION_OPTIONS, OMITTED);
 
 const NODE_OPTIONS: Names<NonNullable<LinkedOptions["nodeOptions"]>> = {
   rpcTimeoutMs: true,
@@ -113,7 +121,10 @@ const NODE_OPTIONS: Names<NonNullable<LinkedOptions["nodeOptions"]>> = {
   firstMsgId: true,
 };
 
-const LINKED_BYTES_OPTIONS = without(BYTES_OPTIONS, { lines: true });
+const LINKED_BYTES_OPTIONS: Names<NonNullable<LinkedOptions["bytes"]>> = {
+  maxLineBytes: true,
+  maxOutputBytes: true,
+};
 
 /**
  * Encodes a run for the fragment of a URL: a version, a full stop, and the run's
@@ -232,12 +243,6 @@ function fieldsOf(
 
 function broken(reason: string): SyntaxError {
   return new SyntaxError(`the link can't be read: ${reason}`);
-}
-
-function without(names: object, omitted: object): object {
-  return Object.fromEntries(
-    Object.entries(names).filter(([name]) => !Object.hasOwn(omitted, name)),
-  );
 }
 
 function only<T extends object>(value: T, known: object): Partial<T> {

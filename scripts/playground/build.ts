@@ -27,8 +27,8 @@ export async function build(): Promise<Playground> {
     [
       Deno.readTextFile(new URL("playground/index.html", root)),
       bundle("playground/style.css"),
-      bundle("playground/main.tsx").then(renamed),
-      bundle("playground/worker/worker.ts").then(renamed),
+      bundle("playground/main.tsx").then(shortened),
+      bundle("playground/worker/worker.ts").then(shortened),
       bundle("playground/painter.ts"),
       bundle("playground/editor/editor.ts"),
       readApi(),
@@ -55,7 +55,7 @@ export async function build(): Promise<Playground> {
   };
 }
 
-/** Renames a script's variables. Terser's names compress 4 kB better than the bundler's. */
-async function renamed(script: string): Promise<string> {
-  return escaped((await minify(script, { compress: false })).code!);
+/** Minifies a script again. After gzip, Terser saves 6 kB more than the bundler. */
+async function shortened(script: string): Promise<string> {
+  return escaped((await minify(script, { ecma: 2020 })).code!);
 }
