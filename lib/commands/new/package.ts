@@ -25,8 +25,9 @@ export function readPackage(root: string, version: string): Files {
   const text = readFileSync(join(root, "package.json"), "utf8");
   // A checkout's manifest has a script that builds the package, and no version:
   // with one, Deno before 2.9 takes a link to the checkout for an npm package.
-  const { scripts: _, files: __, name, ...others } = JSON.parse(text);
-  const manifest = JSON.stringify({ name, version, ...others }, null, 2);
+  const { scripts: _, name, ...others } = JSON.parse(text);
+  const fields = { name, version, ...others, files: CONTENTS };
+  const manifest = JSON.stringify(fields, null, 2);
   const files = readFiles(root, CONTENTS);
   unlinkMissing(files);
   return files.set("package.json", Buffer.from(`${manifest}\n`));
