@@ -34,13 +34,23 @@ class Operator implements AsyncDisposable {
     return (await up.line(/^nodes |^gyre up: --new is/)).startsWith("nodes");
   }
 
-  /** Acts on one node, while the `silent` ones are paused. */
-  async act(action: typeof ACTIONS[number], id: string, silent: string[]) {
+  /** Ends a node as a power cut does. */
+  async kill(id: string): Promise<void> {
+    await this.#machines.get(id)!.end("SIGKILL");
+  }
+
+  /** Acts on one node, while the `silent` ones are paused and a `stale` one returns. */
+  async act(
+    action: typeof ACTIONS[number],
+    id: string,
+    silent: string[],
+    stale?: string,
+  ) {
     const signal = (name: "SIGSTOP" | "SIGCONT") =>
       Promise.all(silent.map((id) => this.#machines.get(id)!.signalAll(name)));
     const remove = (name: string) =>
       Deno.remove(`${this.#directory}/${name}`, { recursive: true });
-    await this.#machines.get(id)!.end("SIGKILL");
+    await this.kill(id);
     await signal("SIGSTOP");
     if (action.startsWith("wipe") && this.#hasJournals) await remove(id);
     if (action === "wipe the server") {
@@ -50,8 +60,9 @@ class Operator implements AsyncDisposable {
     }
     const isStarted = action === "--new" && await this.start(id, "--new");
     if (!isStarted) await this.start(id);
+    if (stale !== undefined) await this.start(stale);
     // The time in which a node that took itself for new would be elected.
-    if (silent.length > 0) await new Promise((go) => setTimeout(go, 1200));
+    if (silent.length > 0) await new Promise((go) => setTimeout(go, 2000));
     await signal("SIGCONT");
   }
 
@@ -64,22 +75,37 @@ async function run(seed: number): Promise<void> {
   const random = new Random(seed, "operator");
   const directory = await Deno.makeTempDir({ dir: temporary });
   await using server = await Server.start(["-js", "-sd", `${directory}/nats`]);
-  await using operator = new Operator(server, directory, seed % 3 !== 1);
+  const hasJournals = seed % 3 !== 1;
+  await using operator = new Operator(server, directory, hasJournals);
   await Promise.all(NODES.map((id) => operator.start(id)));
   await using c1 = await client(server.address);
   let key = 0;
+  const write = async (id: string) => {
+    const body = { type: "write", key: `k${key}`, value: key++ };
+    await retry(() => c1.node.rpc(id, body));
+  };
   /** Writes a key through each node, which shows that all are members again. */
   const recover = async () => {
-    for (const id of NODES) {
-      const write = { type: "write", key: `k${key}`, value: key++ };
-      await retry(() => c1.node.rpc(id, write));
-    }
+    for (const id of NODES) await write(id);
   };
   await recover();
   await using load = new Load(server.address, NODES, seed);
   for (const action of random.shuffle(ACTIONS)) {
-    const [id, ...others] = random.shuffle(NODES);
-    await operator.act(action, id!, others.slice(0, random.int(3)));
+    const [id, other, third] = random.shuffle(NODES) as [
+      string,
+      string,
+      string,
+    ];
+    if (hasJournals && (action === "wipe the server" || random.chance(0.3))) {
+      // Only the silent node keeps this write.
+      await operator.kill(third);
+      await write(id);
+      await operator.act(action, id, [other], third);
+    } else {await operator.act(
+        action,
+        id,
+        [other, third].slice(0, random.int(3)),
+      );}
     await recover();
   }
   await load.check();
