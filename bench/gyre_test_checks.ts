@@ -8,12 +8,11 @@
  */
 import process from "node:process";
 import { parseArgs } from "node:util";
-import { EventQueue } from "../lib/util/event_queue.ts";
+import { VirtualTime } from "../tests/runner/virtual_time.ts";
 import type { Message } from "../lib/rpc/message.ts";
 import { maelstromServices } from "../lib/maelstrom/services.ts";
 import { Random } from "../lib/util/random.ts";
 import type { Finding } from "../lib/checkers/history.ts";
-import type { Timeline } from "../lib/util/timeline.ts";
 import { readArguments } from "../lib/commands/test_options.ts";
 import {
   checkHistory,
@@ -125,30 +124,6 @@ class Cluster {
   };
 }
 
-/** Time that passes only from event to event. */
-class VirtualTime implements Timeline {
-  readonly queue: EventQueue = new EventQueue();
-  #nowUs = 0;
-
-  nowUs(): number {
-    return this.#nowUs;
-  }
-
-  schedule(us: number, fn: () => void): () => void {
-    return this.queue.schedule(us, fn);
-  }
-
-  /** Calls what is due until a condition holds. */
-  async runUntil(isOver: () => boolean): Promise<void> {
-    while (!isOver() && this.queue.size > 0) {
-      this.#nowUs = Math.max(this.#nowUs, this.queue.nextTime);
-      this.queue.take()();
-      await undefined; // clients continue in microtasks
-      await undefined;
-    }
-  }
-}
-
 /** The CPU time of this process: other programs hardly change it. */
 function cpuSeconds(): number {
   const { user, system } = process.cpuUsage();
@@ -189,8 +164,10 @@ async function run(
     onFault: ({ text }) => {
       throw new Error(text);
     },
-    isReady: () => true,
   });
+  for (let i = 0; i < 2 * options.nodeIds.length; i++) {
+    network.connect(() => {}); // those of the set-up
+  }
   const random = new Random(SEED, "replies");
   for (const [i, id] of options.nodeIds.entries()) {
     network.nodes.set(id, (line) => {
@@ -226,7 +203,7 @@ async function run(
   await stopped;
   const loadMs = time.nowUs() / 1000;
   for (const cluster of clusters) cluster.maxRead = Infinity;
-  const finished = load.finish(Infinity);
+  const finished = load.finish();
   await time.runUntil(() => load.busy === 0);
   await finished;
   const { history } = load;
@@ -247,7 +224,6 @@ async function run(
     messages: messages.kept,
     messageCount: messages.count,
     messagesBetweenNodes: messages.betweenNodes,
-    idleTraffic: 0,
     loadMs,
   });
   steps["checks"] = () => findings = checkHistory(workload, history);

@@ -28,6 +28,7 @@
  * - `malformed-reply`: a reply has the wrong type or fields. `keys` has the missing fields.
  * - `repeated-reply`, `overdue-reply`: a client got a second reply, or one after its timeout.
  * - `unknown-receiver`: a node sent a message to the id in `values`, which doesn't exist.
+ * - `misread-output`: a program printed a line that Maelstrom reads only in part, or misreads.
  * - `invalid-output`: a program printed a line that Maelstrom rejects.
  */
 export type FindingKind =
@@ -55,7 +56,8 @@ export type FindingKind =
   | "repeated-reply"
   | "overdue-reply"
   | "unknown-receiver"
-  | "invalid-output";
+  | "invalid-output"
+  | "misread-output";
 
 /** The kind of a problem, and the things that it concerns. Your own checkers may leave out any of them. */
 export interface Facts {

@@ -1,5 +1,12 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, join } from "node:path";
 import process from "node:process";
 import { runCommand } from "../util/command_line.ts";
@@ -21,7 +28,7 @@ const EXIT_CODES: Readonly<Record<TestResult["outcome"], number>> = {
 /** Signals that end a test, and its nodes. */
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const MAX_SEED = 1e6;
-/** Maximum length of a node's log in the report, in characters. */
+/** Maximum length of a node's log in the report, in bytes. */
 const MAX_LOG = 100_000;
 
 /** Runs `gyre test`, and returns its exit code. */
@@ -96,9 +103,17 @@ async function testOnce(
 function logsOf(directory: string): Record<string, string> {
   const logs = join(directory, "node-logs");
   return Object.fromEntries(
-    readdirSync(logs).map((file) => {
-      const text = readFileSync(join(logs, file), "utf8");
-      return [basename(file, ".log"), text.slice(-MAX_LOG)];
-    }),
+    readdirSync(logs).map((
+      file,
+    ) => [basename(file, ".log"), endOf(join(logs, file))]),
   );
+}
+
+function endOf(path: string): string {
+  const file = openSync(path, "r");
+  const bytes = new Uint8Array(MAX_LOG);
+  const position = Math.max(0, fstatSync(file).size - MAX_LOG);
+  const length = readSync(file, bytes, 0, MAX_LOG, position);
+  closeSync(file);
+  return new TextDecoder().decode(bytes.subarray(0, length));
 }

@@ -1,7 +1,11 @@
 /** The command line of `gyre test`: Maelstrom's options, with the same defaults. */
-import { readFileSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { resolve } from "node:path";
-import { findProgram, problemWithProgram } from "../process/program_file.ts";
+import {
+  commandOf,
+  findProgram,
+  problemWithProgram,
+} from "../process/program_file.ts";
 import { CONSISTENCY_MODELS } from "../checkers/consistency.ts";
 import { DISTRIBUTIONS } from "../maelstrom/latency.ts";
 import { TOPOLOGY_SHAPES } from "../maelstrom/topology.ts";
@@ -16,6 +20,7 @@ import {
   parseFlags,
   UsageError,
 } from "../util/command_line.ts";
+import { isClient } from "../explain/traffic.ts";
 import { COMMANDS } from "./commands.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
 import { WORKLOAD_NAMES, WORKLOADS } from "../maelstrom/workloads.ts";
@@ -63,6 +68,13 @@ const FLAGS = {
     help: "how long clients send requests, in seconds",
     default: 60,
     parse: SECONDS,
+  },
+  "recovery-time": {
+    value: "S",
+    help:
+      "wait before the final reads, in seconds; Maelstrom always waits for 10",
+    default: 10,
+    parse: AMOUNT,
   },
   rate: {
     value: "N",
@@ -204,11 +216,11 @@ export function testCommandOf(parsed: Arguments<typeof FLAGS>): TestCommand {
     ignored: given.filter((name) => name in IGNORED),
     options: {
       workload: values.workload,
-      bin: programOf(values.bin),
-      args: [...positionals, ...rest],
+      ...commandOf(programOf(values.bin), [...positionals, ...rest]),
       nodeIds,
       concurrency: concurrencyOf(values.concurrency, nodeIds.length),
       timeLimitMs: values["time-limit"] * 1000,
+      recoveryMs: values["recovery-time"] * 1000,
       rate: values.rate,
       latency: { distribution: values["latency-dist"], meanMs: values.latency },
       nemesis: values.nemesis,
@@ -272,7 +284,8 @@ function programOf(bin: string | undefined): string {
     );
   }
   const problem = problemWithProgram(resolve(bin));
-  if (problem === undefined) return resolve(bin);
+  // Maelstrom resolves links, so a wrapper finds the files beside it.
+  if (problem === undefined) return realpathSync(bin);
   const [, program, script = "SCRIPT"] = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/
     .exec(bin) ?? [];
   if (program !== undefined && findProgram(program) !== undefined) {
@@ -293,6 +306,14 @@ function nodeIdsOf(values: Values): string[] {
   ].map((id) => id.trim()).filter((id) => id !== "");
   if (new Set(ids).size < ids.length) {
     throw new UsageError(`two nodes have the same id: ${ids.join(", ")}`);
+  }
+  const reserved = ids.find((id) =>
+    isClient(id) || /^(lin|seq|lww)-kv$|^lin-tso$/.test(id)
+  );
+  if (reserved !== undefined) {
+    throw new UsageError(
+      `a node can't have the id '${reserved}': ids that start with c are those of clients, and services have their own names. Use n1, n2, …`,
+    );
   }
   return ids.length > 0 ? ids : ["n1", "n2", "n3", "n4", "n5"];
 }

@@ -1,8 +1,8 @@
 /** Follows a request that has no answer, up to its node's last step. */
-import { isSetUpClient } from "../maelstrom/clients.ts";
 import type { PlainCause } from "./cause.ts";
 import type { Subject } from "./subject.ts";
 import {
+  isClient,
   isInternal,
   isRequest,
   type TracedMessage,
@@ -18,7 +18,7 @@ export function unansweredRequest(
 ): TracedMessage | undefined {
   if (problem.kind === "no-set-up") {
     return traffic.messages.findLast(({ src, dest }) =>
-      isSetUpClient(src) && dest === problem.nodes?.[0]
+      isClient(src) && dest === problem.nodes?.[0]
     );
   }
   const entry = problem.kind === "no-final-read"

@@ -81,12 +81,11 @@ function wrongReply(
   const { src: client, dest: node, body: { type, msg_id }, sentMs: atMs } =
     request;
   const common = { node, atMs };
-  const isShared = isSetUpClient(client); // it asks all nodes at once
   for (
     const reply of traffic.messages.slice(traffic.messages.indexOf(request) + 1)
   ) {
     const { src, dest, body } = reply;
-    if (src === client && !isShared && isRequest(reply)) break; // its next request
+    if (src === client && isRequest(reply)) break; // its next request
     const messages = [request, reply];
     if (src === node && dest === client) {
       return { ...common, kind: "wrong-id", messages };

@@ -1,5 +1,6 @@
 /** Maelstrom's services, with the anomalies that they are meant to have. */
 import { canonical } from "../util/canonical.ts";
+import { WholeFloat } from "../util/whole_float.ts";
 import { ErrorCode } from "../util/errors.ts";
 import type { Message } from "../rpc/message.ts";
 import type { SendBody } from "../node/node.ts";
@@ -81,12 +82,15 @@ function isTruthy(value: unknown): boolean {
 /** Formats a JSON value as Clojure's `pr-str`, which Maelstrom's error texts use. */
 function toEdn(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(toEdn).join(" ")}]`;
-  if (typeof value === "object" && value !== null) {
+  if (
+    typeof value === "object" && value !== null &&
+    !(value instanceof WholeFloat)
+  ) {
     const entries = Object.entries(value)
       .map(([key, part]) => `${toEdn(key)} ${toEdn(part)}`);
     return `{${entries.join(", ")}}`;
   }
-  return value === undefined || value === null ? "nil" : JSON.stringify(value);
+  return value === undefined || value === null ? "nil" : canonical(value);
 }
 
 /** Formats a JSON value as Clojure's `str`: strings without quotes, `null` as nothing. */

@@ -3,6 +3,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, writeSync } from "node:fs";
 import process from "node:process";
 import { guard, isPosix, release } from "./guard.ts";
+import { readLines } from "./lines.ts";
+import { type Streams, withPipes } from "./pipes.ts";
 
 /** How a process ended: by itself, or by a signal. */
 export interface ProcessExit {
@@ -30,14 +32,20 @@ export interface LineProcessOptions {
   cwd?: string;
   /** The file that gets its stderr. An existing file is continued. */
   logFile: string;
-  /** Gets each line of its stdout, without the line break. Empty lines are skipped. */
+  /** Gets each line of its stdout, without the line break. */
   onLine(line: string): void;
+  /** Gets the start of each line of its stdout that is longer than {@linkcode MAX_LINE}. */
+  onLongLine?(start: string): void;
   /** Gets each line of its stderr. */
   onLog?(line: string): void;
   /** It has ended, and all of its output has been read. */
   onExit?(exit: ProcessExit): void;
 }
 
+/** The maximum length of a line of stdout, in UTF-16 code units. */
+export const MAX_LINE: number = 32 * 1024 * 1024;
+/** Longer lines of stderr are cut, except in the log file. */
+const MAX_LOG_LINE = 10_000;
 /** How many lines of stderr are kept in memory. */
 const KEPT_LINES = 100;
 /** How long a process may take to end after SIGTERM and the end of its input, in ms. */
@@ -52,24 +60,49 @@ export class LineProcess {
   /** Resolves when the process has ended and all of its output has been read. */
   readonly exited: Promise<ProcessExit>;
   readonly #child: ChildProcess;
+  readonly #stdin: Streams["stdin"];
   readonly #log: string[] = [];
   readonly #unfinished: () => string;
   /** Lines to write at the end of this turn of the event loop. */
   #unsent = "";
   #isOver = false;
 
-  private constructor(child: ChildProcess, options: LineProcessOptions) {
+  private constructor(
+    child: ChildProcess,
+    { stdin, stdout, stderr }: Streams,
+    options: LineProcessOptions,
+  ) {
     this.#child = child;
     guard(this.pid);
     const log = openSync(options.logFile, "a");
-    this.#unfinished = readLines(child.stdout!, options.onLine);
-    child.stderr!.on("data", (chunk: Uint8Array) => writeSync(log, chunk));
-    readLines(child.stderr!, (line) => {
+    const { onLine, onLongLine = () => {} } = options;
+    const onLog = (line: string) => {
+      if (line === "") return;
       this.#log.push(line);
       if (this.#log.length > KEPT_LINES) this.#log.shift();
       options.onLog?.(line);
+    };
+    this.#unfinished = readLines(stdout, {
+      maxLength: MAX_LINE,
+      onLine,
+      onLongLine,
     });
-    child.stdin!.on("error", () => {}); // it has closed its input, or has ended
+    stderr.on(
+      "data",
+      (chunk: Uint8Array) => this.#isOver || writeSync(log, chunk),
+    );
+    readLines(stderr, {
+      maxLength: MAX_LOG_LINE,
+      onLine: onLog,
+      onLongLine: onLog,
+    });
+    this.#stdin = stdin;
+    stdin.on("error", () => {}); // it has closed its input, or has ended
+    const allRead = Promise.all(
+      [stdout, stderr].map((stream) =>
+        new Promise((resolve) => stream.once("end", resolve))
+      ),
+    );
     let closing: ReturnType<typeof setTimeout> | undefined;
     this.exited = new Promise((resolve) => {
       const exit: ProcessExit = { code: null, signal: null };
@@ -86,8 +119,8 @@ export class LineProcess {
         Object.assign(exit, { code, signal });
         this.signal("SIGKILL"); // what it has started
         closing = setTimeout(close, CLOSE_MS);
+        allRead.then(close);
       });
-      child.once("close", close);
     });
   }
 
@@ -99,16 +132,20 @@ export class LineProcess {
    */
   static start(options: LineProcessOptions): Promise<LineProcess> {
     const { file, args = [], cwd } = options;
-    const child = spawn(file, args, {
-      detached: isPosix, // a process group of its own
-      stdio: "pipe",
-      windowsHide: true,
-      env: { ...process.env, NO_COLOR: "1" }, // the log is a file
-      ...cwd === undefined ? {} : { cwd },
-    });
+    const { child, streams } = withPipes((stdio) =>
+      spawn(file, args, {
+        detached: isPosix, // a process group of its own
+        stdio,
+        windowsHide: true,
+        env: { ...process.env, NO_COLOR: "1" }, // the log is a file
+        ...cwd === undefined ? {} : { cwd },
+      })
+    );
     return new Promise((resolve, reject) => {
       child.once("error", reject);
-      if (child.pid !== undefined) resolve(new LineProcess(child, options));
+      if (child.pid !== undefined) {
+        resolve(new LineProcess(child, streams, options));
+      }
     });
   }
 
@@ -140,14 +177,13 @@ export class LineProcess {
 
   /** Closes its stdin. Most programs then flush their output and end. */
   endInput(): void {
-    this.#child.stdin!.end();
+    this.#stdin.end();
   }
 
   #write(): void {
     const text = this.#unsent;
     this.#unsent = "";
-    const { stdin } = this.#child;
-    if (stdin!.writable) stdin!.write(text);
+    if (this.#stdin.writable) this.#stdin.write(text);
   }
 
   /**
@@ -172,42 +208,10 @@ export class LineProcess {
   async stop(graceMs: number = GRACE_MS): Promise<ProcessExit> {
     this.signal("SIGCONT"); // else a paused one would not notice
     this.signal("SIGTERM");
-    this.#child.stdin!.end();
+    this.#stdin.end();
     const killing = setTimeout(() => this.signal("SIGKILL"), graceMs);
     const exit = await this.exited;
     clearTimeout(killing);
     return exit;
   }
-}
-
-/** Splits a stream into lines. Returns a function that returns the text after the last one. */
-function readLines(
-  stream: NonNullable<ChildProcess["stdout"]>,
-  onLine: (line: string) => void,
-): () => string {
-  const decoder = new TextDecoder();
-  let rest = "";
-  const take = (text: string) => {
-    let from = 0;
-    for (let end; (end = text.indexOf("\n", from)) !== -1; from = end + 1) {
-      const line = from === 0
-        ? rest + text.slice(0, end)
-        : text.slice(from, end);
-      if (from === 0) rest = "";
-      const isCrLf = line.endsWith("\r");
-      if (line.length > (isCrLf ? 1 : 0)) {
-        onLine(isCrLf ? line.slice(0, -1) : line);
-      }
-    }
-    rest += from === 0 ? text : text.slice(from);
-  };
-  stream.on("data", (chunk: Uint8Array) => {
-    take(decoder.decode(chunk, { stream: true }));
-  });
-  stream.once("end", () => {
-    take(decoder.decode());
-    if (rest !== "") onLine(rest);
-    rest = "";
-  });
-  return () => rest;
 }

@@ -6,6 +6,9 @@ import { isPosix } from "./guard.ts";
 
 /** The longest first line of a script that is read. */
 const MAX_FIRST_LINE = 256;
+/** The names and first lines of scripts that are not for the shell. */
+const OTHER_FILE = /\.(py|rb|[mc]?js|ts|pl|php|lua|exs|clj)$/;
+const OTHER_LINE = /^(import|from|require|const|use)\b/;
 
 /**
  * Returns the path of a program in the PATH; `undefined` if there is none.
@@ -43,6 +46,23 @@ export function problemWithProgram(path: string): string | undefined {
   return problemWithInterpreter(path, firstLine(path));
 }
 
+/** Returns the command that starts a program. As in Maelstrom, the shell runs a script without `#!`. */
+export function commandOf(
+  path: string,
+  args: readonly string[],
+): { bin: string; args: readonly string[] } {
+  const line = firstLine(path);
+  const needsShell = isPosix && !line.startsWith("#!") && isText(line);
+  return needsShell
+    ? { bin: "/bin/sh", args: [path, ...args] }
+    : { bin: path, args };
+}
+
+/** Whether the first line of a file is text. Otherwise the file is a binary. */
+function isText(line: string): boolean {
+  return /^[\t\x20-\x7e]*\r?$/.test(line);
+}
+
 /** The start of a file, up to the first line break. */
 function firstLine(path: string): string {
   let file: number;
@@ -62,9 +82,9 @@ function problemWithInterpreter(
   path: string,
   line: string,
 ): string | undefined {
-  const text = /^[\t\x20-\x7e]+\r?$/.test(line); // else it is a binary
   if (!line.startsWith("#!")) {
-    return text
+    // Maelstrom gives such a script to the shell, which helps only if it is a shell script.
+    return isText(line) && (OTHER_FILE.test(path) || OTHER_LINE.test(line))
       ? `${path} has no interpreter: start it with a line such as #!/usr/bin/env python3`
       : undefined;
   }

@@ -1,5 +1,5 @@
 /** Passes the result of `gyre test` to the explainer. */
-import type { Finding } from "../checkers/history.ts";
+import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import { explainPrograms } from "../explain/programs.ts";
 import { STORM_PER_REQUEST } from "../explain/storm.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -12,11 +12,16 @@ const SEARCHED = 20_000;
 /** The verdict and the report page show the same causes. */
 const explained = new WeakMap<TestResult, AnyCause[]>();
 
+/** Counts requests as Maelstrom counts operations: with the final ones, and without those that follow up another. */
+export function requestsOf(history: readonly HistoryEntry[]): number {
+  return history.filter(({ follows }) => follows === undefined).length;
+}
+
 /** Returns the number of messages between nodes, and with services, per request. */
 export function messagesPerRequest(
   { history, messagesBetweenNodes }: TestResult,
 ): number {
-  const requests = history.filter(({ final }) => !final).length;
+  const requests = requestsOf(history);
   return requests === 0 ? 0 : messagesBetweenNodes / requests;
 }
 
@@ -54,7 +59,7 @@ function explainTest(result: TestResult): AnyCause[] {
     {};
   // Output that Maelstrom rejects is the reason for the replies that it loses.
   const isRejected = faults.some(({ kind, nodes, operations }) =>
-    kind === "invalid-output"
+    kind === "invalid-output" || kind === "misread-output"
       ? nodes![0] === node
       : operations?.includes(operation!)
   );

@@ -11,7 +11,12 @@ import { stableLatencies } from "../runner/propagation.ts";
 import type { TestResult } from "../runner/result.ts";
 import { listed } from "../util/listed.ts";
 import { causeLines, seconds } from "./cause_lines.ts";
-import { causesOfTest, messagesPerRequest, problemsOf } from "./test_causes.ts";
+import {
+  causesOfTest,
+  messagesPerRequest,
+  problemsOf,
+  requestsOf,
+} from "./test_causes.ts";
 
 const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
   valid: "Valid",
@@ -24,8 +29,6 @@ const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
 const MAX_SHOWN = 5;
 /** The maximum length of a line that a node printed. */
 const MAX_LINE = 300;
-/** Maelstrom's wait before the last reads, in s. */
-const MAELSTROM_IDLE_S = 10;
 
 /**
  * Returns the verdict as lines of text.
@@ -148,17 +151,11 @@ function hintsOn({ hints, history }: TestResult): string[] {
 }
 
 function costOf(result: TestResult, totalMs: number): string {
-  const requests = result.history.filter(({ final }) => !final).length;
+  const requests = requestsOf(result.history);
   const each = messagesPerRequest(result);
-  const inMaelstrom = each + MAELSTROM_IDLE_S * result.idleTraffic / requests;
-  const more = inMaelstrom > 1.1 * each
-    ? ` (about ${
-      inMaelstrom.toFixed(1)
-    } in Maelstrom, which counts ${MAELSTROM_IDLE_S} more seconds)`
-    : "";
-  return `${plural(requests, "request")}, ${
-    each.toFixed(1)
-  } messages each${more}, ${(totalMs / 1000).toFixed(1)} s.`;
+  return `${plural(requests, "request")}, ${each.toFixed(1)} messages each, ${
+    (totalMs / 1000).toFixed(1)
+  } s.`;
 }
 
 /** Describes the time until all nodes knew a value. */

@@ -10,6 +10,8 @@ import type { TestWorkload } from "../maelstrom/test_workload.ts";
 
 /** The time that clients wait for a reply by default, in ms, as in Maelstrom. */
 const TIMEOUT_MS = 5000;
+/** The time limit for the final requests, in ms, as in Maelstrom's `kafka`. */
+const FINAL_MS = 10_000;
 
 /** The number of elements that are kept of all reads together, except for the last ones. */
 const MAX_ELEMENTS = 20_000_000;
@@ -56,8 +58,7 @@ export class Load {
   readonly #context: LoadContext;
   readonly #options: TestOptions;
   readonly #timeoutMs: number;
-  readonly #workers: Worker[];
-  #clients = 0;
+  #workers: Worker[] = [];
   #elements = 0;
   #operations = 0;
   /** When to send no more of the last requests; `Infinity` before them. */
@@ -66,24 +67,17 @@ export class Load {
   readonly #final: Map<string, Operation[]> = new Map();
   /** When the next request is due; `undefined` if none is to come. */
   #dueUs: number | undefined;
+  /** Whether a timer is set for that time. */
+  #isTimerSet = false;
+  /** Whether the next request has had to wait for a client. */
+  #isOverdue = false;
   #whenIdle: (() => void) | undefined;
 
-  /**
-   * Creates the clients.
-   *
-   * @param options The test's options.
-   * @param context What they work with.
-   */
   constructor(options: TestOptions, context: LoadContext) {
     this.#options = options;
     this.#context = context;
-    const { concurrency, nodeIds, latency } = options;
-    this.#timeoutMs = context.workload.timeoutMs?.(latency.meanMs) ??
+    this.#timeoutMs = context.workload.timeoutMs?.(options.latency.meanMs) ??
       TIMEOUT_MS;
-    this.#workers = Array.from({ length: concurrency }, (_, i) => ({
-      client: this.#connect(),
-      node: nodeIds[i % nodeIds.length]!,
-    }));
   }
 
   /** The number of clients that wait for a reply. */
@@ -91,9 +85,14 @@ export class Load {
     return this.#workers.filter(({ client }) => client.busy).length;
   }
 
-  /** Sends requests until {@linkcode Load.stop} is called. */
+  /** Connects the clients, and sends requests until {@linkcode Load.stop} is called. */
   start(): void {
-    if (this.#options.rate === 0) return;
+    const { concurrency, nodeIds, rate } = this.#options;
+    this.#workers = Array.from({ length: concurrency }, (_, i) => ({
+      client: this.#connect(),
+      node: nodeIds[i % nodeIds.length]!,
+    }));
+    if (rate === 0) return;
     this.#dueUs = this.#context.time.nowUs();
     this.#sendDue();
   }
@@ -120,18 +119,12 @@ export class Load {
     await this.#idle();
   }
 
-  /**
-   * Sends each node the workload's last requests, and waits for the replies.
-   *
-   * @param untilUs When to send no more of them.
-   */
-  async finish(untilUs: number): Promise<void> {
-    this.#finalUntilUs = untilUs;
-    const { nodeIds } = this.#options;
-    const operations = this.#context.workload.final?.(this.history) ?? [];
-    for (const node of nodeIds) {
-      const worker = this.#workers.find((worker) => worker.node === node);
-      if (worker === undefined) continue; // there are fewer clients than nodes
+  /** Lets each client send the workload's final requests, and waits for the replies. */
+  async finish(): Promise<void> {
+    const { time, workload } = this.#context;
+    this.#finalUntilUs = time.nowUs() + FINAL_MS * 1000;
+    const operations = workload.final?.(this.history) ?? [];
+    for (const worker of this.#workers) {
       this.#final.set(worker.client.id, [...operations]);
       this.#sendFinal(worker);
     }
@@ -167,16 +160,23 @@ export class Load {
     while (this.#dueUs !== undefined) {
       const now = time.nowUs();
       if (this.#dueUs > now) {
-        time.schedule(this.#dueUs, () => this.#sendDue());
+        if (this.#isTimerSet) return;
+        this.#isTimerSet = true;
+        time.schedule(this.#dueUs, () => {
+          this.#isTimerSet = false;
+          this.#sendDue();
+        });
         return;
       }
       const idle = this.#workers.filter(({ client, node }) =>
         !client.busy && isReady(node)
       );
       if (idle.length === 0) { // the first one that is idle goes on
-        this.#dueUs = now;
+        this.#isOverdue = true;
         return;
       }
+      if (this.#isOverdue) this.#dueUs = now; // no burst makes up for the wait
+      this.#isOverdue = false;
       const { client, node } = random.pick(idle);
       const index = this.#operations++;
       client.ask({
@@ -191,7 +191,7 @@ export class Load {
 
   #connect(): Client {
     const { time, network, workload, incarnation, violated } = this.#context;
-    const id = `c${++this.#clients}`;
+    const id = network.connect((message) => client.receive(message));
     const world: ClientWorld = {
       nowUs: () => time.nowUs(),
       schedule: (us, fn) => time.schedule(us, fn),
@@ -201,17 +201,17 @@ export class Load {
       recorded: (entry) => this.#recorded(entry),
       violated,
       mayRepeat: false,
+      acceptsAnySender: true,
     };
     const limited: Workload = {
       ...workload,
       followUp: (entry, view) =>
         this.#isLate() ? [] : workload.followUp?.(entry, view) ?? [],
     };
-    const client = new Client(id, world, limited, {
+    const client: Client = new Client(id, world, limited, {
       requestMs: this.#timeoutMs,
       replyMs: Infinity, // the network rejects late replies
     });
-    network.clients.set(id, (message) => client.receive(message));
     client.start();
     return client;
   }
@@ -241,8 +241,7 @@ export class Load {
     if (entry.final || workload.keepsClient(entry)) return;
     const [id] = entry.process.split(".") as [string];
     const worker = this.#workers.find(({ client }) => client.id === id)!;
-    network.clients.delete(id);
-    network.goneClients.set(
+    network.disconnect(
       id,
       `it waited ${this.#timeoutMs / 1000} s for the reply to "${
         entry.request!.type

@@ -1,8 +1,7 @@
 /** Causes faults while clients send requests. */
-import type { RealTime } from "../process/real_time.ts";
+import type { Timeline } from "../util/timeline.ts";
 import type { Random } from "../util/random.ts";
 import { partitionDrops } from "../sim/cluster/fault_plan.ts";
-import type { PartitionShape } from "../sim/trace/fault.ts";
 import type { NemesisFault, TestOptions } from "./options.ts";
 
 /** A fault that a test caused. */
@@ -39,37 +38,40 @@ export interface NemesisTarget {
  */
 const MAX_PAUSE_MS = 4000;
 
-/** Maelstrom's partitions: they separate nodes in both directions. */
-const SHAPES: readonly PartitionShape[] = [
-  "single",
-  "halves",
-  "majorities-ring",
-];
+/** Returns one of Maelstrom's partitions of the nodes, among those that cut something. */
+function drawPartition(
+  nodes: readonly string[],
+  random: Random,
+): CausedFault["drops"] {
+  const third = nodes.slice(0, Math.floor((nodes.length - 1) / 3));
+  const others = nodes.slice(third.length);
+  const minorityThird = Object.fromEntries(
+    nodes.map((node) => [node, third.includes(node) ? others : third]),
+  );
+  const all = (["single", "halves", "majorities-ring"] as const)
+    .map((shape) => partitionDrops(shape, nodes)).concat(minorityThird);
+  return random.pick(
+    all.filter((drops) => Object.values(drops).flat().length > 0),
+  );
+}
 
 /** Causes faults of some kinds. Of each kind there is at most one at a time. */
 export class Nemesis {
   /** All faults so far. */
   readonly faults: CausedFault[] = [];
-  readonly #time: RealTime;
+  readonly #time: Timeline;
   readonly #random: Random;
   readonly #options: TestOptions;
   readonly #target: NemesisTarget;
   readonly #active: Set<CausedFault> = new Set();
-  readonly #restarts: Promise<void>[] = [];
+  /** The restarts in progress, by node. */
+  readonly #restarts = new Map<string, Promise<void>>();
   #endUs = 0;
   #isOver = false;
 
-  /**
-   * Causes nothing yet.
-   *
-   * @param options The test's options.
-   * @param time Real time.
-   * @param random Chooses faults and times.
-   * @param target The cluster.
-   */
   constructor(
     options: TestOptions,
-    time: RealTime,
+    time: Timeline,
     random: Random,
     target: NemesisTarget,
   ) {
@@ -79,21 +81,38 @@ export class Nemesis {
     this.#target = target;
   }
 
-  /** Causes faults until {@linkcode Nemesis.stop} is called: at least one of each kind. */
+  /** The kinds of the faults that have begun and not ended. */
+  get active(): NemesisFault[] {
+    return [...this.#active].map(({ kind }) => kind);
+  }
+
+  /** Causes faults until {@linkcode Nemesis.stop} is called. The first partition begins at once, as in Maelstrom. */
   start(): void {
-    const { nemesis, nemesisIntervalMs, timeLimitMs } = this.#options;
+    const { nemesis, nemesisIntervalMs, timeLimitMs, nodeIds } = this.#options;
     this.#endUs = this.#time.nowUs() + timeLimitMs * 1000;
-    for (const kind of nemesis) {
+    for (const kind of new Set(nemesis)) {
       const latestMs = Math.min(nemesisIntervalMs, timeLimitMs / 2);
-      this.#after(latestMs * this.#random.fraction(), () => this.#begin(kind));
+      if (kind !== "partition") {
+        this.#after(
+          latestMs * this.#random.fraction(),
+          () => this.#begin(kind),
+        );
+      } else if (nodeIds.length > 1) this.#begin(kind);
     }
   }
 
-  /** Ends all faults, and resolves when all nodes run. */
+  /** Ends kills and pauses, and resolves when all nodes run. A partition stays until {@linkcode Nemesis.heal}. */
   async stop(): Promise<void> {
     this.#isOver = true;
+    for (const fault of this.#active) {
+      if (fault.kind !== "partition") this.#end(fault);
+    }
+    await Promise.all(this.#restarts.values());
+  }
+
+  /** Ends all faults. */
+  heal(): void {
     for (const fault of this.#active) this.#end(fault);
-    await Promise.all(this.#restarts);
   }
 
   #after(ms: number, fn: () => void): void {
@@ -102,23 +121,25 @@ export class Nemesis {
     });
   }
 
-  /** From half of the mean interval to one and a half. */
+  /** Returns a time from 0 to twice the mean interval, as in Maelstrom. */
   #intervalMs(): number {
-    return this.#options.nemesisIntervalMs * (0.5 + this.#random.fraction());
+    return this.#options.nemesisIntervalMs * 2 * this.#random.fraction();
   }
 
   #begin(kind: NemesisFault): void {
     const nodes = this.#random.shuffle(this.#options.nodeIds);
     const isPartition = kind === "partition";
+    // A node that is killed or paused while it starts would fail its `init`.
+    const victims = nodes.filter((node) => !this.#restarts.has(node));
     const minority = Math.max(1, Math.floor((nodes.length - 1) / 2));
     const fault: CausedFault = {
       kind,
       fromUs: this.#time.nowUs(),
       untilUs: Infinity,
-      nodes: isPartition ? [] : nodes.slice(0, 1 + this.#random.int(minority)),
-      drops: isPartition
-        ? partitionDrops(this.#random.pick(SHAPES), nodes)
-        : {},
+      nodes: isPartition
+        ? []
+        : victims.slice(0, 1 + this.#random.int(minority)),
+      drops: isPartition ? drawPartition(nodes, this.#random) : {},
     };
     this.faults.push(fault);
     this.#active.add(fault);
@@ -144,7 +165,13 @@ export class Nemesis {
     if (fault.kind === "partition") this.#target.partition({});
     for (const node of fault.nodes) {
       if (fault.kind === "pause") this.#target.resume(node);
-      else this.#restarts.push(this.#target.restart(node));
+      else {
+        const restart = this.#target.restart(node);
+        this.#restarts.set(
+          node,
+          restart.then(() => void this.#restarts.delete(node)),
+        );
+      }
     }
   }
 }

@@ -1,13 +1,17 @@
 /** The network between processes, clients and services. It accepts what Maelstrom accepts. */
 import type { Timeline } from "../util/timeline.ts";
-import type { Facts } from "../checkers/facts.ts";
+import { WholeFloat } from "../util/whole_float.ts";
+import type { Facts, FindingKind } from "../checkers/facts.ts";
 import { isClient } from "../explain/traffic.ts";
 import type { Message } from "../rpc/message.ts";
 import type { Random } from "../util/random.ts";
 import { drawLatencyUs, type Latency } from "../maelstrom/latency.ts";
 import type { Service } from "../maelstrom/services.ts";
-import { isSetUpClient } from "../maelstrom/clients.ts";
-import { parseExact, stringifyExact } from "./exact_json.ts";
+import { MAX_LINE } from "../process/line_process.ts";
+import { type Deferred, deferred } from "../util/deferred.ts";
+import { stringifyExact } from "../util/exact_json.ts";
+import { parseLine } from "./envelope.ts";
+import { Mailbox } from "./mailbox.ts";
 
 /** A message that was sent during a test. */
 export interface SentMessage {
@@ -21,11 +25,11 @@ export interface SentMessage {
   src: string;
   /** The receiver's id. */
   dest: string;
-  /** The message as JSON. */
+  /** The message as JSON, as its receiver gets it. */
   line: string;
 }
 
-/** An output of a node that Maelstrom does not accept. */
+/** An output of a node that Maelstrom does not accept, or misreads. */
 export interface Fault extends Facts {
   /** The problem, and its fix. */
   text: string;
@@ -47,169 +51,200 @@ export interface TestNetworkOptions {
   onSend(message: SentMessage): void;
   /** A message has arrived. */
   onArrive(message: SentMessage): void;
-  /** A node printed a line that Maelstrom doesn't accept. Its output is ignored from now on, as in Maelstrom. */
+  /** A node printed a line that Maelstrom rejects, or reads only in part. */
   onFault(fault: Fault): void;
-  /** Whether a node has been set up since it was last started. Before that it gets no requests. */
-  isReady(node: string): boolean;
 }
 
-/** The fields that a message may have. */
-const FIELDS = ["id", "src", "dest", "body"];
-const NODE_HINT = "only messages may go to stdout; print logs to stderr";
+/** A message on its way. */
+interface Parcel {
+  sent: SentMessage;
+  message: Message;
+}
+
+/** The maximum length of a line in a fault. */
+const MAX_SHOWN = 1000;
 
 /** Delivers each message, after its latency, unless a partition separates sender and receiver. */
 export class TestNetwork {
   /** Writes a line to a node's process, by node id; missing while it is down. */
   readonly nodes: Map<string, (line: string) => void> = new Map();
-  /** Delivers a message to a client, by client id. */
-  readonly clients: Map<string, (message: Message) => void> = new Map();
-  /** Clients that are gone, with the reason. */
-  readonly goneClients: Map<string, string> = new Map();
   /** By receiving node: the nodes whose messages get lost. */
   drops: Readonly<Record<string, readonly string[]>> = {};
-  /** Nodes whose output is ignored. */
-  readonly ignored: Set<string> = new Set();
   /** The message that is being delivered to a client. */
   delivering: SentMessage | undefined;
   readonly #options: TestNetworkOptions;
-  readonly #nodeIds: ReadonlySet<string>;
+  /** The mailboxes of nodes and services. Clients get their messages at once. */
+  readonly #mailboxes = new Map<string, Mailbox<Parcel>>();
+  readonly #clients = new Map<string, (message: Message) => void>();
+  /** The clients that are gone, with the reason. */
+  readonly #goneClients = new Map<string, string>();
+  /** The nodes whose output is ignored: as in Maelstrom, those that have printed a wrong line. */
+  readonly #ignored = new Set<string>();
+  readonly #whenIgnored = new Map<string, Deferred<void>>();
+  #nextClient = 0;
+  #nextId = 0;
 
-  /**
-   * A network without processes and clients.
-   *
-   * @param nodeIds The nodes' ids.
-   * @param options What it works with.
-   */
   constructor(nodeIds: readonly string[], options: TestNetworkOptions) {
-    this.#nodeIds = new Set(nodeIds);
     this.#options = options;
-  }
-
-  /**
-   * Takes a line that a node printed.
-   *
-   * @param node The node's id.
-   * @param line The line.
-   */
-  fromNode(node: string, line: string): void {
-    if (this.ignored.has(node)) return;
-    let message: unknown;
-    try {
-      message = JSON.parse(line);
-    } catch {
-      return this.#reject(node, line, notJson(line));
+    for (const id of [...nodeIds, ...Object.keys(options.services)]) {
+      this.#mailboxes.set(
+        id,
+        new Mailbox(options.time, {
+          loses: ({ sent }) => this.#loses(sent),
+          receive: (parcel) => this.#arrive(parcel),
+        }),
+      );
     }
-    const problem = this.#problemWith(message, node);
-    if (problem !== undefined) return this.#reject(node, line, problem);
-    const { src, dest } = message as Message;
-    this.#carry(src, dest, line);
   }
 
-  /**
-   * Sends a message of a client or service.
-   *
-   * @param message The message.
-   */
-  send(message: Message): void {
-    this.#carry(message.src, message.dest, stringifyExact(message));
+  /** Connects a node's new process. */
+  started(node: string, write: (line: string) => void): void {
+    this.nodes.set(node, write);
+    if (this.#ignored.delete(node)) this.#whenIgnored.delete(node);
+  }
+
+  /** Connects a client. Returns its id: by default c0, c1, …, as in Maelstrom. */
+  connect(
+    receive: (message: Message) => void,
+    id = `c${this.#nextClient++}`,
+  ): string {
+    this.#clients.set(id, receive);
+    return id;
+  }
+
+  /** Removes a client. A message to it is a fault from now on. */
+  disconnect(id: string, reason: string): void {
+    this.#clients.delete(id);
+    this.#goneClients.set(id, reason);
+  }
+
+  /** Whether the output of a node is ignored. */
+  isIgnored(node: string): boolean {
+    return this.#ignored.has(node);
+  }
+
+  /** Resolves once the output of a node is ignored. */
+  whenIgnored(node: string): Promise<void> {
+    if (!this.#whenIgnored.has(node)) this.#whenIgnored.set(node, deferred());
+    return this.#whenIgnored.get(node)!.promise;
+  }
+
+  /** Takes a line that a node printed. */
+  fromNode(node: string, line: string): void {
+    if (this.isIgnored(node)) return;
+    const parsed = parseLine(line);
+    if ("problem" in parsed) return this.#reject(node, line, parsed.problem);
+    const { message, rest } = parsed;
+    const problem = this.#wrongAddress(message, node);
+    if (problem !== undefined) return this.#reject(node, line, problem);
+    const warning = warningOn(message, rest);
+    if (warning !== undefined) {
+      this.#fault("misread-output", node, line, warning);
+    }
+    this.send(message);
+  }
+
+  /** Takes the start of a line that a node did not end in time. */
+  lineTooLong(node: string, start: string): void {
+    if (this.isIgnored(node)) return;
+    this.#ignore(
+      node,
+      start,
+      `a line of more than ${MAX_LINE} characters: end each message with a line break. Its later output is ignored`,
+    );
+  }
+
+  /** Sends a message. It gets the next `id`, as in Maelstrom. */
+  send({ src, dest, body }: Message): void {
+    const { time, latency, random } = this.#options;
+    const message = { id: this.#nextId++, src, dest, body };
+    const sentUs = time.nowUs();
+    const sent = { sentUs, src, dest, line: stringifyExact(message) };
+    this.#options.onSend(sent);
+    const mailbox = this.#mailboxes.get(dest);
+    if (mailbox === undefined) return this.#arrive({ sent, message });
+    const latencyMs = isClient(src)
+      ? 0
+      : Math.floor(drawLatencyUs(latency, random) / 1000);
+    mailbox.put({ sent, message }, sentUs + latencyMs * 1000);
   }
 
   #reject(node: string, line: string, problem: string): void {
-    this.ignored.add(node);
-    const text =
-      `${node} printed ${problem}. Maelstrom ignores all later output of ${node}`;
+    this.#ignore(
+      node,
+      line,
+      `${problem}. Maelstrom ignores all later output of ${node}`,
+    );
+  }
+
+  #ignore(node: string, line: string, problem: string): void {
+    this.#ignored.add(node);
+    this.#fault("invalid-output", node, line, problem);
+    this.whenIgnored(node);
+    this.#whenIgnored.get(node)!.resolve();
+  }
+
+  #fault(kind: FindingKind, node: string, line: string, problem: string): void {
+    const text = `${node} printed ${problem}`;
     this.#options.onFault({
-      kind: "invalid-output",
+      kind,
       nodes: [node],
       text,
-      line,
+      line: line.slice(0, MAX_SHOWN),
     });
   }
 
-  /** Why Maelstrom would not deliver a message. */
-  #problemWith(message: unknown, node: string): string | undefined {
-    if (!isObject(message)) return `a line that is no message: ${NODE_HINT}`;
-    for (const field of ["src", "dest"]) {
-      if (message[field] === undefined) return `a message without '${field}'`;
-      if (typeof message[field] !== "string") {
-        return `a message whose '${field}' is not a string`;
-      }
-    }
-    if (!isObject(message["body"])) return "a message without a 'body' object";
-    const extra = Object.keys(message).find((key) => !FIELDS.includes(key));
-    if (extra !== undefined) {
-      return `a message with the field '${extra}', which belongs into 'body'`;
-    }
-    const { src, dest } = message as unknown as Message;
-    if (!this.#exists(src)) {
+  /** Returns the reason why Maelstrom would not deliver a message. */
+  #wrongAddress({ src, dest }: Message, node: string): string | undefined {
+    const exists = (id: string) =>
+      this.#mailboxes.has(id) || this.#clients.has(id);
+    if (!exists(src)) {
       return `a message whose 'src' is '${src}' instead of '${node}'`;
     }
-    if (this.#exists(dest)) return undefined;
-    const gone = this.goneClients.get(dest);
+    if (exists(dest)) return undefined;
+    const gone = this.#goneClients.get(dest);
     return gone === undefined
       ? `a message to '${dest}', which does not exist`
       : `a message to ${dest}, which is gone: ${gone}`;
   }
 
-  #exists(id: string): boolean {
-    return this.#nodeIds.has(id) || this.clients.has(id) ||
-      Object.hasOwn(this.#options.services, id);
+  #loses(sent: SentMessage): boolean {
+    const isCut = this.drops[sent.dest]?.includes(sent.src) ?? false;
+    if (isCut) sent.lost = "partition";
+    return isCut;
   }
 
-  #carry(src: string, dest: string, line: string): void {
-    const { time, latency, random } = this.#options;
-    const sentUs = time.nowUs();
-    const message: SentMessage = { sentUs, src, dest, line };
-    this.#options.onSend(message);
-    const isImmediate = latency.meanMs === 0 || isClient(src) || isClient(dest);
-    if (isImmediate) return this.#arrive(message);
-    const us = sentUs + drawLatencyUs(latency, random);
-    time.schedule(us, () => this.#arrive(message));
-  }
-
-  #arrive(message: SentMessage): void {
-    const { src, dest, line } = message;
-    if (this.drops[dest]?.includes(src)) {
-      message.lost = "partition";
-      return;
-    }
+  #arrive({ sent, message }: Parcel): void {
+    const { services, time } = this.#options;
+    const { src, dest, body } = message;
     const write = this.nodes.get(dest);
-    if (this.#nodeIds.has(dest) && !(write && this.#accepts(dest, src))) {
-      message.lost = "down";
+    const receive = this.#clients.get(dest);
+    if (!write && !receive && !Object.hasOwn(services, dest)) {
+      sent.lost = "down";
       return;
     }
-    message.arrivedUs = this.#options.time.nowUs();
-    this.#options.onArrive(message);
-    if (write !== undefined) return write(line);
-    const parsed = parseExact(line) as Message;
-    const receive = this.clients.get(dest);
-    if (receive === undefined) return this.#serve(parsed);
-    this.delivering = message;
-    receive(parsed);
-    this.delivering = undefined;
-  }
-
-  #accepts(node: string, src: string): boolean {
-    return !isClient(src) || isSetUpClient(src) || this.#options.isReady(node);
-  }
-
-  #serve(request: Message): void {
-    const { src, dest, body } = request;
-    const reply = this.#options.services[dest]?.handle(request);
+    sent.arrivedUs = time.nowUs();
+    this.#options.onArrive(sent);
+    if (write) return write(sent.line);
+    if (receive) {
+      this.delivering = sent;
+      receive(message);
+      this.delivering = undefined;
+      return;
+    }
+    const reply = services[dest]!.handle(message);
     if (reply === undefined) return;
-    const in_reply_to = body.msg_id!;
+    const in_reply_to = (body.msg_id ?? null) as number;
     this.send({ src: dest, dest: src, body: { ...reply, in_reply_to } });
   }
 }
 
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-/** Describes a line that is not JSON. */
-function notJson(line: string): string {
-  if (!/^\s*\{\s*("|$)/.test(line)) return `text to stdout: ${NODE_HINT}`;
-  return /[{[,]\s*$/.test(line)
-    ? "an incomplete JSON object: print each message on one line, without indentation"
-    : "invalid JSON: each line must be exactly one message";
+/** Describes a part of a message that Maelstrom reads in another way than its sender means it. */
+function warningOn({ dest, body }: Message, rest: string): string | undefined {
+  if (rest !== "") {
+    return "text after a message, which Maelstrom drops: print one message per line";
+  }
+  return isClient(dest) && (body.in_reply_to as unknown) instanceof WholeFloat
+    ? `a reply whose 'in_reply_to' is ${body.in_reply_to}, which no client recognizes: send it as an integer`
+    : undefined;
 }

@@ -25,6 +25,8 @@ export interface TestOptions extends WorkloadOptions {
   concurrency: number;
   /** How long clients send requests, in ms. */
   timeLimitMs: number;
+  /** The wait before the final requests, in ms. */
+  recoveryMs: number;
   /** Requests per second, all clients together. */
   rate: number;
   /** The latency between nodes. */

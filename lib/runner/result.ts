@@ -28,10 +28,8 @@ export interface TestResult {
   messages: readonly SentMessage[];
   /** The number of all messages after the set-up. */
   messageCount: number;
-  /** The number of messages between nodes, and with services, until the last requests. */
+  /** The number of messages between nodes, and with services, during the whole test. */
   messagesBetweenNodes: number;
-  /** The number of such messages per second when there were no requests. */
-  idleTraffic: number;
   /** The duration of the load, in ms. */
   loadMs: number;
 }

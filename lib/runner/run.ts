@@ -1,54 +1,39 @@
 /** Runs one test: starts the nodes, sends requests, causes faults, and checks the history. */
-import { join } from "node:path";
-import { tmpdir } from "node:os";
-import { LineProcess, type ProcessExit } from "../process/line_process.ts";
-import { RealTime } from "../process/real_time.ts";
 import type { Finding } from "../checkers/history.ts";
-import type { Message } from "../rpc/message.ts";
-import { Random } from "../util/random.ts";
 import { maelstromServices } from "../maelstrom/services.ts";
-import type { TraceEvent } from "../sim/trace/event.ts";
-import { SetUp } from "../sim/cluster/set_up.ts";
+import type { TestWorkload } from "../maelstrom/test_workload.ts";
 import { topology } from "../maelstrom/topology.ts";
-import { conclude, findHints, outcomeOf } from "./conclusion.ts";
-import { findError, firstError } from "./first_error.ts";
-import { measureIdleTraffic } from "./idle_traffic.ts";
+import { createWorkload } from "../maelstrom/workloads.ts";
+import { RealTime } from "../process/real_time.ts";
+import { deferred } from "../util/deferred.ts";
+import { Random } from "../util/random.ts";
+import { checkHistory, findHints, outcomeOf } from "./conclusion.ts";
 import { Load } from "./load.ts";
-import { type Fault, TestNetwork } from "./network.ts";
 import { MessageLog } from "./message_log.ts";
 import { Nemesis } from "./nemesis.ts";
-import type { TestOptions } from "./options.ts";
+import { type Fault, TestNetwork } from "./network.ts";
+import type { NemesisFault, TestOptions } from "./options.ts";
+import { Processes } from "./processes.ts";
 import type { TestResult } from "./result.ts";
-import { SetUpClient } from "./set_up_client.ts";
-import type { TestWorkload } from "../maelstrom/test_workload.ts";
-import { createWorkload } from "../maelstrom/workloads.ts";
 import { checkSamples } from "./samples.ts";
-
-/** How long nodes may take to answer `init` and `topology`, in ms, as in Maelstrom. */
-const SET_UP_MS = 10_000;
-/** After that, a silent node gets this long before its input is closed, and as long again afterwards, in ms. */
-const OVERTIME_MS = 3500;
-/** How often it is checked whether nodes are ready, in ms. */
-const POLL_MS = 5;
-
-/** A line of a log that may explain a missing reply. */
-const WARNING = /\b(warn|warning|error|no reply)\b/i;
+import { askOnce, SetUpFailure } from "./set_up.ts";
 
 /** A test can't go on; the message says why. */
-class TestFailure extends Error {
-  /** The node that did not answer a request of the set-up. */
-  unready: string | undefined;
-}
+class TestFailure extends Error {}
 
-/** How far a test is. */
+/** The state of a running test. */
 export interface TestProgress {
   /** The time since the first request, in ms. */
   nowMs: number;
   /** The number of requests so far. */
   requests: number;
+  /** The kinds of the faults that are active. */
+  faults: readonly NemesisFault[];
+  /** The time left until the final requests, in ms, while the nodes recover. */
+  recoveryLeftMs: number | undefined;
 }
 
-/** Where a test writes its files, and what it prints. */
+/** The destinations of a test's logs and lines. */
 export interface TestOutput {
   /** The directory of the nodes' logs. */
   logDirectory: string;
@@ -56,250 +41,241 @@ export interface TestOutput {
   print(line: string): void;
 }
 
-/** A test with real processes, in real time. */
+/** A test with real processes, in real time, on Maelstrom's schedule. */
 export class TestRun {
   readonly #options: TestOptions;
   readonly #output: TestOutput;
   readonly #time = new RealTime();
   readonly #workload: TestWorkload;
   readonly #network: TestNetwork;
+  readonly #processes: Processes;
   readonly #load: Load;
-  readonly #processes: Map<string, LineProcess> = new Map();
-  readonly #starts: Map<string, number> = new Map();
+  readonly #nemesis: Nemesis;
   readonly #messages = new MessageLog();
   readonly #faults: Fault[] = [];
-  readonly #pipeEvents: TraceEvent[] = [];
-  readonly #setUp: SetUp;
-  readonly #nemesis: Nemesis;
-  /** Nodes that the nemesis has killed. */
-  readonly #killed: Set<string> = new Set();
-  #fail: (failure: TestFailure) => void = () => {};
+  /** The nodes that run, and have answered the set-up. Only they get requests. */
+  readonly #ready = new Set<string>();
   /** Rejects when the test can't go on. */
-  readonly #failed: Promise<never> = new Promise((_, reject) => {
-    this.#fail = reject;
-  });
-  #onAllIgnored: () => void = () => {};
-  /** Resolves when the output of all nodes is ignored: no reply can come any more. */
-  readonly #allIgnored: Promise<void> = new Promise((resolve) => {
-    this.#onAllIgnored = resolve;
-  });
-  /** When the first request was sent. */
+  readonly #failure = deferred<never>();
+  /** The time of the first request; 0 before it. */
   #startUs = 0;
-  #isOver = false;
+  #loadMs = 0;
+  #recoveredUs: number | undefined;
 
-  /**
-   * Prepares a test.
-   *
-   * @param options Its options.
-   * @param output Where its files and its lines go.
-   */
   constructor(options: TestOptions, output: TestOutput) {
     this.#options = options;
     this.#output = output;
-    this.#failed.catch(() => {}); // it may happen while nothing awaits it
-    const { seed, nodeIds } = options;
+    this.#failure.promise.catch(() => {}); // it may reject while nothing awaits it
     this.#workload = createWorkload(options.workload, options);
-    this.#network = new TestNetwork(nodeIds, {
+    this.#network = this.#createNetwork();
+    this.#processes = new Processes(options, {
+      ...output,
       time: this.#time,
-      random: new Random(seed, "latency"),
-      latency: options.latency,
-      services: maelstromServices(new Random(seed, "services")),
-      onSend: (message) => {
-        this.#messages.add(message);
-        if (options.logNetSend) output.print(`sent ${message.line}`);
-      },
-      onArrive: ({ line }) => {
-        if (options.logNetRecv) output.print(`received ${line}`);
-      },
-      onFault: (fault) => {
-        this.#faults.push(fault);
-        const { ignored } = this.#network;
-        if (nodeIds.every((id) => ignored.has(id))) this.#onAllIgnored();
-      },
-      isReady: (node) => this.#setUp.isReady(node),
+      network: this.#network,
+      failed: (text) => this.cancel(text),
     });
-    const { peer } = this.#workload;
-    if (peer) {
-      const send = (reply: Message) => this.#network.send(reply);
-      this.#network.clients.set(
-        peer.id,
-        (message) => peer.receive(message, this.#time, send),
-      );
-    }
-    const setUpClient = new SetUpClient(
-      this.#network,
-      (reply) => this.#setUp.receive(reply),
-    );
-    this.#setUp = new SetUp(
-      {
-        request: (message) => setUpClient.send(message),
-        ready: () => {},
-        failed: (text) => this.#fail(new TestFailure(text)),
-      },
-      nodeIds,
-      this.#workload.prepare?.(topology(options.topology, nodeIds)),
-      peer ? [...nodeIds, peer.id] : nodeIds,
-    );
     this.#load = new Load(options, {
       time: this.#time,
-      random: new Random(seed, "requests"),
+      random: new Random(options.seed, "requests"),
       network: this.#network,
       workload: this.#workload,
-      incarnation: (node) => this.#starts.get(node) ?? 0,
+      incarnation: (node) => this.#processes.starts(node),
       violated: (_, text, node, facts) => {
         const line = this.#network.delivering?.line ?? "";
         this.#faults.push({ ...facts, nodes: [node], text, line });
       },
-      isReady: (node) =>
-        this.#network.nodes.has(node) && this.#setUp.isReady(node),
+      isReady: (node) => this.#ready.has(node),
     });
     this.#nemesis = this.#createNemesis();
+  }
+
+  #createNetwork(): TestNetwork {
+    const { seed, nodeIds, latency, logNetSend, logNetRecv } = this.#options;
+    const { print } = this.#output;
+    const network = new TestNetwork(nodeIds, {
+      time: this.#time,
+      random: new Random(seed, "latency"),
+      latency,
+      services: maelstromServices(new Random(seed, "services")),
+      onSend: (message) => {
+        this.#messages.add(message);
+        if (logNetSend) print(`sent ${message.line}`);
+      },
+      onArrive: ({ line }) => logNetRecv && print(`received ${line}`),
+      onFault: (fault) => this.#faults.push(fault),
+    });
+    const { peer } = this.#workload;
+    if (peer) {
+      network.connect(
+        (message) =>
+          peer.receive(message, this.#time, (reply) => network.send(reply)),
+        peer.id,
+      );
+    }
+    return network;
   }
 
   #createNemesis(): Nemesis {
     const random = new Random(this.#options.seed, "nemesis");
     return new Nemesis(this.#options, this.#time, random, {
       partition: (drops) => this.#network.drops = drops,
-      pause: (node) => this.#processes.get(node)!.signal("SIGSTOP"),
-      resume: (node) => this.#processes.get(node)!.signal("SIGCONT"),
+      pause: (node) => this.#processes.signal(node, "SIGSTOP"),
+      resume: (node) => this.#processes.signal(node, "SIGCONT"),
       kill: (node) => {
-        this.#killed.add(node);
-        this.#network.nodes.delete(node);
-        this.#processes.get(node)!.signal("SIGKILL");
+        this.#ready.delete(node);
+        this.#processes.kill(node);
         this.#load.killed(node);
       },
-      restart: (node) =>
-        this.#restart(node).catch((error) => this.#fail(error)),
+      restart: (node) => this.#restart(node).catch(this.#failure.reject),
     });
   }
 
-  async #restart(node: string): Promise<void> {
-    await this.#processes.get(node)!.exited;
-    this.#killed.delete(node);
-    await this.#start(node);
-    await this.#untilReady();
-    this.#load.resume();
-  }
-
-  /** How far it is. */
   get progress(): TestProgress {
+    const nowUs = this.#time.nowUs();
+    const leftUs = (this.#recoveredUs ?? 0) - nowUs;
     return {
-      nowMs: (this.#time.nowUs() - this.#startUs) / 1000,
+      nowMs: this.#startUs && (nowUs - this.#startUs) / 1000,
       requests: this.#load.history.length,
+      faults: this.#nemesis.active,
+      recoveryLeftMs: leftUs > 0 ? leftUs / 1000 : undefined,
     };
   }
 
-  /**
-   * Ends the test early.
-   *
-   * @param reason Why.
-   */
+  /** Ends the test early. */
   cancel(reason: string): void {
-    this.#fail(new TestFailure(reason));
+    this.#failure.reject(new TestFailure(reason));
   }
 
   /** Runs the test. No process outlives it. */
   async run(): Promise<TestResult> {
     try {
-      return await this.#run();
+      const ofSamples = await Promise.race([
+        this.#play(),
+        this.#failure.promise,
+      ]);
+      await this.#stop(); // checks take time, in which no node may crash or send
+      const { availability } = this.#options;
+      const { history } = this.#load;
+      const findings = checkHistory(this.#workload, history, availability);
+      return this.#result([...findings, ...ofSamples]);
+    } catch (error) {
+      if (error instanceof TestFailure) return this.#result([], error.message);
+      if (!(error instanceof SetUpFailure)) throw error;
+      return this.#result(await this.#examine(error), error.message);
     } finally {
       await this.#stop();
     }
   }
 
-  async #run(): Promise<TestResult> {
-    const { timeLimitMs } = this.#options;
-    let failure: string | undefined;
-    let findings: Finding[] = [];
-    let loadMs = 0;
-    let messagesBetweenNodes = 0;
-    let idleTraffic = 0;
-    try {
-      const { samples = [] } = this.#workload;
-      const ofSamples = await checkSamples(
-        samples,
-        this.#options,
-        this.#output.logDirectory,
-      );
-      await this.#orFailed(this.#prepare());
-      this.#messages.clear();
-      this.#startUs = this.#time.nowUs();
-      this.#load.start();
-      this.#nemesis.start();
-      await this.#orFailed(
-        Promise.race([this.#time.sleep(timeLimitMs), this.#allIgnored]),
-      );
-      loadMs = this.progress.nowMs;
-      await this.#orFailed(
-        Promise.all([this.#nemesis.stop(), this.#load.stop()]),
-      );
-      messagesBetweenNodes = this.#messages.betweenNodes;
-      idleTraffic = await this.#orFailed(
-        measureIdleTraffic(
-          this.#time,
-          this.#messages,
-          this.#options.latency.meanMs,
-          this.#nemesis.faults.some(({ kind, untilUs }) =>
-            kind === "partition" && untilUs >= this.#startUs + loadMs * 1000
-          ),
-        ),
-      );
-      findings = await this.#orFailed(conclude({
-        time: this.#time,
-        load: this.#load,
-        workload: this.#workload,
-        messages: this.#messages,
-        availability: this.#options.availability,
-      }));
-      findings.push(...ofSamples);
-    } catch (error) {
-      if (!(error instanceof TestFailure)) throw error;
-      failure = error.message;
-      if (error.unready !== undefined) {
-        findings = [{
-          check: "set-up",
-          outcome: "fail",
-          text: failure,
-          kind: "no-set-up",
-          nodes: [error.unready],
-        }];
-      }
+  /** Plays all phases of the test. Returns the findings of the workload's sample cases. */
+  async #play(): Promise<Finding[]> {
+    const { nodeIds, timeLimitMs } = this.#options;
+    const { samples = [] } = this.#workload;
+    const { logDirectory } = this.#output;
+    const ofSamples = await checkSamples(samples, this.#options, logDirectory);
+    await this.#setUp();
+    this.#messages.forgetSetUp();
+    this.#startUs = this.#time.nowUs();
+    this.#nemesis.start();
+    this.#load.start();
+    const allIgnored = nodeIds.map((node) => this.#network.whenIgnored(node));
+    await Promise.race([
+      this.#time.sleep(timeLimitMs),
+      Promise.all(allIgnored),
+    ]);
+    this.#loadMs = this.progress.nowMs;
+    // A partition lasts while clients wait for their last replies.
+    await Promise.all([this.#nemesis.stop(), this.#load.stop()]);
+    this.#nemesis.heal();
+    if (this.#workload.final !== undefined) await this.#finish();
+    return ofSamples;
+  }
+
+  /** Starts all nodes. Once all have answered `init`, each gets the workload's own request. */
+  async #setUp(): Promise<void> {
+    const { nodeIds, topology: shape } = this.#options;
+    const { prepare, replies } = this.#workload;
+    await Promise.all(nodeIds.map((node) => this.#processes.start(node)));
+    const clients = await Promise.all(nodeIds.map((node) => this.#init(node)));
+    for (const client of clients) {
+      this.#network.disconnect(client, 'it only sent "init"');
     }
+    const request = prepare?.(topology(shape, nodeIds));
+    await Promise.all(
+      nodeIds.map((node) =>
+        request
+          ? askOnce(
+            this.#network,
+            this.#time,
+            node,
+            request,
+            replies?.[request.type],
+          )
+          : this.#network.connect(() => {}) // Maelstrom opens this client anyway
+      ),
+    );
+    for (const node of nodeIds) this.#ready.add(node);
+  }
+
+  #init(node_id: string): Promise<string> {
+    const { nodeIds } = this.#options;
+    const { peer } = this.#workload;
+    const node_ids = peer ? [...nodeIds, peer.id] : nodeIds;
+    const request = { type: "init", node_id, node_ids };
+    return askOnce(this.#network, this.#time, node_id, request);
+  }
+
+  async #restart(node: string): Promise<void> {
+    await this.#processes.start(node);
+    await this.#init(node);
+    this.#ready.add(node);
+    this.#load.resume();
+  }
+
+  /** Lets the nodes recover, and then sends the final requests, once. */
+  async #finish(): Promise<void> {
+    const { nodeIds } = this.#options;
+    const isHopeless = nodeIds.every((node) => this.#network.isIgnored(node));
+    const ms = this.#workload.recoveryMs ??
+      (isHopeless ? 0 : this.#options.recoveryMs);
+    this.#recoveredUs = this.#time.nowUs() + ms * 1000;
+    await this.#time.sleep(ms);
+    await this.#load.finish();
+  }
+
+  /** Returns the finding of a node that has not replied, after gathering evidence on it. */
+  async #examine({ silent, message: text }: SetUpFailure): Promise<Finding[]> {
+    if (silent === undefined) return [];
+    const { kept } = this.#messages;
+    const asked = kept.findLastIndex(({ dest }) => dest === silent);
+    const hasSent = () => kept.slice(asked).some(({ src }) => src === silent);
+    if (this.#startUs === 0) {
+      const watching = this.#processes.watchSilence(silent, hasSent);
+      await Promise.race([watching, this.#failure.promise]).catch(() => {});
+    }
+    const kind = "no-set-up";
+    return [{ check: "set-up", outcome: "fail", text, kind, nodes: [silent] }];
+  }
+
+  #result(findings: Finding[], failure?: string): TestResult {
+    const { history } = this.#load;
+    const outcome = failure === undefined ? outcomeOf(findings) : "failed";
     this.#countFrom(this.#startUs);
     return {
-      outcome: failure === undefined ? outcomeOf(findings) : "failed",
+      outcome,
       failure,
       findings,
-      hints: outcomeOf(findings) === "valid"
-        ? findHints(this.#workload, this.#load.history)
-        : [],
+      hints: outcome === "valid" ? findHints(this.#workload, history) : [],
       faults: this.#faults,
       causedFaults: this.#nemesis.faults,
-      warnings: this.#warnings(),
-      pipeEvents: [...this.#pipeEvents, ...this.#unfinished(loadMs)],
-      history: this.#load.history,
+      warnings: this.#processes.warnings(),
+      pipeEvents: this.#processes.pipeEvents(this.#loadMs),
+      history,
       messages: this.#messages.kept,
       messageCount: this.#messages.count,
-      messagesBetweenNodes,
-      idleTraffic,
-      loadMs,
+      messagesBetweenNodes: this.#messages.betweenNodes,
+      loadMs: this.#loadMs,
     };
-  }
-
-  #warnings(): Record<string, string> {
-    const warnings: Record<string, string> = {};
-    for (const [node, { log }] of this.#processes) {
-      const line = findError(log) ??
-        log.findLast((line) => WARNING.test(line))?.trim();
-      if (line !== undefined) warnings[node] = line;
-    }
-    return warnings;
-  }
-
-  #unfinished(t: number): TraceEvent[] {
-    return [...this.#processes].flatMap(([node, { unfinished: text }]) =>
-      text === "" ? [] : { t, e: "unfinished", node, text }
-    );
   }
 
   /** Makes all times of the result count from the first request. */
@@ -319,96 +295,7 @@ export class TestRun {
   }
 
   async #stop(): Promise<void> {
-    this.#isOver = true;
     this.#time.stop();
-    await Promise.all([...this.#processes.values()].map((one) => one.stop()));
-  }
-
-  #orFailed<T>(work: Promise<T>): Promise<T> {
-    return Promise.race([work, this.#failed]);
-  }
-
-  /** Starts all nodes, and waits until they have answered `init` and the workload's first request. */
-  async #prepare(): Promise<void> {
-    await Promise.all(this.#options.nodeIds.map((id) => this.#start(id)));
-    await this.#untilReady();
-  }
-
-  /** Waits until all running nodes have answered all requests of the set-up. */
-  async #untilReady(): Promise<void> {
-    const deadlineUs = this.#time.nowUs() + SET_UP_MS * 1000;
-    for (;;) {
-      const node = this.#options.nodeIds.find((id) =>
-        !this.#killed.has(id) && this.#setUp.missing(id) !== undefined
-      );
-      if (node === undefined) return;
-      const isIgnored = this.#network.ignored.has(node); // the verdict says why
-      if (isIgnored || this.#time.nowUs() > deadlineUs) {
-        const limit = isIgnored ? "" : ` within ${SET_UP_MS / 1000} s`;
-        const failure = new TestFailure(
-          `${node} ${this.#setUp.missing(node)}${limit}`,
-        );
-        failure.unready = node;
-        if (this.#startUs === 0) await this.#watchSilence(node);
-        return this.#fail(failure);
-      }
-      await this.#time.sleep(POLL_MS);
-    }
-  }
-
-  /**
-   * Gathers evidence on a node that has printed nothing: a slow program replies
-   * later, and one that doesn't flush replies when its input ends.
-   */
-  async #watchSilence(node: string): Promise<void> {
-    const process = this.#processes.get(node)!;
-    const isSilent = () =>
-      process.unfinished === "" && !this.#network.ignored.has(node) &&
-      !this.#messages.kept.some(({ src }) => src === node);
-    const wait = async () => {
-      const untilUs = this.#time.nowUs() + OVERTIME_MS * 1000;
-      while (isSilent() && this.#time.nowUs() < untilUs) {
-        await this.#time.sleep(POLL_MS);
-      }
-    };
-    await wait();
-    if (!isSilent()) return;
-    this.#killed.add(node); // its end is no crash
-    this.#pipeEvents.push({ t: this.#time.nowUs() / 1000, e: "eof", node });
-    process.endInput();
-    await wait();
-  }
-
-  async #start(id: string): Promise<void> {
-    const { bin, args, logStderr } = this.#options;
-    const { logDirectory, print } = this.#output;
-    if (this.#isOver) return;
-    const process = await LineProcess.start({
-      file: bin,
-      args,
-      cwd: tmpdir(), // as in Maelstrom
-      logFile: join(logDirectory, `${id}.log`),
-      onLine: (line) => {
-        if (!this.#isOver) this.#network.fromNode(id, line);
-      },
-      onExit: (exit) => this.#exited(id, exit),
-      ...logStderr ? { onLog: (line) => print(`${id}: ${line}`) } : {},
-    }).catch((error) => {
-      throw new TestFailure(`${bin} can't be started: ${error.message}`);
-    });
-    this.#processes.set(id, process);
-    this.#network.ignored.delete(id);
-    if (this.#isOver) return void process.stop();
-    this.#starts.set(id, 1 + (this.#starts.get(id) ?? 0));
-    this.#network.nodes.set(id, (line) => process.send(line));
-    this.#setUp.started(id);
-  }
-
-  #exited(id: string, { code, signal }: ProcessExit): void {
-    if (this.#isOver || this.#killed.has(id)) return;
-    const how = signal === null ? `exited with code ${code}` : `got ${signal}`;
-    const error = firstError(this.#processes.get(id)!.log);
-    const text = error === undefined ? "it wrote nothing to stderr" : error;
-    this.#fail(new TestFailure(`${id} crashed: it ${how}: ${text}`));
+    await this.#processes.stop();
   }
 }

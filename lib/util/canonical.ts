@@ -1,15 +1,14 @@
 /** Comparable text for JSON values. */
+import { unmark } from "./whole_float.ts";
 
 /**
  * Returns a text that is the same for equal values, regardless of the order of
  * objects' keys. Integers that a number would round may be bigints.
- *
- * @param value Any JSON value.
  */
 export function canonical(value: unknown): string {
   if (typeof value === "number") return String(value); // the most frequent case
   if (typeof value === "bigint") return String(value);
-  return JSON.stringify(value, (_, part) => {
+  const text = JSON.stringify(value, (_, part) => {
     if (typeof part === "bigint") return `${part}n`;
     if (typeof part !== "object" || part === null || Array.isArray(part)) {
       return part;
@@ -17,5 +16,6 @@ export function canonical(value: unknown): string {
     return Object.fromEntries(
       Object.entries(part).sort(([a], [b]) => a < b ? -1 : 1),
     );
-  }) ?? "null";
+  });
+  return text === undefined ? "null" : unmark(text);
 }

@@ -6,12 +6,7 @@ import {
   findHints,
   outcomeOf,
 } from "../../lib/runner/conclusion.ts";
-import {
-  type Fault,
-  type SentMessage,
-  TestNetwork,
-  type TestNetworkOptions,
-} from "../../lib/runner/network.ts";
+import type { SentMessage } from "../../lib/runner/network.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
 import { verdictLines } from "../../lib/report/verdict.ts";
 import { createWorkload } from "../../lib/maelstrom/workloads.ts";
@@ -51,7 +46,6 @@ function verdictOn(
       messages: [],
       messageCount: 0,
       messagesBetweenNodes: 0,
-      idleTraffic: 0,
       loadMs: 2 * history.length,
       ...fields,
     },
@@ -96,16 +90,6 @@ Deno.test("kafka: a reply with keys that were not requested is valid, as in Mael
   assertEquals(lines.slice(1), [
     `Hint: n0's reply to operation 2, poll, has key "2", but the requested keys are: "1"`,
   ]);
-});
-
-Deno.test("with idle traffic, the verdict estimates the number of messages in Maelstrom", () => {
-  const headline = (idleTraffic: number) =>
-    verdictOn("echo", [{ f: "echo", value: 1, result: 1 }], {
-      messagesBetweenNodes: 4,
-      idleTraffic,
-    })[0]!;
-  assertStringIncludes(headline(2), " 4.0 messages each (about 24.0 in Mael");
-  assertStringIncludes(headline(0), " 4.0 messages each, 1.0 s.");
 });
 
 Deno.test("the verdict counts only nodes that answered their last read", () => {
@@ -230,7 +214,7 @@ Deno.test("a missing value has its cause, a timeline, a fix and the number of me
     `   1.00 s  operation 0: c1 sent broadcast {"message":8} to n0, result at 1.00 s: ok`,
     "   1.00 s  n0 and n2 sent it to n1; both were lost (partition from 0.50 s to 3.00 s)",
     "  Fix: repeat a message until its receiver acknowledges it.",
-    "1 request, 5.0 messages each, 1.0 s.",
+    "2 requests, 2.5 messages each, 1.0 s.",
   ]);
 });
 
@@ -551,19 +535,4 @@ Deno.test("rejected output comes before the missing reply that it causes, and is
     "  hello",
     `  none of 1 "echo" succeeded: no reply`,
   ]);
-});
-
-Deno.test("a line that is not JSON is told from an indented message", () => {
-  const said = (line: string) => {
-    let text = "";
-    const options = { onFault: (fault: Fault) => text = fault.text };
-    new TestNetwork(["n0"], options as unknown as TestNetworkOptions).fromNode(
-      "n0",
-      line,
-    );
-    return text;
-  };
-  assertStringIncludes(said("got an echo"), "print logs to stderr");
-  assertStringIncludes(said("{"), "on one line");
-  assertStringIncludes(said('{"src":"n0"} ok'), "exactly one message");
 });

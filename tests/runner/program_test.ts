@@ -9,7 +9,7 @@ import {
 } from "./program.ts";
 
 const posix = Deno.build.os !== "windows";
-const BRIEFLY = "--node-count 2 --rate 20 --time-limit 1";
+const BRIEFLY = "--node-count 2 --rate 20 --time-limit 1 --recovery-time 1";
 
 Deno.test("the verdicts on correct and incorrect nodes match Maelstrom's", async () => {
   const expected = {

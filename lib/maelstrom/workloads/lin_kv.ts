@@ -73,7 +73,7 @@ const MAX_REGISTERS = 1_000_000;
 function registerOperations(): Workload["generate"] {
   const counts: number[] = [];
   return (random, _, nodes, client) => {
-    const number = Number(client?.id.slice(1) ?? 1) - 1;
+    const number = Number(client!.id.slice(1)) - 2 * nodes.length; // the first clients set the nodes up
     const group = Math.floor(number / (2 * nodes.length));
     const count = counts[group] = (counts[group] ?? 0) + 1;
     const key = group * MAX_REGISTERS + Math.floor(count / REGISTER_OPERATIONS);

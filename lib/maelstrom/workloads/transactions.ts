@@ -79,8 +79,9 @@ export function transactionsTest(
 ): TestWorkload {
   const { consistencyModels, maxTxnLength } = options;
   const keys = new Keys(options);
+  const { final: _, ...withoutFinal } = workload;
   return {
-    ...workload,
+    ...withoutFinal,
     generate: (random) => ({
       f: "txn",
       value: Array.from({ length: 1 + random.int(maxTxnLength) }, () => {
@@ -89,7 +90,6 @@ export function transactionsTest(
         return [write, key, value];
       }),
     }),
-    final: () => [],
     check: (history) => check(history, { consistencyModels }),
     keepsClient: () => true,
     summary: (history) =>

@@ -22,6 +22,8 @@ export interface ClientWorld extends Timeline {
   violated(check: string, text: string, node: string, facts: Facts): void;
   /** Whether the network may deliver a reply twice. */
   readonly mayRepeat: boolean;
+  /** Whether a reply may come from another node than the one that was asked, as in Maelstrom. */
+  readonly acceptsAnySender?: boolean;
 }
 
 /** An operation that a client will send. */
@@ -225,7 +227,7 @@ export class Client {
     this.#checkOnce(message);
     if (
       entry === undefined || body.in_reply_to !== this.#msgId ||
-      message.src !== entry.node
+      (message.src !== entry.node && !this.#world.acceptsAnySender)
     ) return;
     if (body.type === "error") return this.#failed(entry, body);
     const problem = this.#problemWith(entry, body);

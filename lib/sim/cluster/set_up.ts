@@ -69,19 +69,17 @@ export class SetUp {
    * @param world Its environment.
    * @param nodeIds The nodes' ids.
    * @param prepare The workload's request to each node, if there is one.
-   * @param clusterIds The ids that `init` lists, if there are nodes that need no set-up.
    * @param launch Further fields of `init`.
    */
   constructor(
     world: SetUpWorld,
     nodeIds: readonly string[],
     prepare: SendBody | undefined,
-    clusterIds: readonly string[] = nodeIds,
     launch: LaunchInfo = {},
   ) {
     this.#world = world;
     this.#requests = [
-      (node_id) => ({ type: "init", node_id, node_ids: clusterIds, ...launch }),
+      (node_id) => ({ type: "init", node_id, node_ids: nodeIds, ...launch }),
       ...prepare === undefined ? [] : [() => prepare],
     ];
     this.#progress = new Map(

@@ -167,7 +167,6 @@ export class Engine {
       },
       this.#nodeIds,
       workload?.prepare?.(topology(this.#options.topology, this.#nodeIds)),
-      this.#nodeIds,
       hasWipes(options.faults) ? { restarted: false } : {},
     );
     const recoveryMs = this.#recoveryMs;

@@ -1,5 +1,5 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { parseExact, stringifyExact } from "../../lib/runner/exact_json.ts";
+import { parseExact, stringifyExact } from "../../lib/util/exact_json.ts";
 
 Deno.test("parseExact and stringifyExact keep all digits of large integers", () => {
   const text =

@@ -1,0 +1,72 @@
+/** The standard streams of a child process, as real pipes. */
+import { type ChildProcess, execFileSync } from "node:child_process";
+import { closeSync, constants, mkdtempSync, openSync, rmSync } from "node:fs";
+import { Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import type { Readable, Writable } from "node:stream";
+import { isPosix } from "./guard.ts";
+
+/** This process's ends of a child's standard streams. */
+export interface Streams {
+  stdin: Writable;
+  stdout: Readable;
+  stderr: Readable;
+}
+
+/**
+ * Starts a child with pipes. Node.js would give it sockets, on which a program
+ * can't open `/dev/stderr`, so there the pipes are named ones.
+ */
+export function withPipes(
+  spawn: (stdio: "pipe" | number[]) => ChildProcess,
+): { child: ChildProcess; streams: Streams } {
+  const hasSockets = isPosix &&
+    !("deno" in process.versions || "bun" in process.versions);
+  const pipes = hasSockets ? namedPipes() : undefined;
+  if (pipes === undefined) {
+    const child = spawn("pipe");
+    return { child, streams: child as Streams };
+  }
+  const [stdin, stdout, stderr] = pipes as [Pipe, Pipe, Pipe];
+  const theirs = [stdin.read, stdout.write, stderr.write];
+  const streams = {
+    stdin: new Socket({ fd: stdin.write, readable: false }),
+    stdout: new Socket({ fd: stdout.read, writable: false }),
+    stderr: new Socket({ fd: stderr.read, writable: false }),
+  };
+  try {
+    const child = spawn(theirs);
+    for (const event of ["exit", "error"]) {
+      child.once(event, () => streams.stdin.destroy());
+    }
+    return { child, streams };
+  } finally {
+    for (const fd of theirs) closeSync(fd);
+  }
+}
+
+/** The descriptors of a pipe's ends. */
+interface Pipe {
+  read: number;
+  write: number;
+}
+
+/** Opens three pipes; `undefined` if the system has no `mkfifo`. */
+function namedPipes(): Pipe[] | undefined {
+  const dir = mkdtempSync(join(tmpdir(), "gyre-pipes-"));
+  try {
+    const paths = ["0", "1", "2"].map((name) => join(dir, name));
+    execFileSync("mkfifo", paths, { stdio: "ignore" });
+    return paths.map((path) => ({
+      // Opening doesn't wait for a writer. The child's end blocks again once it has started.
+      read: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK),
+      write: openSync(path, constants.O_WRONLY),
+    }));
+  } catch {
+    return undefined;
+  } finally {
+    rmSync(dir, { recursive: true });
+  }
+}

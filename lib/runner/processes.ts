@@ -1,0 +1,142 @@
+/** The nodes of a test as real processes: their starts, signals, crashes and logs. */
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { LineProcess, type ProcessExit } from "../process/line_process.ts";
+import type { RealTime } from "../process/real_time.ts";
+import type { TraceEvent } from "../sim/trace/event.ts";
+import { findError, firstError } from "./first_error.ts";
+import type { TestNetwork } from "./network.ts";
+import type { TestOptions } from "./options.ts";
+
+/** A silent node gets this long before its input is closed, and as long again afterwards, in ms. */
+const OVERTIME_MS = 3500;
+/** The interval of checks for its output, in ms. */
+const POLL_MS = 5;
+/** A line of a log that may explain a missing reply. */
+const WARNING = /\b(warn|warning|error|no reply)\b/i;
+
+/** The environment of {@linkcode Processes}. */
+export interface ProcessesContext {
+  time: RealTime;
+  network: TestNetwork;
+  /** The directory of the nodes' logs. */
+  logDirectory: string;
+  /** Prints a line while the test runs. */
+  print(line: string): void;
+  /** Called when a process has crashed, or can't be started. */
+  failed(text: string): void;
+}
+
+/** Runs a program once for each node, and connects it to the network. */
+export class Processes {
+  readonly #options: TestOptions;
+  readonly #context: ProcessesContext;
+  readonly #processes = new Map<string, LineProcess>();
+  readonly #starts = new Map<string, number>();
+  /** The nodes whose end is no crash. */
+  readonly #ended = new Set<string>();
+  readonly #closedInputs: TraceEvent[] = [];
+  #isOver = false;
+
+  constructor(options: TestOptions, context: ProcessesContext) {
+    this.#options = options;
+    this.#context = context;
+  }
+
+  /** Returns how often a node has been started. */
+  starts(node: string): number {
+    return this.#starts.get(node) ?? 0;
+  }
+
+  /** Starts a node, once its previous process has ended. */
+  async start(node: string): Promise<void> {
+    const { bin, args, logStderr } = this.#options;
+    const { network, logDirectory, print, failed } = this.#context;
+    await this.#processes.get(node)?.exited;
+    if (this.#isOver) return;
+    this.#ended.delete(node);
+    const process = await LineProcess.start({
+      file: bin,
+      args,
+      cwd: tmpdir(), // as in Maelstrom
+      logFile: join(logDirectory, `${node}.log`),
+      onLine: (line) => this.#isOver || network.fromNode(node, line),
+      onLongLine: (start) => network.lineTooLong(node, start),
+      onExit: (exit) => this.#exited(node, exit),
+      ...logStderr ? { onLog: (line) => print(`${node}: ${line}`) } : {},
+    }).catch((error) => failed(`${bin} can't be started: ${error.message}`));
+    if (!process) return;
+    this.#processes.set(node, process);
+    if (this.#isOver) return void process.stop();
+    this.#starts.set(node, this.starts(node) + 1);
+    network.started(node, (line) => process.send(line));
+  }
+
+  kill(node: string): void {
+    this.#ended.add(node);
+    this.#context.network.nodes.delete(node);
+    this.signal(node, "SIGKILL");
+  }
+
+  signal(node: string, name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
+    this.#processes.get(node)!.signal(name);
+  }
+
+  /** Ends all processes. */
+  async stop(): Promise<void> {
+    this.#isOver = true;
+    await Promise.all([...this.#processes.values()].map((one) => one.stop()));
+  }
+
+  /**
+   * Gathers evidence on a node that has not replied: a slow program replies later,
+   * and one that doesn't flush replies when its input ends.
+   *
+   * @param hasSent Whether the node has sent a message since it was asked.
+   */
+  async watchSilence(node: string, hasSent: () => boolean): Promise<void> {
+    const { time, network } = this.#context;
+    const process = this.#processes.get(node)!;
+    const isSilent = () =>
+      process.unfinished === "" && !network.isIgnored(node) && !hasSent();
+    const wait = async () => {
+      const untilUs = time.nowUs() + OVERTIME_MS * 1000;
+      while (isSilent() && time.nowUs() < untilUs) await time.sleep(POLL_MS);
+    };
+    await wait();
+    if (!isSilent()) return;
+    this.#ended.add(node);
+    this.#closedInputs.push({ t: time.nowUs() / 1000, e: "eof", node });
+    process.endInput();
+    await wait();
+  }
+
+  /** Returns an error in each node's log, or else its last warning. */
+  warnings(): Record<string, string> {
+    const warnings: Record<string, string> = {};
+    for (const [node, { log }] of this.#processes) {
+      const line = findError(log) ??
+        log.findLast((line) => WARNING.test(line))?.trim();
+      if (line !== undefined) warnings[node] = line;
+    }
+    return warnings;
+  }
+
+  /** Returns events for the inputs that were closed, and for output without a line break at the time `t`. */
+  pipeEvents(t: number): TraceEvent[] {
+    return this.#closedInputs.concat(
+      [...this.#processes].flatMap(([node, { unfinished: text }]) =>
+        text === "" ? [] : { t, e: "unfinished", node, text }
+      ),
+    );
+  }
+
+  #exited(node: string, { code, signal }: ProcessExit): void {
+    if (this.#isOver || this.#ended.has(node)) return;
+    const how = signal === null ? `exited with code ${code}` : `got ${signal}`;
+    const error = firstError(this.#processes.get(node)!.log);
+    this.#context.failed(
+      `${node} crashed: it ${how}: ${error ?? "it wrote nothing to stderr"}`,
+    );
+  }
+}

@@ -1,0 +1,82 @@
+/** The requests before a test's first operation: `init`, and the workload's own, such as `topology`. */
+import { malformed, type ReplySchema } from "../maelstrom/reply_schema.ts";
+import type { SendBody } from "../node/node.ts";
+import type { Body } from "../rpc/message.ts";
+import { ErrorCode } from "../util/errors.ts";
+import type { Timeline } from "../util/timeline.ts";
+import type { TestNetwork } from "./network.ts";
+
+/** Maelstrom's time limits, in ms. */
+const INIT_MS = 10_000;
+const REQUEST_MS = 5000;
+/** The `msg_id` of a client's first request. */
+const MSG_ID = 1;
+
+/** A node has failed a request of the set-up. */
+export class SetUpFailure extends Error {
+  /** The node, if it has not replied. */
+  readonly silent: string | undefined;
+
+  constructor(message: string, silent?: string) {
+    super(message);
+    this.silent = silent;
+  }
+}
+
+/**
+ * Sends a request from a new client, and checks the reply.
+ *
+ * @param schema The reply's fields. Without it, the reply may have any.
+ * @returns The client's id.
+ * @throws {SetUpFailure} There is no correct reply in time.
+ */
+export async function askOnce(
+  network: TestNetwork,
+  time: Timeline,
+  node: string,
+  request: SendBody,
+  schema?: ReplySchema,
+): Promise<string> {
+  const { type } = request;
+  const timeoutMs = type === "init" ? INIT_MS : REQUEST_MS;
+  let client = "";
+  const reply = await new Promise<Body | undefined>((resolve) => {
+    time.schedule(time.nowUs() + timeoutMs * 1000, () => resolve(undefined));
+    network.whenIgnored(node).then(() => resolve(undefined));
+    client = network.connect(({ body }) => {
+      if (body.in_reply_to === MSG_ID) resolve(body);
+    });
+    const body = { ...request, msg_id: MSG_ID };
+    network.send({ src: client, dest: node, body });
+  });
+  if (reply === undefined) {
+    const limit = network.isIgnored(node)
+      ? ""
+      : ` within ${timeoutMs / 1000} s`;
+    throw new SetUpFailure(
+      `${node} has not replied to "${type}"${limit}`,
+      node,
+    );
+  }
+  const problem = problemWith(reply, type, schema);
+  if (problem === undefined) return client;
+  throw new SetUpFailure(`${node} replied to "${type}" with ${problem}`);
+}
+
+function problemWith(
+  reply: Body,
+  type: string,
+  schema: ReplySchema | undefined,
+): string | undefined {
+  if (reply.type === "error") {
+    const advice = reply["code"] === ErrorCode.notSupported
+      ? ". This workload's nodes must reply to it, even if they don't need it"
+      : "";
+    return `error ${reply["code"]}: ${reply["text"]}${advice}`;
+  }
+  if (reply.type !== `${type}_ok`) {
+    return `"${reply.type}" instead of "${type}_ok"`;
+  }
+  const detail = schema && malformed(reply, schema);
+  return detail && `a malformed "${type}_ok": ${detail}`;
+}

@@ -1,0 +1,63 @@
+/** JSON with numbers as Maelstrom reads them: integers keep all digits, and `1.0` is not `1`. */
+import { NUMBER_MARK, unmark, WholeFloat } from "./whole_float.ts";
+
+/** Matches text that may have a number which `JSON.parse` would change. */
+const INEXACT = /\d(?:\d{15}|\.0|[eE][-+\d])/;
+/** A string, a number, or a brace of JSON. */
+const TOKEN =
+  /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|[{}]/g;
+
+/** Returns a number as a bigint or a {@linkcode WholeFloat}; `undefined` if a plain number is exact. */
+function exactOf(token: string): bigint | WholeFloat | undefined {
+  const value = Number(token);
+  if (/^-?\d+$/.test(token)) {
+    return Number.isSafeInteger(value) ? undefined : BigInt(token);
+  }
+  return Number.isInteger(value) ? new WholeFloat(value) : undefined;
+}
+
+/**
+ * Parses JSON.
+ *
+ * @throws {SyntaxError} The text is not JSON.
+ */
+export function parseExact(text: string): unknown {
+  if (!INEXACT.test(text)) return JSON.parse(text); // nearly always
+  const marked = text.replace(
+    TOKEN,
+    (token) =>
+      exactOf(token) === undefined
+        ? token
+        : JSON.stringify(NUMBER_MARK + token),
+  );
+  if (marked === text) return JSON.parse(text);
+  return JSON.parse(
+    marked,
+    (_, value) =>
+      typeof value === "string" && value.startsWith(NUMBER_MARK)
+        ? exactOf(value.slice(NUMBER_MARK.length)) ?? value
+        : value,
+  );
+}
+
+/** Formats a value that {@linkcode parseExact} may have returned. */
+export function stringifyExact(value: unknown): string {
+  try {
+    return unmark(JSON.stringify(value)); // several times as fast as with a replacer
+  } catch {
+    return unmark(JSON.stringify(
+      value,
+      (_, part) => typeof part === "bigint" ? NUMBER_MARK + part : part,
+    ));
+  }
+}
+
+/** Returns the start of a text, up to the brace that closes its first one; `undefined` if there is none. */
+export function firstObject(text: string): string | undefined {
+  let depth = 0;
+  for (const { 0: token, index } of text.matchAll(TOKEN)) {
+    if (token === "{") depth++;
+    if (token === "}" && --depth === 0) return text.slice(0, index + 1);
+  }
+  return undefined;
+}
