@@ -171,7 +171,7 @@ Deno.test({
 
 Deno.test({
   name:
-    "an RPC doesn't expire if its reply is readable behind 100,000 requests",
+    "an RPC doesn't expire if its reply is readable behind 20,000 requests",
   ignore: !posix,
   fn: async () => {
     const message = (body: Json, src = "c1") =>
@@ -187,7 +187,7 @@ Deno.test({
           target: "n2",
           payload: { type: "x" },
         }),
-        message({ type: "echo", msg_id: 3 }).repeat(100_000),
+        message({ type: "echo", msg_id: 3 }).repeat(20_000),
         message({ type: "x_ok", in_reply_to: 1 }, "n2"),
       ].join(""),
     );
@@ -201,7 +201,7 @@ Deno.test({
             'input=$1; shift; exec "$@" <"$input"',
             "sh",
             file,
-            ...command("--rpc-timeout", "20"),
+            ...command("--rpc-timeout", "1"),
           ],
           cwd: root,
         }).output();
