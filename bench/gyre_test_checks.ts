@@ -24,6 +24,7 @@ import { MessageLog } from "../lib/runner/message_log.ts";
 import { TestNetwork } from "../lib/runner/network.ts";
 import { reportPage } from "../lib/report/report.ts";
 import type { TestResult } from "../lib/runner/result.ts";
+import { type Summary, summaryOf } from "../lib/report/summary.ts";
 import { verdictLines } from "../lib/report/verdict.ts";
 import { createWorkload, WORKLOAD_NAMES } from "../lib/maelstrom/workloads.ts";
 
@@ -228,10 +229,15 @@ async function run(
   });
   steps["checks"] = () => findings = checkHistory(workload, history);
   steps["hints"] = () => hints = findHints(workload, history);
-  steps["verdict"] = () => verdict = verdictLines(result(), options, loadMs);
+  const grading = { args: [], challenge: undefined, strict: false };
+  let summary: Summary;
+  steps["verdict"] = () => {
+    summary = summaryOf(result(), options, grading, loadMs);
+    verdict = verdictLines(result(), options, summary);
+  };
   steps["report"] = () =>
     reportPage(result(), {
-      args: [],
+      summary,
       nodeIds: options.nodeIds,
       verdict,
       logs: {},

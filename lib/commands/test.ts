@@ -1,22 +1,25 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
-import {
-  closeSync,
-  fstatSync,
-  openSync,
-  readdirSync,
-  readSync,
-  writeFileSync,
-} from "node:fs";
-import { basename, join } from "node:path";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import process from "node:process";
-import { runCommand } from "../util/command_line.ts";
-import { TEST, type TestCommand, testCommandOf } from "./test_options.ts";
-import { reportPage } from "../report/report.ts";
 import { showProgress } from "../report/progress.ts";
+import { reportPage } from "../report/report.ts";
+import {
+  createStore,
+  lastLimits,
+  logsOf,
+  StoreError,
+  writeResults,
+} from "../report/store.ts";
+import { gradeOf, type Summary, summaryOf } from "../report/summary.ts";
+import { coloured } from "../report/terminal.ts";
+import { verdictLines } from "../report/verdict.ts";
+import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
-import { createStore, StoreError } from "../report/store.ts";
-import { verdictLines } from "../report/verdict.ts";
+import { runCommand } from "../util/command_line.ts";
+import { stringifyExact } from "../util/exact_json.ts";
+import { TEST, type TestCommand, testCommandOf } from "./test_options.ts";
 
 /** Exit codes, as in Maelstrom. */
 const EXIT_CODES: Readonly<Record<TestResult["outcome"], number>> = {
@@ -28,12 +31,14 @@ const EXIT_CODES: Readonly<Record<TestResult["outcome"], number>> = {
 /** Signals that end a test, and its nodes. */
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const MAX_SEED = 1e6;
-/** Maximum length of a node's log in the report, in bytes. */
-const MAX_LOG = 100_000;
 
 /** Runs `gyre test`, and returns its exit code. */
 export function main(args: readonly string[]): Promise<number> {
-  return runCommand(TEST, args, (parsed) => test(testCommandOf(parsed), args));
+  return runCommand(
+    TEST,
+    args,
+    (parsed) => test(testCommandOf(parsed, args), args),
+  );
 }
 
 async function test(
@@ -43,9 +48,14 @@ async function test(
   for (const name of command.ignored) {
     console.error(`gyre test: --${name} has no effect`);
   }
+  if (command.hasDefaultWorkload) {
+    console.error(
+      `gyre test: the workload is ${command.options.workload}. For another, use -w, or start with a challenge: gyre test 3b --bin …`,
+    );
+  }
   try {
     for (let i = 0; i < command.testCount; i++) {
-      const outcome = await testOnce(command, args);
+      const outcome = gradeOf(await testOnce(command, args));
       if (outcome !== "valid") return EXIT_CODES[outcome];
     }
     return EXIT_CODES.valid;
@@ -57,63 +67,65 @@ async function test(
 }
 
 async function testOnce(
-  { options }: TestCommand,
+  { options: { seed, ...chosen }, challenge, strict, json }: TestCommand,
   args: readonly string[],
-): Promise<TestResult["outcome"]> {
+): Promise<Summary> {
   const start = performance.now();
-  const all = {
-    ...options,
-    seed: options.seed ?? Math.floor(Math.random() * MAX_SEED),
+  const options = {
+    ...chosen,
+    seed: seed ?? Math.floor(Math.random() * MAX_SEED),
   };
   const { directory, shown } = createStore(options.workload);
-  const run = new TestRun(all, {
+  const result = await runTest(options, directory);
+  const grading = { args, challenge, strict };
+  const summary = summaryOf(
+    result,
+    options,
+    grading,
+    performance.now() - start,
+  );
+  const verdict = verdictLines(result, options, summary, lastLimits(summary));
+  const stored = { ...summary, text: verdict };
+  const [headline, ...details] = verdict;
+  console.log(
+    json
+      ? stringifyExact(stored)
+      : [coloured(headline!, gradeOf(summary)), ...details].join("\n"),
+  );
+  writeResults(directory, stored, result.history);
+  writeFileSync(
+    join(directory, "index.html"),
+    reportPage(result, {
+      summary,
+      nodeIds: options.nodeIds,
+      verdict,
+      logs: logsOf(directory),
+    }),
+  );
+  (json ? console.error : console.log)(
+    `Details: ${
+      join(shown, "index.html")
+    }    Repeat: add --seed ${options.seed}`,
+  );
+  return summary;
+}
+
+/** Runs a test and shows its progress. A signal ends it. */
+async function runTest(
+  options: TestOptions,
+  directory: string,
+): Promise<TestResult> {
+  const run = new TestRun(options, {
     logDirectory: join(process.cwd(), directory, "node-logs"),
     print: (line) => console.error(line),
   });
-  const removeProgress = showProgress(all.timeLimitMs, () => run.progress);
+  const removeProgress = showProgress(options.timeLimitMs, () => run.progress);
   const interrupt = () => run.cancel("interrupted");
   for (const signal of SIGNALS) process.once(signal, interrupt);
   try {
-    const result = await run.run();
-    removeProgress();
-    const totalMs = performance.now() - start;
-    const verdict = verdictLines(result, all, totalMs);
-    for (const line of verdict) console.log(line);
-    const report = join(directory, "index.html");
-    writeFileSync(
-      report,
-      reportPage(result, {
-        args,
-        nodeIds: options.nodeIds,
-        verdict,
-        logs: logsOf(directory),
-      }),
-    );
-    console.log(
-      `Details: ${join(shown, "index.html")}    Repeat: add --seed ${all.seed}`,
-    );
-    return result.outcome;
+    return await run.run();
   } finally {
     removeProgress();
     for (const signal of SIGNALS) process.off(signal, interrupt);
   }
-}
-
-/** The end of each node's log. */
-function logsOf(directory: string): Record<string, string> {
-  const logs = join(directory, "node-logs");
-  return Object.fromEntries(
-    readdirSync(logs).map((
-      file,
-    ) => [basename(file, ".log"), endOf(join(logs, file))]),
-  );
-}
-
-function endOf(path: string): string {
-  const file = openSync(path, "r");
-  const bytes = new Uint8Array(MAX_LOG);
-  const position = Math.max(0, fstatSync(file).size - MAX_LOG);
-  const length = readSync(file, bytes, 0, MAX_LOG, position);
-  closeSync(file);
-  return new TextDecoder().decode(bytes.subarray(0, length));
 }

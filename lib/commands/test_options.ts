@@ -7,6 +7,7 @@ import {
   problemWithProgram,
 } from "../process/program_file.ts";
 import { CONSISTENCY_MODELS } from "../checkers/consistency.ts";
+import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { DISTRIBUTIONS } from "../maelstrom/latency.ts";
 import { TOPOLOGY_SHAPES } from "../maelstrom/topology.ts";
 import {
@@ -14,13 +15,16 @@ import {
   type CommandLine,
   type Flags,
   type FlagValues,
+  helpEntry,
   listOf,
   numberIn,
   oneOf,
   parseFlags,
   UsageError,
 } from "../util/command_line.ts";
+import type { ChosenChallenge } from "../report/summary.ts";
 import { isClient } from "../explain/traffic.ts";
+import { buildAdvice } from "./build_advice.ts";
 import { COMMANDS } from "./commands.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
 import { WORKLOAD_NAMES, WORKLOADS } from "../maelstrom/workloads.ts";
@@ -161,10 +165,31 @@ const FLAGS = {
     help: "repeat the requests and faults of an earlier test",
     parse: numberIn({ min: 0 }),
   },
+  strict: { help: "let hints fail the test, although Maelstrom accepts them" },
+  json: { help: "print results.json in one line, instead of the verdict" },
   ...IGNORED,
 } as const satisfies Flags;
 
 type Values = FlagValues<typeof FLAGS>;
+type Parsed = Arguments<typeof FLAGS>;
+
+/** The flags that name the nodes. Each replaces a default number of nodes. */
+const NODE_FLAGS = ["node-count", "nodes", "node", "nodes-file"];
+/** The flags that leave a challenge as it is. */
+const NEUTRAL = /^(bin|log-.*|test-count|seed|strict|json)$/;
+
+/** Lists the challenges for the help. */
+function challengesHelp(): string {
+  const entries = [...CHALLENGES].map(([id, { title, options, limits }]) => {
+    const below = limits === undefined
+      ? ""
+      : `\nlimits: ${limits.messagesPerOperation} messages per operation, median latency ${limits.medianLatencyMs} ms, maximum ${limits.maximumLatencyMs} ms`;
+    return helpEntry(id, `${title}\n${options}${below}`);
+  });
+  return `Challenges of Gossip Glomers; further options override theirs:\n${
+    entries.join("\n")
+  }`;
+}
 
 /** The syntax and help of `gyre test`. */
 export const TEST: CommandLine<typeof FLAGS> = {
@@ -172,10 +197,14 @@ export const TEST: CommandLine<typeof FLAGS> = {
   does: COMMANDS.test,
   about:
     "Starts several processes of a program, sends them requests, and checks their replies. The options and exit codes are those of maelstrom test.",
-  usage: ["-w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS]"],
+  usage: [
+    "CHALLENGE --bin PROGRAM [options] [-- ARGUMENTS]",
+    "-w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS]",
+  ],
   flags: FLAGS,
   notes: [
-    "Exit code: 0 valid, 1 invalid, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
+    challengesHelp(),
+    "Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
   ],
   positionals: true,
   repeats: true,
@@ -187,6 +216,11 @@ export interface TestCommand {
   /** The test; its seed is missing if none was given. */
   options: Omit<TestOptions, "seed"> & { seed: number | undefined };
   testCount: number;
+  challenge: ChosenChallenge | undefined;
+  /** Whether the command names neither a challenge nor a workload. */
+  hasDefaultWorkload: boolean;
+  strict: boolean;
+  json: boolean;
   /** Flags that were given and have no effect. */
   ignored: readonly string[];
 }
@@ -198,7 +232,7 @@ export interface TestCommand {
  */
 export function readArguments(args: readonly string[]): TestCommand | "help" {
   const parsed = parseFlags(TEST, args);
-  return parsed === "help" ? parsed : testCommandOf(parsed);
+  return parsed === "help" ? parsed : testCommandOf(parsed, args);
 }
 
 /**
@@ -206,13 +240,26 @@ export function readArguments(args: readonly string[]): TestCommand | "help" {
  *
  * @throws {UsageError} An argument is wrong.
  */
-export function testCommandOf(parsed: Arguments<typeof FLAGS>): TestCommand {
-  const { given, positionals, rest } = parsed;
-  checkProgramArguments(parsed);
-  const values = forWorkload(parsed);
+export function testCommandOf(
+  parsed: Parsed,
+  args: readonly string[],
+): TestCommand {
+  const { given, rest } = parsed;
+  const id = challengeOf(parsed, args);
+  const positionals = parsed.positionals.slice(id === undefined ? 0 : 1);
+  if (id === undefined) checkProgramArguments(parsed);
+  checkFaultArguments(parsed.values, [...positionals, ...rest]);
+  const defaults = defaultsOf(parsed, id);
+  const values = withDefaults(parsed, defaults);
   const nodeIds = nodeIdsOf(values);
   return {
     testCount: values["test-count"],
+    challenge: id === undefined
+      ? undefined
+      : { id, changed: changedFlags(parsed, defaults) },
+    hasDefaultWorkload: id === undefined && !given.includes("workload"),
+    strict: values.strict,
+    json: values.json,
     ignored: given.filter((name) => name in IGNORED),
     options: {
       workload: values.workload,
@@ -239,25 +286,69 @@ export function testCommandOf(parsed: Arguments<typeof FLAGS>): TestCommand {
   };
 }
 
-/** Applies the workload's own defaults, and refuses flags that it can't be checked with. */
-function forWorkload({ values, given }: Arguments<typeof FLAGS>): Values {
-  const { defaults = [], refused = [] } = WORKLOADS[values.workload]!;
-  const wrong = given.find((name) => refused.includes(name));
-  if (wrong !== undefined) {
+/**
+ * Returns the number of the challenge that a command names. Other arguments go to
+ * the program, so a bare number counts only at the start.
+ */
+function challengeOf(
+  { values, given, positionals: [word] }: Parsed,
+  args: readonly string[],
+): string | undefined {
+  if (word === undefined || !/^\d[a-z]?$/i.test(word)) return undefined;
+  const id = word.toLowerCase();
+  const hasWorkload = given.includes("workload");
+  const isBare = id.length === 1;
+  if (args[0] !== word && (isBare || hasWorkload)) return undefined;
+  const [, workload] = CHALLENGES.get(id)?.options.split(" ") ?? [];
+  if (hasWorkload && workload !== values.workload) {
+    if (isBare || workload === undefined) return undefined;
     throw new UsageError(
-      `-w ${values.workload} can't be checked with --${wrong}: leave it out`,
+      `challenge ${id} has the workload ${workload}: leave out -w ${values.workload}`,
     );
   }
-  const own = parseFlags(TEST, defaults) as Arguments<typeof FLAGS>;
-  const chosen = given.map((name) => [name, values[name]]);
-  return { ...own.values, ...Object.fromEntries(chosen) };
+  if (workload !== undefined) return id;
+  throw new UsageError(
+    `there is no challenge '${word}': choose one of ${
+      [...CHALLENGES.keys()].join(", ")
+    }`,
+  );
 }
 
-/** Refuses arguments that look like the value of an option, and would go to the program. */
+/** Returns the values of the challenge, or else the workload's own defaults. */
+function defaultsOf({ values }: Parsed, id: string | undefined): Values {
+  const args = id === undefined
+    ? WORKLOADS[values.workload]!.defaults ?? []
+    : CHALLENGES.get(id)!.options.split(" ");
+  return (parseFlags(TEST, args) as Parsed).values;
+}
+
+/** Fills in the defaults, and refuses flags that the workload can't be checked with. */
+function withDefaults({ values, given }: Parsed, defaults: Values): Values {
+  const namesNodes = given.some((name) => NODE_FLAGS.includes(name));
+  const all: Values = {
+    ...defaults,
+    ...namesNodes && { "node-count": undefined },
+    ...Object.fromEntries(given.map((name) => [name, values[name]])),
+  };
+  const { refused = [] } = WORKLOADS[all.workload]!;
+  const wrong = given.find((name) => refused.includes(name));
+  if (wrong === undefined) return all;
+  throw new UsageError(
+    `-w ${all.workload} can't be checked with --${wrong}: leave it out`,
+  );
+}
+
+/** Returns the flags whose values differ from those of a challenge. */
+function changedFlags({ values, given }: Parsed, official: Values): string[] {
+  return given.filter((name) =>
+    !NEUTRAL.test(name) && !(name in IGNORED) &&
+    String(values[name]) !== String(official[name])
+  );
+}
+
+/** Refuses the name of a workload that would go to the program. */
 function checkProgramArguments(
-  { values: { workload, nemesis }, given, positionals, rest }: Arguments<
-    typeof FLAGS
-  >,
+  { values: { workload }, given, positionals, rest }: Parsed,
 ): void {
   const [first] = [...positionals, ...rest];
   if (
@@ -266,6 +357,10 @@ function checkProgramArguments(
   ) {
     throw new UsageError(`-w is missing: did you mean -w ${first}?`);
   }
+}
+
+/** Refuses the name of a fault that would go to the program. */
+function checkFaultArguments({ nemesis }: Values, [first]: string[]): void {
   if (nemesis.length > 0 && isOneOf(first, NEMESIS_FAULTS)) {
     throw new UsageError(
       `separate faults by commas, without spaces: --nemesis ${nemesis},${first}`,
@@ -282,6 +377,10 @@ function programOf(bin: string | undefined): string {
     throw new UsageError(
       "--bin is missing: name the program that runs a node, such as --bin ./node",
     );
+  }
+  const advice = buildAdvice(bin);
+  if (advice !== undefined) {
+    throw new UsageError(`--bin: ${bin} is source code. ${advice}`);
   }
   const problem = problemWithProgram(resolve(bin));
   // Maelstrom resolves links, so a wrapper finds the files beside it.

@@ -72,26 +72,18 @@ export function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }
 
-/**
- * Returns the lines for the causes of a run.
- *
- * @param isValid Whether the run passed. Each cause is then a hint of one line.
- */
+/** Returns the lines for the causes of a run that did not pass. */
 export function causeLines(
   causes: readonly AnyCause[],
   timeOf: TimeFormat,
-  isValid = false,
 ): string[] {
   // The bare operations belong to the problem above them.
   const rank = ({ kind }: AnyCause) => kind === "operations" ? 0 : 1;
   return causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) => {
     const { kind } = cause;
-    const sentence = programSentence(cause as ProgramCause, timeOf) ??
-      textOf(phrasesOf(cause as Cause), timeOf);
+    if (RISKS.includes(kind)) return `Hint: ${hintOf(cause, timeOf)}`;
+    const sentence = sentenceOf(cause, timeOf);
     const fix = fixOf(cause);
-    if (isValid || RISKS.includes(kind)) {
-      return `Hint: ${sentence}. Fix: ${fix}.`;
-    }
     return [
       ...kind === "operations"
         ? []
@@ -100,6 +92,16 @@ export function causeLines(
       ...fix === undefined ? [] : [`  Fix: ${fix}.`],
     ];
   });
+}
+
+/** Describes a cause and its fix in one line. */
+export function hintOf(cause: AnyCause, timeOf: TimeFormat): string {
+  return `${sentenceOf(cause, timeOf)}. Fix: ${fixOf(cause)}.`;
+}
+
+function sentenceOf(cause: AnyCause, timeOf: TimeFormat): string {
+  return programSentence(cause as ProgramCause, timeOf) ??
+    textOf(phrasesOf(cause as Cause), timeOf);
 }
 
 function fixOf({ kind, messages: [first] }: AnyCause): string | undefined {

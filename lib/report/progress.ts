@@ -1,7 +1,14 @@
 /** Shows on a terminal how far a test is. */
 import process from "node:process";
+import type { NemesisFault } from "../runner/options.ts";
 import type { TestProgress } from "../runner/run.ts";
+import { plural } from "../util/plural.ts";
 
+const FAULTS: Readonly<Record<NemesisFault, string>> = {
+  partition: "network partitioned",
+  kill: "nodes killed",
+  pause: "nodes paused",
+};
 /** The interval between updates, in ms. */
 const INTERVAL_MS = 200;
 /** Moves to the start of the line, and clears it. */
@@ -20,18 +27,25 @@ export function showProgress(
 ): () => void {
   if (!process.stderr.isTTY) return () => {};
   const timer = setInterval(() => {
-    const { nowMs, requests } = progress();
-    const phase = requests === 0
-      ? "starting the nodes"
-      : nowMs > limitMs
-      ? `${requests} requests, waiting for the nodes to agree`
-      : `${Math.floor(nowMs / 1000)} of ${
-        limitMs / 1000
-      } s, ${requests} requests`;
-    process.stderr.write(CLEAR + phase);
+    process.stderr.write(CLEAR + progressText(progress(), limitMs));
   }, INTERVAL_MS);
   return () => {
     clearInterval(timer);
     process.stderr.write(CLEAR);
   };
+}
+
+/** Describes the phase of a test, and its active faults. */
+export function progressText(
+  { nowMs, requests, faults, recoveryLeftMs }: TestProgress,
+  limitMs: number,
+): string {
+  if (nowMs === 0 && requests === 0) return "starting the nodes";
+  const count = plural(requests, "request");
+  const phase = recoveryLeftMs !== undefined
+    ? `${count}, final reads in ${Math.ceil(recoveryLeftMs / 1000)} s`
+    : nowMs > limitMs
+    ? `${count}, waiting for the last replies`
+    : `${Math.floor(nowMs / 1000)} of ${limitMs / 1000} s, ${count}`;
+  return [phase, ...faults.map((kind) => FAULTS[kind])].join(", ");
 }

@@ -4,13 +4,13 @@ import type { HistoryEntry } from "../checkers/history.ts";
 import type { TestResult } from "../runner/result.ts";
 import { playerPart } from "./player.ts";
 import type { AnyCause } from "./cause_lines.ts";
+import { gradeOf, type Summary } from "./summary.ts";
 import { causesOfTest } from "./test_causes.ts";
 import { traceOf } from "../runner/trace.ts";
 
 /** A report's contents besides the result. */
 export interface ReportContext {
-  /** The command's arguments. */
-  args: readonly string[];
+  summary: Summary;
   /** The nodes' ids. */
   nodeIds: readonly string[];
   /** The verdict's lines. */
@@ -42,7 +42,7 @@ iframe{width:min(1560px,98vw);height:1000px;margin-left:calc(50% - min(780px,49v
 
 /** Returns the report as HTML. */
 export function reportPage(result: TestResult, context: ReportContext): string {
-  const { args, nodeIds, verdict, logs } = context;
+  const { summary, nodeIds, verdict, logs } = context;
   const [cause] = result.outcome === "valid" ? [] : causesOfTest(result);
   const [headline = "", ...details] = verdict;
   const logParts = nodeIds.filter((node) => node in logs).map((node) =>
@@ -53,9 +53,10 @@ export function reportPage(result: TestResult, context: ReportContext): string {
   return `<!DOCTYPE html>
 <html lang="en"><meta charset="utf-8"><title>${escape(headline)}</title>
 <meta name="viewport" content="width=device-width"><style>${STYLE}</style>
-<h1 class="${result.outcome}">${escape(headline)}</h1>
+<h1 class="${gradeOf(summary)}">${escape(headline)}</h1>
 <pre>${escape(details.join("\n"))}</pre>
-<p><code>gyre test ${escape(args.join(" "))}</code></p>
+<p><code>${escape(summary.command)}</code><br>
+Seed ${summary.seed}: add <code>--seed ${summary.seed}</code> to repeat the requests and faults.</p>
 ${cause ? evidencePart(cause, result) : ""}
 <h2>All messages</h2>
 ${

@@ -1,6 +1,40 @@
 /** The directory of a test's files, in the place where Maelstrom has them. */
-import { mkdirSync, symlinkSync, unlinkSync } from "node:fs";
-import { join, resolve } from "node:path";
+import {
+  closeSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, join, resolve } from "node:path";
+import type { HistoryEntry } from "../checkers/history.ts";
+import { isComplete } from "../runner/load.ts";
+import { stringifyExact } from "../util/exact_json.ts";
+import { resultsEdn } from "./edn.ts";
+import type { CheckedLimit, Summary } from "./summary.ts";
+
+/** Maximum length of a node's log in the report, in bytes. */
+const MAX_LOG = 100_000;
+/** The number of operations in one write. The whole history may exceed the longest string. */
+const BATCH = 200;
+
+/** The contents of `results.json`. */
+export interface StoredResults extends Summary {
+  /** The lines of the verdict, for people. */
+  text: readonly string[];
+}
+
+/** The directory `store/WORKLOAD/TIME` of an earlier test. Maelstrom's have the same names. */
+export interface StoredRun {
+  workload: string;
+  /** The start, such as "20261226T043953.123Z". */
+  time: string;
+}
 
 /** The directory can't be created. */
 export class StoreError extends Error {}
@@ -53,4 +87,107 @@ function link(path: string, target: string): boolean {
   } catch {
     return false; // Windows may not allow links
   }
+}
+
+/** Writes `results.json`, `results.edn` and `history.jsonl`. */
+export function writeResults(
+  directory: string,
+  results: StoredResults,
+  history: readonly HistoryEntry[],
+): void {
+  const fields = Object.entries(results)
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => `  "${key}": ${stringifyExact(value)}`);
+  writeFileSync(
+    join(directory, "results.json"),
+    `{\n${fields.join(",\n")}\n}\n`,
+  );
+  writeFileSync(join(directory, "results.edn"), resultsEdn(results));
+  const file = openSync(join(directory, "history.jsonl"), "w");
+  try {
+    for (let i = 0; i < history.length; i += BATCH) {
+      const lines = history.slice(i, i + BATCH).map((entry) =>
+        stringifyExact(
+          isComplete([entry]) ? entry : { ...entry, result: undefined },
+        )
+      );
+      writeFileSync(file, `${lines.join("\n")}\n`);
+    }
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Lists the runs in a store, the latest first. */
+export function storedRuns(store: string): StoredRun[] {
+  return foldersIn(store)
+    .flatMap((workload) =>
+      foldersIn(join(store, workload)).map((time) => ({ workload, time }))
+    )
+    .filter(({ time }) => /^\d{8}T\d{6}/.test(time))
+    .sort((a, b) => a.time < b.time ? 1 : -1);
+}
+
+/** Lists folders, without links such as `latest`. */
+function foldersIn(directory: string): string[] {
+  try {
+    return readdirSync(directory, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  } catch {
+    return []; // it doesn't exist, or can't be read
+  }
+}
+
+/** Reads a run's `results.json`; `undefined` if it is missing or damaged. */
+export function readResults(
+  store: string,
+  { workload, time }: StoredRun,
+): StoredResults | undefined {
+  try {
+    const file = join(store, workload, time, "results.json");
+    const results: StoredResults = JSON.parse(readFileSync(file, "utf8"));
+    const { figures, limits, text } = results;
+    const isWhole = typeof figures.messagesPerOperation === "number" &&
+      Array.isArray(text) &&
+      limits.every(({ value = 0 }) => typeof value === "number");
+    return isWhole ? results : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the limits of the latest stored run of the same challenge that has any. */
+export function lastLimits(
+  { workload, challenge, limits }: Summary,
+  store = "store",
+): readonly CheckedLimit[] {
+  if (limits.length === 0) return [];
+  for (const run of storedRuns(store)) {
+    const last = run.workload === workload && readResults(store, run);
+    if (
+      last && last.challenge?.id === challenge?.id && last.limits.length > 0
+    ) {
+      return last.limits;
+    }
+  }
+  return [];
+}
+
+/** Returns the end of each node's log. */
+export function logsOf(directory: string): Record<string, string> {
+  const logs = join(directory, "node-logs");
+  return Object.fromEntries(
+    readdirSync(logs).map((
+      file,
+    ) => [basename(file, ".log"), endOf(join(logs, file))]),
+  );
+}
+
+function endOf(path: string): string {
+  const file = openSync(path, "r");
+  const bytes = new Uint8Array(MAX_LOG);
+  const position = Math.max(0, fstatSync(file).size - MAX_LOG);
+  const length = readSync(file, bytes, 0, MAX_LOG, position);
+  closeSync(file);
+  return new TextDecoder().decode(bytes.subarray(0, length));
 }

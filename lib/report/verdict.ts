@@ -2,21 +2,17 @@
 import { canonical } from "../util/canonical.ts";
 import { plural } from "../util/plural.ts";
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
-import { summarize } from "../checkers/metrics.ts";
+import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { createWorkload } from "../maelstrom/workloads.ts";
-import { isComplete } from "../runner/load.ts";
-import type { Fault } from "../runner/network.ts";
 import type { TestOptions } from "../runner/options.ts";
-import { stableLatencies } from "../runner/propagation.ts";
 import type { TestResult } from "../runner/result.ts";
 import { listed } from "../util/listed.ts";
 import { causeLines, seconds } from "./cause_lines.ts";
-import {
-  causesOfTest,
-  messagesPerRequest,
-  problemsOf,
-  requestsOf,
-} from "./test_causes.ts";
+import type { Figures } from "./figures.ts";
+import { MAX_LINE, MAX_SHOWN, rejectionsOf } from "./hints.ts";
+import { limitLines } from "./limits.ts";
+import type { CheckedLimit, Summary } from "./summary.ts";
+import { causesOfTest, problemsOf } from "./test_causes.ts";
 
 const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
   valid: "Valid",
@@ -25,41 +21,84 @@ const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
   failed: "Failed",
 };
 
-/** The maximum number of problems, and of hints. */
-const MAX_SHOWN = 5;
-/** The maximum length of a line that a node printed. */
-const MAX_LINE = 300;
-
 /**
  * Returns the verdict as lines of text.
  *
- * @param totalMs The duration of the whole test.
+ * @param last The limits of the previous run of the challenge.
  */
 export function verdictLines(
   result: TestResult,
   options: TestOptions,
-  totalMs: number,
+  summary: Summary,
+  last: readonly CheckedLimit[] = [],
 ): string[] {
-  const { outcome, history, faults } = result;
-  const isValid = outcome === "valid";
-  const cost = costOf(result, totalMs);
-  const causes = causeLines(causesOfTest(result), seconds, isValid);
-  if (isValid) {
-    const workload = createWorkload(options.workload, options);
+  const { outcome, history } = result;
+  const { limits, hints, figures, passed } = summary;
+  const cost = costOf(summary);
+  const headline = (text: string) => headlineOf(summary, text, options.nodeIds);
+  if (outcome !== "valid") {
+    const [first, ...others] = problemLines(result);
     return [
-      `${HEADINGS[outcome]}: ${workload.summary(history)}. ${cost}`,
-      ...workload.hasStableLatencies ? latencyLines(history) : [],
-      ...faultLines(faults, "Hint: ", "  "),
-      ...causes,
-      ...hintsOn(result).map((text) => `Hint: ${text}`),
+      `${headline(first!)}.`,
+      ...others.map((line) => `  ${line}`),
+      ...causeLines(causesOfTest(result), seconds),
+      ...outcome === "failed" ? [] : [cost],
+      ...challengeNotes(summary),
     ];
   }
-  const [headline, ...others] = problemLines(result);
+  const shown = createWorkload(options.workload, options).summary(history);
+  const table = limits.length > 0
+    ? limitLines(limits, last)
+    : latencyLines(figures);
+  const hintLines = hints.flatMap((hint) =>
+    `Hint: ${hint.replaceAll("\n", "\n  ")}`.split("\n")
+  );
+  if (passed) {
+    const first = `${headline(shown)}. ${cost}`;
+    return [first, ...table, ...hintLines, ...challengeNotes(summary)];
+  }
+  const reasons = limits.every(({ met }) => met)
+    ? [
+      `${headline(shown)}, but --strict allows no hints:`,
+      ...hintLines,
+      ...table,
+    ]
+    : [`${headline(shown)}, but:`, ...table, ...hintLines];
+  return [...reasons, cost, ...challengeNotes(summary)];
+}
+
+/** Puts the verdict before a text that starts in lower case. */
+function headlineOf(
+  { challenge, verdict, passed }: Summary,
+  text: string,
+  nodeIds: readonly string[],
+): string {
+  if (challenge === undefined) {
+    const isStrict = verdict === "valid" && !passed;
+    return `${isStrict ? "Invalid" : HEADINGS[verdict]}: ${text}`;
+  }
+  const { title } = CHALLENGES.get(challenge.id)!;
+  const grade = verdict === "unknown"
+    ? "no verdict"
+    : passed
+    ? "passed"
+    : "failed";
+  const sentence = nodeIds.includes(text.split(/[ ':,]/, 1)[0]!)
+    ? text
+    : text.charAt(0).toUpperCase() + text.slice(1);
+  return `Challenge ${challenge.id}, ${title}: ${grade}. ${sentence}`;
+}
+
+/** Says how a run differs from the official challenge. */
+function challengeNotes({ challenge, verdict, limits }: Summary): string[] {
+  if (challenge === undefined || challenge.changed.length === 0) return [];
+  const flags = listed(challenge.changed.map((name) => `--${name}`));
+  const isExempt = verdict === "valid" && limits.length === 0 &&
+    CHALLENGES.get(challenge.id)!.limits !== undefined;
   return [
-    `${HEADINGS[outcome]}: ${headline}.`,
-    ...others.map((line) => `  ${line}`),
-    ...causes,
-    ...outcome === "failed" ? [] : [cost],
+    `This run differs from the official challenge in ${flags}.${
+      isExempt ? " The limits don't apply with faults." : ""
+    }`,
   ];
 }
 
@@ -71,7 +110,7 @@ function problemLines(result: TestResult): string[] {
   const isCrash = failure !== undefined && first === undefined;
   const lines = [
     ...isCrash ? [failure] : [],
-    ...faultLines(faults, "", ""),
+    ...rejectionsOf(faults).flat(),
     ...first?.check === "set" && first.kind === "missing-values"
       ? [describeMissing(first, history)]
       : listOf(problems),
@@ -87,23 +126,6 @@ function problemLines(result: TestResult): string[] {
     lines.push(`The log of ${node}: ${warnings[node]!.slice(0, MAX_LINE)}`);
   }
   return lines;
-}
-
-/** Returns the first fault of each kind, and the line that the node printed. */
-function faultLines(
-  faults: readonly Fault[],
-  prefix: string,
-  indent: string,
-): string[] {
-  return [...new Set(faults.map(({ kind }) => kind))].flatMap((kind) => {
-    const group = faults.filter((fault) => fault.kind === kind);
-    const [{ text, line }] = group as [Fault];
-    const more = group.length > 1 ? ` (${group.length} times)` : "";
-    return [
-      `${prefix}${text}${more}`,
-      ...line === "" ? [] : [indent + line.slice(0, MAX_LINE)],
-    ];
-  });
 }
 
 /** Returns the texts of the first problems, and the number of the others. */
@@ -130,43 +152,17 @@ function describeMissing(
   }, for example ${canonical(values[0])}`;
 }
 
-/** Returns the problems of a valid test: the first of each stricter check, and last reads without a result. */
-function hintsOn({ hints, history }: TestResult): string[] {
-  const texts = hints.filter(({ check }, i) =>
-    hints.findIndex((other) => other.check === check) === i
-  ).map(({ text }) => text);
-  const refused = history.filter(({ final, f, status }) =>
-    final && f === "read" && status !== "ok"
-  );
-  const nodes = [...new Set(refused.map(({ node }) => node))].sort();
-  if (nodes.length > 0) {
-    const reads = nodes.length === 1 ? "its last read" : "their last reads";
-    texts.push(
-      `${listed(nodes)} did not answer ${reads}: ${
-        refused[0]!.error ?? "no reply"
-      }`,
-    );
-  }
-  return texts.slice(0, MAX_SHOWN);
-}
-
-function costOf(result: TestResult, totalMs: number): string {
-  const requests = requestsOf(result.history);
-  const each = messagesPerRequest(result);
-  return `${plural(requests, "request")}, ${each.toFixed(1)} messages each, ${
-    (totalMs / 1000).toFixed(1)
-  } s.`;
+function costOf({ figures, durationMs }: Summary): string {
+  return `${plural(figures.operations, "request")}, ${
+    figures.messagesPerOperation.toFixed(1)
+  } messages each, ${(durationMs / 1000).toFixed(1)} s.`;
 }
 
 /** Describes the time until all nodes knew a value. */
-function latencyLines(history: readonly HistoryEntry[]): string[] {
-  if (!isComplete(history)) return [];
-  const latencies = stableLatencies(history);
-  if (latencies.length === 0) return [];
-  const { medianMs, maxMs } = summarize(latencies);
-  return [
-    `All nodes had a message ${Math.round(medianMs)} ms (median), ${
-      Math.round(maxMs)
+function latencyLines({ stableLatenciesMs: ms }: Figures): string[] {
+  return ms === undefined ? [] : [
+    `All nodes had a message ${ms[0.5]} ms (median), ${
+      ms[1]
     } ms (maximum) after a client knew that it was stored.`,
   ];
 }

@@ -29,7 +29,7 @@ export interface CommandLine<T extends Flags = Flags> {
   usage?: readonly string[];
   /** The flags, without `--help`. */
   flags: T;
-  /** Paragraphs below the flags. */
+  /** Paragraphs below the flags. Those with line breaks are not wrapped. */
   notes?: readonly string[];
   /** Whether it takes arguments that are not flags. */
   positionals?: boolean;
@@ -90,7 +90,7 @@ export function helpOf(line: CommandLine): string {
     ...about === undefined ? [] : [paragraph(about)],
     `Usage: ${usage.map((form) => `${name} ${form}`).join("\n       ")}`,
     flagsHelp({ ...flags, ...HELP_FLAG }),
-    ...notes.map(paragraph),
+    ...notes.map((note) => note.includes("\n") ? note : paragraph(note)),
   ].join("\n\n");
 }
 

@@ -1,16 +1,9 @@
 /** The verdict that `gyre test` prints for a history. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { readArguments } from "../../lib/commands/test_options.ts";
-import {
-  checkHistory,
-  findHints,
-  outcomeOf,
-} from "../../lib/runner/conclusion.ts";
 import type { SentMessage } from "../../lib/runner/network.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
-import { verdictLines } from "../../lib/report/verdict.ts";
-import { createWorkload } from "../../lib/maelstrom/workloads.ts";
-import { historyOf, type Step } from "../checkers/history.ts";
+import type { Step } from "../checkers/history.ts";
+import { testOn } from "./test_on.ts";
 
 /** The result of a poll of two logs with one message each. */
 const POLLED = { 1: [[0, 5]], 2: [[0, 6]] };
@@ -22,36 +15,8 @@ function verdictOn(
   fields: Partial<TestResult> = {},
   nodes = "n0,n1",
 ): string[] {
-  const command = readArguments([
-    ...["-w", workloadName, "--bin", Deno.execPath(), "--nodes", nodes],
-  ]);
-  if (command === "help") throw new Error("not a test");
-  const options = { ...command.options, seed: 1 };
-  const workload = createWorkload(workloadName, options);
-  const history = historyOf(
-    operations.map((one) => ({ request: workload.request(one), ...one })),
-  );
-  const findings = checkHistory(workload, history);
-  return verdictLines(
-    {
-      outcome: outcomeOf(findings),
-      failure: undefined,
-      findings,
-      hints: findHints(workload, history),
-      faults: [],
-      causedFaults: [],
-      warnings: {},
-      pipeEvents: [],
-      history,
-      messages: [],
-      messageCount: 0,
-      messagesBetweenNodes: 0,
-      loadMs: 2 * history.length,
-      ...fields,
-    },
-    options,
-    1000,
-  );
+  const args = ["-w", workloadName, "--nodes", nodes];
+  return testOn(args, operations, fields).lines;
 }
 
 Deno.test("the verdict counts all problems, also those that are not listed", () => {

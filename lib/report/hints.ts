@@ -1,0 +1,50 @@
+/** The problems of a valid test: real bugs and risks that Maelstrom overlooks. */
+import type { Fault } from "../runner/network.ts";
+import type { TestResult } from "../runner/result.ts";
+import { listed } from "../util/listed.ts";
+import { hintOf, seconds } from "./cause_lines.ts";
+import { causesOfTest } from "./test_causes.ts";
+
+/** The maximum number of problems, and of hints from checks. */
+export const MAX_SHOWN = 5;
+/** The maximum length of a line that a node printed. */
+export const MAX_LINE = 300;
+
+/** Returns the hints of a valid test. A second line of a hint quotes a node's output. */
+export function hintsOf(result: TestResult): string[] {
+  return [
+    ...rejectionsOf(result.faults).map((lines) => lines.join("\n")),
+    ...causesOfTest(result).map((cause) => hintOf(cause, seconds)),
+    ...checkHints(result),
+  ];
+}
+
+/** Describes the first rejected output of each kind, followed by the line that the node printed. */
+export function rejectionsOf(faults: readonly Fault[]): string[][] {
+  return [...new Set(faults.map(({ kind }) => kind))].map((kind) => {
+    const group = faults.filter((fault) => fault.kind === kind);
+    const [{ text, line }] = group as [Fault];
+    const more = group.length > 1 ? ` (${group.length} times)` : "";
+    return [text + more, ...line === "" ? [] : [line.slice(0, MAX_LINE)]];
+  });
+}
+
+/** Returns the first problem of each stricter check, and last reads without a result. */
+function checkHints({ hints, history }: TestResult): string[] {
+  const texts = hints.filter(({ check }, i) =>
+    hints.findIndex((other) => other.check === check) === i
+  ).map(({ text }) => text);
+  const refused = history.filter(({ final, f, status }) =>
+    final && f === "read" && status !== "ok"
+  );
+  const nodes = [...new Set(refused.map(({ node }) => node))].sort();
+  if (nodes.length > 0) {
+    const reads = nodes.length === 1 ? "its last read" : "their last reads";
+    texts.push(
+      `${listed(nodes)} did not answer ${reads}: ${
+        refused[0]!.error ?? "no reply"
+      }`,
+    );
+  }
+  return texts.slice(0, MAX_SHOWN);
+}

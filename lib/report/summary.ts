@@ -1,0 +1,111 @@
+/** The result of a test as plain data: the contents of `results.json`. */
+import type { Finding } from "../checkers/history.ts";
+import { CHALLENGES, type Limits } from "../maelstrom/challenges.ts";
+import { createWorkload } from "../maelstrom/workloads.ts";
+import type { Fault } from "../runner/network.ts";
+import type { TestOptions } from "../runner/options.ts";
+import type { TestResult } from "../runner/result.ts";
+import { quoted } from "../util/shell.ts";
+import { type Figures, figuresOf, limitedFigures } from "./figures.ts";
+import { hintsOf } from "./hints.ts";
+
+/** The challenge that a command line names. */
+export interface ChosenChallenge {
+  /** Its number, such as "3d". */
+  id: string;
+  /** The flags that make the test differ from the official one. */
+  changed: readonly string[];
+}
+
+/** The parts of a command line that are no options of the run. */
+export interface Grading {
+  /** The arguments of `gyre test`. */
+  args: readonly string[];
+  challenge: ChosenChallenge | undefined;
+  /** Whether hints fail the test. */
+  strict: boolean;
+}
+
+/** A figure, compared with the limit of a challenge. */
+export interface CheckedLimit {
+  figure: keyof Limits;
+  /** It is missing if it could not be measured. */
+  value: number | undefined;
+  limit: number;
+  met: boolean;
+}
+
+/** The result of a test. */
+export interface Summary {
+  /** The command line, for a shell. */
+  command: string;
+  seed: number;
+  workload: string;
+  challenge: ChosenChallenge | undefined;
+  strict: boolean;
+  /** Maelstrom's verdict, which ignores limits and hints. */
+  verdict: TestResult["outcome"];
+  /** Whether the run is valid, meets all limits, and has no hints if it is strict. */
+  passed: boolean;
+  /** The reason why the test ended early. */
+  failure: string | undefined;
+  findings: readonly Finding[];
+  /** The first outputs of nodes that Maelstrom doesn't accept. */
+  rejectedOutput: readonly Fault[];
+  /** The problems of a valid run that Maelstrom overlooks. */
+  hints: readonly string[];
+  figures: Figures;
+  limits: readonly CheckedLimit[];
+  /** The duration of the whole test. */
+  durationMs: number;
+}
+
+const MAX_REJECTED = 20;
+
+/** Grades a test. */
+export function summaryOf(
+  result: TestResult,
+  options: TestOptions,
+  { args, challenge, strict }: Grading,
+  durationMs: number,
+): Summary {
+  const { workload, seed, nemesis } = options;
+  const { hasStableLatencies = false } = createWorkload(workload, options);
+  const figures = figuresOf(result, hasStableLatencies);
+  const isValid = result.outcome === "valid";
+  const hints = isValid ? hintsOf(result) : [];
+  const official = challenge && CHALLENGES.get(challenge.id)!.limits;
+  const limits = official && isValid && nemesis.length === 0
+    ? checkLimits(figures, official)
+    : [];
+  return {
+    command: ["gyre", "test", ...args].map(quoted).join(" "),
+    seed,
+    workload,
+    challenge,
+    strict,
+    verdict: result.outcome,
+    passed: isValid && limits.every(({ met }) => met) &&
+      !(strict && hints.length > 0),
+    failure: result.failure,
+    findings: result.findings,
+    rejectedOutput: result.faults.slice(0, MAX_REJECTED),
+    hints,
+    figures,
+    limits,
+    durationMs: Math.round(durationMs),
+  };
+}
+
+function checkLimits(figures: Figures, limits: Limits): CheckedLimit[] {
+  const values = limitedFigures(figures);
+  return (Object.keys(limits) as (keyof Limits)[]).map((figure) => {
+    const [value, limit] = [values[figure], limits[figure]];
+    return { figure, value, limit, met: value !== undefined && value < limit };
+  });
+}
+
+/** Returns the outcome that colours and exit codes show. A missed limit or a strict hint counts as invalid. */
+export function gradeOf({ verdict, passed }: Summary): TestResult["outcome"] {
+  return verdict === "valid" && !passed ? "invalid" : verdict;
+}

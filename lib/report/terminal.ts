@@ -1,0 +1,22 @@
+/** The colour of a verdict on a terminal. */
+import process from "node:process";
+import type { TestResult } from "../runner/result.ts";
+
+/** ANSI codes: green, red and yellow. */
+const CODES: Readonly<Record<TestResult["outcome"], number>> = {
+  valid: 32,
+  invalid: 31,
+  failed: 31,
+  unknown: 33,
+};
+
+/** Colours a line of stdout, unless that is no terminal or `NO_COLOR` is set. */
+export function coloured(
+  line: string,
+  grade: TestResult["outcome"],
+  isTerminal: boolean = process.stdout.isTTY,
+  env: Readonly<Record<string, string | undefined>> = process.env,
+): string {
+  const hasColours = isTerminal && !env["NO_COLOR"] && env["TERM"] !== "dumb";
+  return hasColours ? `\x1b[${CODES[grade]}m${line}\x1b[0m` : line;
+}

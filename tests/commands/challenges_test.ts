@@ -1,0 +1,95 @@
+/** The command lines of challenges, and errors about the program. */
+import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { join } from "node:path";
+import { buildAdvice } from "../../lib/commands/build_advice.ts";
+import { readArguments, TEST } from "../../lib/commands/test_options.ts";
+import { CHALLENGES } from "../../lib/maelstrom/challenges.ts";
+import { helpOf, UsageError } from "../../lib/util/command_line.ts";
+import { root } from "../process.ts";
+
+function read(line: string) {
+  const command = readArguments([...line.split(" "), "--bin", Deno.execPath()]);
+  if (command === "help") throw new Error("not a test");
+  return command;
+}
+
+Deno.test("each challenge has the options and limits of the docs and the help", () => {
+  const docs = Deno.readTextFileSync(new URL("docs/gyre-test.md", root));
+  const rows = [...docs.matchAll(/^\| `(\d[a-e]?)` +\|(.*)\|$/gm)].map((
+    [, id, cells],
+  ) => [id, ...cells!.split("|").map((cell) => cell.trim())]);
+  const all = [...CHALLENGES];
+  assertEquals(rows, [
+    ...all.map(([id, { title, options }]) => [id, title, `\`${options}\``]),
+    ...all.filter(([, { limits }]) => limits).map(([id, { limits }]) => [
+      id,
+      `${limits!.messagesPerOperation}`,
+      `${limits!.medianLatencyMs} ms`,
+      `${limits!.maximumLatencyMs} ms`,
+    ]),
+  ]);
+  const help = helpOf(TEST).replaceAll(/\n {24}/g, " ");
+  for (const [id, { title, options }] of all) {
+    assertStringIncludes(help, `\n  ${id.padEnd(22)}${title} ${options}`);
+    assertEquals(read(id).options, read(options).options);
+    assertEquals(read(`${id} ${options}`).challenge, { id, changed: [] });
+  }
+});
+
+Deno.test("further options override those of a challenge", () => {
+  const { options, challenge } = read(
+    "3c --nodes a,b --rate 10 --time-limit 2 --nemesis= --seed 1 --strict one",
+  );
+  const { workload, nodeIds, rate, timeLimitMs, nemesis, args } = options;
+  assertEquals(
+    [workload, nodeIds, rate, timeLimitMs, nemesis, args],
+    ["broadcast", ["a", "b"], 10, 2000, [], ["one"]],
+  );
+  assertEquals(challenge!.changed, ["nodes", "time-limit", "nemesis"]);
+});
+
+Deno.test("a number that names no challenge goes to the program", () => {
+  const meaning = (line: string) => {
+    const { challenge, options, hasDefaultWorkload } = read(line);
+    return [challenge?.id, options.args, hasDefaultWorkload];
+  };
+  assertEquals(meaning("--rate 1 3D"), ["3d", [], false]);
+  assertEquals(meaning("--rate 1 4"), [undefined, ["4"], true]);
+  assertEquals(meaning("-w broadcast 3d"), [undefined, ["3d"], false]);
+  assertEquals(meaning("1 -w kafka"), [undefined, ["1"], false]);
+});
+
+Deno.test("an unknown challenge, or one with another workload, is an error", () => {
+  assertThrows(() => read("3"), UsageError, "choose one of 1, 2, 3a, ");
+  assertThrows(() => read("3d -w kafka"), UsageError, "leave out -w kafka");
+});
+
+Deno.test({
+  name: "a source file in Go or Rust gets its build command",
+  ignore: Deno.build.os === "windows",
+  fn: () => {
+    const folder = Deno.makeTempDirSync();
+    const adviceOn = (name: string, text: string) => {
+      const file = join(folder, name);
+      Deno.mkdirSync(join(file, ".."), { recursive: true });
+      Deno.writeTextFileSync(file, text);
+      return buildAdvice(file)?.replaceAll(`${folder}/`, "") ?? "none";
+    };
+    const go = adviceOn("main.go", "package main\n");
+    assertStringIncludes(go, "go build -o node main.go, and use --bin ./node");
+    assertThrows(
+      () => readArguments(["1", "--bin", join(folder, "main.go")]),
+      UsageError,
+      "is source code. Build it with go build",
+    );
+    assertEquals(adviceOn("run.go", "//usr/bin/env go run $0; exit\n"), "none");
+    assertStringIncludes(adviceOn("main.rs", "#![x]"), "rustc -O -o node");
+    adviceOn("Cargo.toml", '[package]\nname = "gossip"\n');
+    assertStringIncludes(
+      adviceOn("src/main.rs", ""),
+      "cargo build --release --manifest-path Cargo.toml, and use --bin target/release/gossip",
+    );
+    assertStringIncludes(adviceOn("src/bin/echo.rs", ""), "release/echo");
+    Deno.removeSync(folder, { recursive: true });
+  },
+});

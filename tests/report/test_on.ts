@@ -1,0 +1,47 @@
+/** The results of `gyre test` for a given history, without processes. */
+import { readArguments } from "../../lib/commands/test_options.ts";
+import { createWorkload } from "../../lib/maelstrom/workloads.ts";
+import { summaryOf } from "../../lib/report/summary.ts";
+import { verdictLines } from "../../lib/report/verdict.ts";
+import {
+  checkHistory,
+  findHints,
+  outcomeOf,
+} from "../../lib/runner/conclusion.ts";
+import type { TestResult } from "../../lib/runner/result.ts";
+import { historyOf, type Step } from "../checkers/history.ts";
+
+/** Checks and grades operations, for a command line without `--bin`. */
+export function testOn(
+  args: readonly string[],
+  operations: readonly Step[],
+  fields: Partial<TestResult> = {},
+) {
+  const command = readArguments([...args, "--bin", Deno.execPath()]);
+  if (command === "help") throw new Error("not a test");
+  const options = { ...command.options, seed: 4711 };
+  const workload = createWorkload(options.workload, options);
+  const history = historyOf(
+    operations.map((one) => ({ request: workload.request(one), ...one })),
+  );
+  const findings = checkHistory(workload, history);
+  const result: TestResult = {
+    outcome: outcomeOf(findings),
+    failure: undefined,
+    findings,
+    hints: findHints(workload, history),
+    faults: [],
+    causedFaults: [],
+    warnings: {},
+    pipeEvents: [],
+    history,
+    messages: [],
+    messageCount: 0,
+    messagesBetweenNodes: 0,
+    loadMs: 2 * history.length,
+    ...fields,
+  };
+  const summary = summaryOf(result, options, { ...command, args }, 1000);
+  const lines = verdictLines(result, options, summary);
+  return { result, options, summary, lines };
+}
