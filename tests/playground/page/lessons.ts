@@ -246,7 +246,7 @@ inPage(
     await playground.change("n0", "Cut off");
     await playground.playUntil(
       page.getByText(
-        /^c1 got 2 from n0 at \d+ ms. c1 got 2 from n1 through n2 at \d+ ms.$/,
+        /^c1 got 2 from n0 at \d+ ms. c1 got 2 from n1 through n2 at \d+ ms$/,
       ),
     );
   },
