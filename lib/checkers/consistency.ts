@@ -176,3 +176,12 @@ export function prohibitedBy(
   if (anomalies.has("G2-item")) anomalies.delete("lost-update");
   return anomalies;
 }
+
+/** Whether some model requires that a transaction reads its own writes. Elle does from read-atomic upwards. */
+export function prohibitsInternal(
+  models: readonly ConsistencyModel[],
+): boolean {
+  return models.some((model) =>
+    MODELS[model].nonRepeatableReads && model !== "repeatable-read"
+  );
+}

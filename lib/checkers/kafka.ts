@@ -14,6 +14,7 @@ interface Seen {
   value: string;
   entry: HistoryEntry;
 }
+type StartOf = (offsets: { requested: number; first: number }) => number;
 type Offsets = Record<string, number>;
 type Messages = Record<string, [offset: number, msg: unknown][]>;
 
@@ -44,6 +45,18 @@ type Messages = Record<string, [offset: number, msg: unknown][]>;
  *   - `committed`: the logs are `value`, and their offsets the result.
  */
 export function checkLogs(history: readonly HistoryEntry[]): Finding[] {
+  return checkLogsFrom(history, ({ requested }) => requested);
+}
+
+/**
+ * Like {@linkcode checkLogs}.
+ *
+ * @param startOf Returns the offset from which a poll must skip nothing.
+ */
+export function checkLogsFrom(
+  history: readonly HistoryEntry[],
+  startOf: StartOf,
+): Finding[] {
   const problems: Record<string, Problem[]> = {
     "shape": [],
     "unrequested": [],
@@ -75,7 +88,7 @@ export function checkLogs(history: readonly HistoryEntry[]): Finding[] {
   const logs = logsOf(history, ok, problems);
   checkSent(polls, history, problems["unsent"]!);
   checkOrder(ok, problems["order"]!);
-  checkSkipped(polls, logs, problems["skipped"]!);
+  checkSkipped(polls, logs, startOf, problems["skipped"]!);
   const isDecided = checkLost(history, ok, problems["lost"]!);
   checkCommitted(ok, history, problems["committed"]!);
   return Object.entries(problems).flatMap(([check, found]) =>
@@ -370,12 +383,14 @@ function eachWithEarlier(
 function checkSkipped(
   polls: readonly HistoryEntry[],
   logs: ReadonlyMap<string, ReadonlyMap<number, Seen>>,
+  startOf: StartOf,
   problems: Problem[],
 ): void {
   for (const poll of polls) {
     for (const [key, pairs] of Object.entries(messagesOf(poll))) {
-      const from = (poll.value as Offsets)[key];
-      if (from === undefined) continue; // it was not requested
+      const requested = (poll.value as Offsets)[key];
+      if (requested === undefined || pairs.length === 0) continue;
+      const from = startOf({ requested, first: pairs[0]![0] });
       const to = pairs.at(-1)?.[0] ?? -1;
       const has = new Set(pairs.map(([offset]) => offset));
       for (const [offset, { value, entry }] of logs.get(key) ?? []) {

@@ -6,7 +6,7 @@ import {
   findProgram,
   problemWithProgram,
 } from "../process/program_file.ts";
-import { CONSISTENCY_MODELS } from "../checkers/consistency.ts";
+import { MODEL_NAMES, modelsNamed } from "../maelstrom/consistency_names.ts";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { DISTRIBUTIONS } from "../maelstrom/latency.ts";
 import { TOPOLOGY_SHAPES } from "../maelstrom/topology.ts";
@@ -131,11 +131,11 @@ const FLAGS = {
     value: "LIST",
     help: "the models that transactions must satisfy",
     default: "strict-serializable",
-    parse: listOf(oneOf(CONSISTENCY_MODELS)),
+    parse: listOf(oneOf(MODEL_NAMES)),
   },
   "key-count": {
     value: "N",
-    help: "keys that transactions use at a time",
+    help: "keys that transactions and kafka use at a time",
     default: 10,
     parse: COUNT,
   },
@@ -274,7 +274,7 @@ export function testCommandOf(
       nemesisIntervalMs: values["nemesis-interval"] * 1000,
       topology: values.topology,
       availability: values.availability,
-      consistencyModels: values["consistency-models"],
+      consistencyModels: modelsNamed(values["consistency-models"]),
       keyCount: values["key-count"],
       maxTxnLength: values["max-txn-length"],
       maxWritesPerKey: values["max-writes-per-key"],

@@ -8,11 +8,13 @@ import type { Workload } from "./workload.ts";
 /** Options that change which operations are generated, and how they are checked. */
 export interface WorkloadOptions {
   nodeIds: readonly string[];
+  /** The number of clients. */
+  concurrency: number;
   /** The seed of all random choices. */
   seed: number;
   /** The consistency models that transactions must keep to. */
   consistencyModels: readonly ConsistencyModel[];
-  /** The number of keys that transactions use at a time. */
+  /** The number of keys that transactions and logs use at a time. */
   keyCount: number;
   /** The largest number of operations in a transaction. */
   maxTxnLength: number;
@@ -50,6 +52,10 @@ export interface TestWorkload extends Workload {
   summary(history: readonly HistoryEntry[]): string;
   /** Whether a test measures how long values take to reach all nodes. */
   hasStableLatencies?: boolean;
+  /** The types of requests that need not ever succeed. */
+  optional?: readonly string[];
+  /** Returns a further final operation of a client, which it sends after a short pause. */
+  finalAgain?(client: string): Operation | undefined;
   /** A fixed wait before the final requests, in ms. */
   recoveryMs?: number;
   /** Conversations that are checked before the test. */

@@ -21,9 +21,12 @@ export function checkHistory(
   history: readonly HistoryEntry[],
   availability = 0,
 ): Finding[] {
+  if (history.length === 0) return []; // as with --rate 0
   return [
     ...workload.check(history),
-    ...history.length === 0 ? [] : checkSucceeded(history).map(asInMaelstrom),
+    ...checkSucceeded(history).filter((one) => !isOptional(one, workload)).map(
+      asInMaelstrom,
+    ),
     checkAvailability(history, availability),
   ];
 }
@@ -42,8 +45,20 @@ export function findHints(
     0,
   );
   if (size > MAX_HINT_SIZE || !isComplete(history)) return [];
-  const found = workload.checkMore?.(history) ?? [];
+  const found = [
+    ...workload.checkMore?.(history) ?? [],
+    ...checkSucceeded(history).filter((one) => isOptional(one, workload)).map(
+      asInMaelstrom,
+    ),
+  ];
   return found.filter(({ outcome }) => outcome === "fail");
+}
+
+function isOptional(
+  { type = "" }: Finding,
+  { optional = [] }: TestWorkload,
+): boolean {
+  return optional.includes(type);
 }
 
 /** In Maelstrom, a test is invalid if no request of some type succeeded. */

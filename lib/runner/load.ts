@@ -3,7 +3,6 @@ import type { Timeline } from "../util/timeline.ts";
 import type { Random } from "../util/random.ts";
 import { Client, type ClientWorld } from "../sim/cluster/client.ts";
 import type { HistoryEntry, Operation } from "../checkers/history.ts";
-import type { Workload } from "../maelstrom/workload.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
@@ -12,6 +11,8 @@ import type { TestWorkload } from "../maelstrom/test_workload.ts";
 const TIMEOUT_MS = 5000;
 /** The time limit for the final requests, in ms, as in Maelstrom's `kafka`. */
 const FINAL_MS = 10_000;
+/** The mean pause before a repeated final request, in ms. */
+const FINAL_PAUSE_MS = 200;
 
 /** The number of elements that are kept of all reads together, except for the last ones. */
 const MAX_ELEMENTS = 20_000_000;
@@ -61,17 +62,13 @@ export class Load {
   #workers: Worker[] = [];
   #elements = 0;
   #operations = 0;
-  /** When to send no more of the last requests; `Infinity` before them. */
-  #finalUntilUs = Infinity;
-  /** By client: its last requests that are still to be sent. */
-  readonly #final: Map<string, Operation[]> = new Map();
   /** When the next request is due; `undefined` if none is to come. */
   #dueUs: number | undefined;
   /** Whether a timer is set for that time. */
   #isTimerSet = false;
   /** Whether the next request has had to wait for a client. */
   #isOverdue = false;
-  #whenIdle: (() => void) | undefined;
+  readonly #waiting = new Set<() => void>();
 
   constructor(options: TestOptions, context: LoadContext) {
     this.#options = options;
@@ -116,41 +113,48 @@ export class Load {
   /** Sends no more requests, and waits until all clients are idle. */
   async stop(): Promise<void> {
     this.#dueUs = undefined;
-    await this.#idle();
+    await this.#until(() => this.busy === 0);
   }
 
   /** Lets each client send the workload's final requests, and waits for the replies. */
   async finish(): Promise<void> {
     const { time, workload } = this.#context;
-    this.#finalUntilUs = time.nowUs() + FINAL_MS * 1000;
+    const untilUs = time.nowUs() + FINAL_MS * 1000;
     const operations = workload.final?.(this.history) ?? [];
-    for (const worker of this.#workers) {
-      this.#final.set(worker.client.id, [...operations]);
-      this.#sendFinal(worker);
+    await Promise.all(
+      this.#workers.map((worker) => this.#finish(worker, operations, untilUs)),
+    );
+  }
+
+  async #finish(
+    { client, node }: Worker,
+    operations: readonly Operation[],
+    untilUs: number,
+  ): Promise<void> {
+    const { time, random, workload } = this.#context;
+    const ask = (operation: Operation) => {
+      client.ask({ index: this.#operations++, operation, node, final: true });
+      return this.#until(() => !client.busy);
+    };
+    for (const operation of operations) await ask(operation);
+    for (let next; (next = workload.finalAgain?.(client.id));) {
+      const us = time.nowUs() + random.int(2 * FINAL_PAUSE_MS * 1000);
+      if (us > untilUs) return;
+      await new Promise<void>((resolve) => time.schedule(us, resolve));
+      await ask(next);
     }
-    await this.#idle();
   }
 
-  /** Sends the next one of the last requests. */
-  #sendFinal({ client, node }: Worker): void {
-    if (client.busy || this.#isLate()) return;
-    const operation = this.#final.get(client.id)?.shift();
-    if (operation === undefined) return;
-    const index = this.#operations++;
-    client.ask({ index, operation, node, final: true });
-  }
-
-  /** Whether the time for the last requests is over. */
-  #isLate(): boolean {
-    return this.#context.time.nowUs() > this.#finalUntilUs;
-  }
-
-  #idle(): Promise<void> {
+  /** Resolves when a condition holds, which may change whenever a request ends. */
+  #until(holds: () => boolean): Promise<void> {
     return new Promise((resolve) => {
-      this.#whenIdle = () => {
-        if (this.busy === 0) resolve();
+      const check = () => {
+        if (!holds()) return;
+        this.#waiting.delete(check);
+        resolve();
       };
-      this.#whenIdle();
+      this.#waiting.add(check);
+      check();
     });
   }
 
@@ -203,12 +207,7 @@ export class Load {
       mayRepeat: false,
       acceptsAnySender: true,
     };
-    const limited: Workload = {
-      ...workload,
-      followUp: (entry, view) =>
-        this.#isLate() ? [] : workload.followUp?.(entry, view) ?? [],
-    };
-    const client: Client = new Client(id, world, limited, {
+    const client: Client = new Client(id, world, workload, {
       requestMs: this.#timeoutMs,
       replyMs: Infinity, // the network rejects late replies
     });
@@ -227,10 +226,7 @@ export class Load {
       }
     }
     queueMicrotask(() => {
-      for (const worker of this.#final.size > 0 ? this.#workers : []) {
-        this.#sendFinal(worker);
-      }
-      this.#whenIdle?.();
+      for (const check of this.#waiting) check();
       this.#sendDue();
     });
   }

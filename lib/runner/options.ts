@@ -21,8 +21,6 @@ export interface TestOptions extends WorkloadOptions {
   bin: string;
   /** The program's arguments. */
   args: readonly string[];
-  /** The number of clients. */
-  concurrency: number;
   /** How long clients send requests, in ms. */
   timeLimitMs: number;
   /** The wait before the final requests, in ms. */

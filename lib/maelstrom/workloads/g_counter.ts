@@ -10,11 +10,11 @@ export const gCounterWorkload: Workload = {
     random.chance(0.5) ? { f: "add", value: random.int(5) } : { f: "read" },
 };
 
-/** The workload as `gyre test` runs it. */
+/** The workload as `gyre test` runs it. Maelstrom drops the negative additions of `pn-counter`, so two thirds are reads. */
 export function gCounterTest(options: WorkloadOptions): TestWorkload {
   return {
     ...pnCounterTest(options),
     generate: (random) =>
-      random.chance(0.5) ? { f: "read" } : { f: "add", value: random.int(5) },
+      random.chance(2 / 3) ? { f: "read" } : { f: "add", value: random.int(5) },
   };
 }

@@ -1,5 +1,6 @@
 /** The workload `g-set`. */
 import { untilAllKnow } from "../../checkers/metrics.ts";
+import { undecided } from "../../checkers/finding.ts";
 import { checkSet } from "../../checkers/set.ts";
 import type { Finding, HistoryEntry } from "../../checkers/history.ts";
 import type { GSetProtocol } from "../../node/protocols.ts";
@@ -65,18 +66,45 @@ export function setTest(
 }
 
 /**
- * Checks what Maelstrom checks of a set: the last reads contain all elements that
- * were added. They may contain others, and repeat some.
+ * Checks what Maelstrom checks of a set: the last reads contain each element that
+ * was acknowledged or read before. They may contain others, and repeat some. If no
+ * final read succeeded, the last other one counts.
  */
 function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
-  const added = new Set(
-    history.filter(({ f, status }) => f === "add" && status !== "fail")
-      .map(({ value }) => value),
+  const reads = history.filter(({ f, status }) =>
+    f === "read" && status === "ok"
   );
-  const last = history.filter(({ f, final }) => f === "add" || final);
-  return checkSet(last.map((entry) => {
-    if (!Array.isArray(entry.result)) return entry;
-    const result = [...new Set(entry.result)].filter((one) => added.has(one));
-    return { ...entry, result };
+  const finals = reads.filter(({ final }) => final);
+  const last = finals.length > 0 ? finals : reads.slice(-1);
+  const isKnown = ({ status, value, completedAt, invokedAt }: HistoryEntry) =>
+    status === "ok" && completedAt < last.at(-1)!.invokedAt ||
+    reads.some((read) =>
+      read.completedAt > invokedAt &&
+      read.completedAt < last.at(-1)!.invokedAt &&
+      (read.result as unknown[]).includes(value)
+    );
+  const adds = history.filter(({ f }) => f === "add").map((
+    add,
+  ): HistoryEntry => ({
+    ...add,
+    status: last.length > 0 && isKnown(add) ? "ok" : "info",
   }));
+  const added = new Set(adds.map(({ value }) => value));
+  const results = last.map((read) => {
+    const result = [...new Set(read.result as unknown[])].filter((one) =>
+      added.has(one)
+    );
+    return { ...read, result, final: true };
+  });
+  const findings = checkSet([...adds, ...results]);
+  const isEmpty = results.every(({ result }) => result.length === 0);
+  return isEmpty && findings.every(({ outcome }) => outcome === "pass")
+    ? [
+      undecided(
+        "set",
+        "no final read returned an element, so nothing was checked",
+        finals.length === 0 ? "no-final-read" : "unchecked",
+      ),
+    ]
+    : findings;
 }

@@ -1,5 +1,5 @@
 /** The workload `kafka`. */
-import { checkLogs, pollsBehind } from "../../checkers/kafka.ts";
+import { checkLogs, checkLogsFrom, pollsBehind } from "../../checkers/kafka.ts";
 import { problem } from "../../checkers/finding.ts";
 import type {
   Finding,
@@ -12,8 +12,12 @@ import { plural } from "../../util/plural.ts";
 import type { Random } from "../../util/random.ts";
 import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload, WorkloadClient } from "../workload.ts";
-import { acknowledged, lenient, type TestWorkload } from "../test_workload.ts";
-import { type KeyUse, partsOf, PROBED } from "./keys.ts";
+import {
+  acknowledged,
+  type TestWorkload,
+  type WorkloadOptions,
+} from "../test_workload.ts";
+import { Keys, type KeyUse, partsOf, PROBED } from "./keys.ts";
 
 /** The largest number of logs in one request. */
 const MAX_LOGS = 4;
@@ -136,20 +140,117 @@ export const kafkaWorkload: Workload = {
   check: (history) => checkLogs(history),
 };
 
+/** Checks that are stricter than Maelstrom's. */
+const STRICTER = ["committed", "unrequested", "lost"];
+/** The share of the operations that assign other logs to their client. */
+const ASSIGNS = 1 / 64;
+/** The mean time until a client crashes and forgets its logs, in ms. */
+const CRASH_MS = 30_000;
+
 /** The workload as `gyre test` runs it. */
-export function kafkaTest(): TestWorkload {
+export function kafkaTest(options: WorkloadOptions): TestWorkload {
+  const consumers = new Consumers(options);
   return {
     ...kafkaWorkload,
+    generate: (random, _, __, client) => consumers.generate(random, client!),
+    followUp: (entry, { id }) => consumers.followUp(entry, id),
+    final: () => consumers.firstFinal(),
+    finalAgain: (id) => consumers.nextFinal(id),
     keepsClient: () => false,
-    ...lenient((history) => [...checkLogs(history), ...checkPolled(history)], [
-      "committed",
-      "unrequested",
-    ]),
+    optional: ["list_committed_offsets"],
+    check: (history) => [
+      // Maelstrom doesn't notice if a client's first poll of a log begins too late.
+      ...checkLogsFrom(history, ({ requested, first }) => requested || first)
+        .filter(({ check }) => !STRICTER.includes(check)),
+      ...checkPolled(history),
+    ],
+    checkMore: (history) => checkLogs(history),
     summary: (history) =>
       `polls returned all ${
         plural(acknowledged(history, "send"), "message")
       } in order`,
   };
+}
+
+/**
+ * Maelstrom's clients. Half of their operations send, and the others poll the logs
+ * that are assigned to the client, and then commit. At the end, each client polls
+ * all logs from the start, until it has seen their ends.
+ */
+class Consumers {
+  readonly #keys: Keys;
+  readonly #crashMs: number;
+  /** By client: the offset at which it continues in each of its logs. */
+  readonly #positions = new Map<string, Offsets>();
+  /** The highest offset of each log, and of those logs that nobody has polled to their end. */
+  readonly #ends: Offsets = {};
+  readonly #unseen: Offsets = {};
+  #nextCrashMs: number | undefined;
+
+  constructor(options: WorkloadOptions) {
+    this.#keys = new Keys(options);
+    this.#crashMs = CRASH_MS / options.concurrency;
+  }
+
+  generate(random: Random, { id, history }: WorkloadClient): Operation {
+    const nowMs = history.at(-1)?.invokedAt;
+    if (nowMs !== undefined && nowMs >= (this.#nextCrashMs ?? nowMs)) {
+      this.#positions.delete(id);
+      this.#nextCrashMs = nowMs + 2 * random.fraction() * this.#crashMs;
+    }
+    if (random.chance(ASSIGNS)) {
+      const more = random.chance(1 / 3) ? Object.keys(this.#unseen) : [];
+      const key = String(this.#keys.pick(random));
+      return { f: "committed", value: [...new Set([...more, key])] };
+    }
+    if (random.chance(0.5)) {
+      return { f: "poll", value: this.#positions.get(id) ?? {} };
+    }
+    const [key, value] = this.#keys.write(random);
+    return { f: "send", key: String(key), value };
+  }
+
+  followUp(entry: HistoryEntry, client: string): Operation[] {
+    const { f, key, value, result, status } = entry;
+    if (f === "poll" && (entry.final || status === "ok")) {
+      this.#positions.set(client, positionsAfter(entry));
+    }
+    if (status !== "ok") return [];
+    if (f === "committed") { // Maelstrom ignores the reply
+      const before = this.#positions.get(client) ?? {};
+      const logs = (value as string[]).map((key) => [key, before[key] ?? 0]);
+      this.#positions.set(client, Object.fromEntries(logs));
+    } else if (f === "send") {
+      for (const ends of [this.#ends, this.#unseen]) {
+        ends[key as string] = Math.max(
+          ends[key as string] ?? 0,
+          Number(result),
+        );
+      }
+    }
+    const polled = f === "poll" ? lastPolled(entry) : [];
+    for (const [key, offset] of polled) {
+      if (offset >= this.#unseen[key]!) delete this.#unseen[key];
+    }
+    return polled.length === 0
+      ? []
+      : [{ f: "commit", value: Object.fromEntries(polled) }];
+  }
+
+  firstFinal(): Operation[] {
+    const starts = Object.keys(this.#ends).map((key) => [key, 0]);
+    return starts.length === 0
+      ? []
+      : [{ f: "poll", value: Object.fromEntries(starts) }];
+  }
+
+  nextFinal(client: string): Operation | undefined {
+    const value = this.#positions.get(client) ?? {};
+    const isDone = Object.entries(this.#ends).every(([key, end]) =>
+      value[key]! > end
+    );
+    return isDone ? undefined : { f: "poll", value };
+  }
 }
 
 /** Checks that each acknowledged message of a log was returned by a poll, as Maelstrom does. */

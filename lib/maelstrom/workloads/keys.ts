@@ -1,5 +1,6 @@
 /** Keys that several workloads choose in the same way. */
 import type { Random } from "../../util/random.ts";
+import type { WorkloadOptions } from "../test_workload.ts";
 
 /** The lowest key and element of probes. */
 export const PROBED = 1_000_000;
@@ -28,4 +29,41 @@ export function partsOf<T>(items: readonly T[], length: number): T[][] {
     { length: Math.ceil(items.length / length) },
     (_, i) => items.slice(i * length, (i + 1) * length),
   );
+}
+
+/** The keys of a test, as Elle chooses them: each of them half as often as the one after it. */
+export class Keys {
+  readonly #active: number[];
+  readonly #writes: Map<number, number> = new Map();
+  readonly #maxWrites: number;
+  #next: number;
+
+  constructor({ keyCount, maxWritesPerKey }: WorkloadOptions) {
+    this.#active = Array.from({ length: keyCount }, (_, key) => key);
+    this.#next = keyCount;
+    this.#maxWrites = maxWritesPerKey;
+  }
+
+  pick(random: Random): number {
+    return this.#active[this.#place(random)]!;
+  }
+
+  /** Picks a key and the next value for it. */
+  write(random: Random): [key: number, value: number] {
+    const place = this.#place(random);
+    let key = this.#active[place]!;
+    if (this.#writes.get(key) === this.#maxWrites) {
+      this.#writes.delete(key);
+      key = this.#active[place] = this.#next++;
+    }
+    const value = 1 + (this.#writes.get(key) ?? 0);
+    this.#writes.set(key, value);
+    return [key, value];
+  }
+
+  #place(random: Random): number {
+    const count = this.#active.length;
+    const sum = 2 ** count - 1; // 1 + 2 + 4 + …
+    return Math.floor(Math.log2(1 + random.fraction() * sum)) % count;
+  }
 }

@@ -4,7 +4,11 @@ import type { KvProtocol } from "../../node/protocols.ts";
 import { plural } from "../../util/plural.ts";
 import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
-import { acknowledged, type TestWorkload } from "../test_workload.ts";
+import {
+  acknowledged,
+  type TestWorkload,
+  type WorkloadOptions,
+} from "../test_workload.ts";
 import { type KeyUse, pickKey, PROBED } from "./keys.ts";
 
 /** The number of different values. With few of them, a compare-and-set often matches. */
@@ -50,10 +54,10 @@ export const linKvWorkload: Workload = {
 };
 
 /** The workload as `gyre test` runs it. */
-export function linKvTest(): TestWorkload {
+export function linKvTest(options: WorkloadOptions): TestWorkload {
   return {
     ...linKvWorkload,
-    generate: registerOperations(),
+    generate: registerOperations(options),
     keepsClient: () => true,
     checkMore: (history) =>
       checkRegisters(history, undefined, { checkRefusals: true }),
@@ -64,20 +68,36 @@ export function linKvTest(): TestWorkload {
   };
 }
 
-/** The number of operations on a register, after which a new one replaces it. */
-const REGISTER_OPERATIONS = 1000;
-/** The number of registers of a group of clients. */
-const MAX_REGISTERS = 1_000_000;
+/** Maelstrom replaces a register once more processes than this have used it. A client becomes a new process after a write with an unknown result. */
+const MAX_PROCESSES = 20;
+/** Gyre also replaces it after so many operations, which keeps the check fast. */
+const MAX_OPERATIONS = 1000;
 
-/** Two clients per node share a register, as in Maelstrom. Half of the operations are reads. */
-function registerOperations(): Workload["generate"] {
-  const counts: number[] = [];
-  return (random, _, nodes, client) => {
-    const number = Number(client!.id.slice(1)) - 2 * nodes.length; // the first clients set the nodes up
-    const group = Math.floor(number / (2 * nodes.length));
-    const count = counts[group] = (counts[group] ?? 0) + 1;
-    const key = group * MAX_REGISTERS + Math.floor(count / REGISTER_OPERATIONS);
-    if (random.chance(0.5)) return { f: "read", key };
+/**
+ * Generates operations as Maelstrom does. Two clients per node share a register:
+ * the first of them reads, and the second writes. Clients that are left over, which
+ * Maelstrom refuses, do both.
+ */
+function registerOperations(
+  { nodeIds, concurrency }: WorkloadOptions,
+): Workload["generate"] {
+  const size = 2 * nodeIds.length;
+  let nextKey = 0;
+  const fresh = () => ({ key: nextKey++, operations: 0, crashes: 0 });
+  const groups = Array.from({ length: Math.ceil(concurrency / size) }, fresh);
+  return (random, _, __, client) => {
+    const number = Number(client!.id.slice(1)) - size; // the first clients set the nodes up
+    const group = Math.floor(number / size);
+    const before = client!.history.at(-1);
+    const register = groups[group]!;
+    if (before?.status === "info" && before.f !== "read") register.crashes++;
+    const isFull = register.crashes > Math.max(0, MAX_PROCESSES - size) ||
+      register.operations++ === MAX_OPERATIONS;
+    const { key } = isFull ? groups[group] = fresh() : register;
+    const isWhole = (group + 1) * size <= concurrency;
+    if (isWhole ? number % size < nodeIds.length : random.chance(0.5)) {
+      return { f: "read", key };
+    }
     const value = random.int(VALUES);
     return random.chance(1 / 3)
       ? { f: "write", key, value }

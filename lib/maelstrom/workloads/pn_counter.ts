@@ -1,4 +1,5 @@
 /** The workload `pn-counter`. */
+import type { Finding, HistoryEntry } from "../../checkers/history.ts";
 import { checkCounter } from "../../checkers/counter.ts";
 import type { CounterProtocol } from "../../node/protocols.ts";
 import { canonical } from "../../util/canonical.ts";
@@ -31,7 +32,7 @@ export const pnCounterWorkload: Workload = {
   check: (history) => checkCounter(history),
 };
 
-/** The workload as `gyre test` runs it. Maelstrom checks only the final reads. */
+/** The workload as `gyre test` runs it. */
 export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
   return {
     ...pnCounterWorkload,
@@ -40,17 +41,30 @@ export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
         ? { f: "read" }
         : { f: "add", value: random.int(10) - 5 },
     keepsClient: () => false,
-    check: (history) =>
-      checkCounter(history.filter(({ f, final }) => f === "add" || final)),
+    check: checkFinalSums,
     checkMore: (history) => checkCounter(history, { ownWrites: true }),
     summary(history) {
       const last = history.findLast(({ final, status }) =>
         final && status === "ok"
       );
+      if (last === undefined) {
+        return "no node answered its final read, so nothing was checked";
+      }
       const additions = plural(acknowledged(history, "add"), "addition");
       return `${
         finalReaders(history, nodeIds)
-      } returned the sum of all ${additions}, ${canonical(last?.result)}`;
+      } returned the sum of all ${additions}, ${canonical(last.result)}`;
     },
   };
+}
+
+/** Checks as Maelstrom does: only the final reads that succeeded, and an addition with any error may have happened. */
+function checkFinalSums(history: readonly HistoryEntry[]): Finding[] {
+  const checked = history.filter(({ f, final }) => f === "add" || final)
+    .map((entry): HistoryEntry =>
+      entry.status === "fail"
+        ? { ...entry, status: "info", completedAt: Infinity }
+        : entry
+    );
+  return checkCounter(checked).filter(({ kind }) => kind !== "no-final-read");
 }

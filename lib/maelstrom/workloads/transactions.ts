@@ -1,15 +1,16 @@
 /** The parts that both workloads of transactions share. */
 import type { checkTransactions } from "../../checkers/transactions.ts";
 import { plural } from "../../util/plural.ts";
-import type { Random } from "../../util/random.ts";
+import { prohibitsInternal } from "../../checkers/consistency.ts";
 import type { ReplySchemas, Schema } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
 import {
   acknowledged,
+  lenient,
   type TestWorkload,
   type WorkloadOptions,
 } from "../test_workload.ts";
-import { type KeyUse, partsOf, pickKey, PROBED } from "./keys.ts";
+import { Keys, type KeyUse, partsOf, pickKey, PROBED } from "./keys.ts";
 
 /** The largest number of operations in a transaction, as in Maelstrom. */
 const MAX_TXN_LENGTH = 4;
@@ -90,48 +91,16 @@ export function transactionsTest(
         return [write, key, value];
       }),
     }),
-    check: (history) => check(history, { consistencyModels }),
+    // Elle overlooks values that nobody wrote.
+    ...lenient((history) => check(history, { consistencyModels }), [
+      ...write === "w" ? ["unwritten"] : [],
+      ...prohibitsInternal(consistencyModels) ? [] : ["internal"],
+    ]),
     keepsClient: () => true,
     summary: (history) =>
       `the history of ${plural(acknowledged(history), "transaction")} is ${
-        consistencyModels.join(", ")
+        consistencyModels.join(", ") ||
+        "accepted: Elle has no rules for this model"
       }`,
   };
-}
-
-/** Keys that transactions use: each of them half as often as the one after it. */
-class Keys {
-  readonly #active: number[];
-  readonly #writes: Map<number, number> = new Map();
-  readonly #maxWrites: number;
-  #next: number;
-
-  constructor({ keyCount, maxWritesPerKey }: WorkloadOptions) {
-    this.#active = Array.from({ length: keyCount }, (_, key) => key);
-    this.#next = keyCount;
-    this.#maxWrites = maxWritesPerKey;
-  }
-
-  pick(random: Random): number {
-    return this.#active[this.#place(random)]!;
-  }
-
-  /** Picks a key and the next value for it. */
-  write(random: Random): [key: number, value: number] {
-    const place = this.#place(random);
-    let key = this.#active[place]!;
-    if (this.#writes.get(key) === this.#maxWrites) {
-      this.#writes.delete(key);
-      key = this.#active[place] = this.#next++;
-    }
-    const value = 1 + (this.#writes.get(key) ?? 0);
-    this.#writes.set(key, value);
-    return [key, value];
-  }
-
-  #place(random: Random): number {
-    const count = this.#active.length;
-    const sum = 2 ** count - 1; // 1 + 2 + 4 + …
-    return Math.floor(Math.log2(1 + random.fraction() * sum)) % count;
-  }
 }

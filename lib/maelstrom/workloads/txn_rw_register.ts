@@ -1,11 +1,7 @@
 /** The workload `txn-rw-register`. */
 import { checkTransactions } from "../../checkers/transactions.ts";
 import type { Workload } from "../workload.ts";
-import {
-  lenient,
-  type TestWorkload,
-  type WorkloadOptions,
-} from "../test_workload.ts";
+import type { TestWorkload, WorkloadOptions } from "../test_workload.ts";
 import { transactions, transactionsTest } from "./transactions.ts";
 
 /** The workload `txn-rw-register`: read-committed transactions over registers. */
@@ -17,12 +13,10 @@ export const txnRwRegisterWorkload: Workload = transactions({
 
 /** The workload as `gyre test` runs it. */
 export function txnRwRegisterTest(options: WorkloadOptions): TestWorkload {
-  const test = transactionsTest(
+  return transactionsTest(
     txnRwRegisterWorkload,
     "w",
     options,
     checkTransactions,
   );
-  // A transaction's reads of its own writes, and values that nobody wrote.
-  return { ...test, ...lenient(test.check, ["internal", "unwritten"]) };
 }

@@ -1,0 +1,53 @@
+/** All names that Elle has for consistency models. */
+import {
+  CONSISTENCY_MODELS,
+  type ConsistencyModel,
+} from "../checkers/consistency.ts";
+
+/** The names from Adya's thesis. */
+const ALIASES: Readonly<Record<string, ConsistencyModel>> = {
+  "PL-1": "read-uncommitted",
+  "PL-2": "read-committed",
+  "PL-2L": "monotonic-view",
+  "PL-2+": "consistent-view",
+  "PL-2.99": "repeatable-read",
+  "PL-3": "serializable",
+  "PL-3U": "update-serializable",
+  "PL-CS": "cursor-stability",
+  "PL-FCV": "forward-consistent-view",
+  "PL-MSR": "monotonic-snapshot-read",
+  "PL-SI": "snapshot-isolation",
+  "PL-SS": "strict-serializable",
+  "strong-PL-1": "strong-read-uncommitted",
+  "strong-PL-2": "strong-read-committed",
+  "strong-session-PL-1": "strong-session-read-uncommitted",
+  "strong-session-PL-2": "strong-session-read-committed",
+};
+
+/** Models that Elle knows, but for which it prohibits no anomaly. */
+const WITHOUT_RULES = [
+  "1SR",
+  "PRAM",
+  "causal",
+  "linearizable",
+  "monotonic-reads",
+  "monotonic-writes",
+  "read-your-writes",
+  "sequential",
+  "session-serializable",
+  "view-serializable",
+  "writes-follow-reads",
+];
+
+/** The names that `--consistency-models` accepts. */
+export const MODEL_NAMES: readonly string[] = [
+  ...CONSISTENCY_MODELS,
+  ...Object.keys(ALIASES),
+  ...WITHOUT_RULES,
+];
+
+/** Returns the models to check for some of {@linkcode MODEL_NAMES}. */
+export function modelsNamed(names: readonly string[]): ConsistencyModel[] {
+  return names.filter((name) => !WITHOUT_RULES.includes(name))
+    .map((name) => ALIASES[name] ?? name as ConsistencyModel);
+}
