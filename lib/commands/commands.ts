@@ -6,6 +6,7 @@
 /** The description of each command, by name. */
 export const COMMANDS = {
   test: "tests nodes in any language with Maelstrom's exercises",
+  serve: "lists the runs of gyre test in your browser",
   sim: "simulates clusters with faults, seed by seed",
   new: "creates a project with a node, its tests and types",
   playground: "shows a simulated cluster in your browser",

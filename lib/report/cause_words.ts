@@ -250,7 +250,8 @@ function aboutConflict(
     } at ${before.node}`;
 }
 
-function nameOf({ f, value, result, status }: HistoryEntry): string {
+/** Names an operation on a register, such as "the write of 1". */
+export function nameOf({ f, value, result, status }: HistoryEntry): string {
   if (f === "read") {
     return status === "ok" ? `a read of ${shown(result)}` : "a read";
   }

@@ -2,7 +2,8 @@
 import type { Limits } from "../maelstrom/challenges.ts";
 import type { CheckedLimit } from "./summary.ts";
 
-const NAMES: Readonly<Record<keyof Limits, string>> = {
+/** The name of each figure. */
+export const FIGURE_NAMES: Readonly<Record<keyof Limits, string>> = {
   messagesPerOperation: "messages per operation",
   medianLatencyMs: "median latency",
   maximumLatencyMs: "maximum latency",
@@ -38,7 +39,7 @@ export function limitLines(
       const { figure, value, limit } = one;
       const before = last.find((other) => other.figure === figure)?.value;
       return row(
-        NAMES[figure],
+        FIGURE_NAMES[figure],
         figureText(figure, value),
         figureText(figure, before),
         limit.toLocaleString("en"),

@@ -4,6 +4,7 @@ import { readAsset } from "../process/assets.ts";
 import type { SentMessage } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { traceOf } from "../runner/trace.ts";
+import type { Focus } from "./focus.ts";
 
 /** The largest number of messages in the player. */
 const MAX_MESSAGES = 20_000;
@@ -26,20 +27,27 @@ const SCRIPT = `(async () => {
     .replace("RECORDING", () => recording);
 })();`;
 
-/** Returns the player as HTML. It opens at `startMs`. */
+/** Returns the player as HTML. It opens at the focus. */
 export function playerPart(
   { messages, messageCount, causedFaults }: TestResult,
   nodeIds: readonly string[],
-  startMs: number,
+  focus: Focus,
 ): string {
   if (messages.length === 0) return "<p>No messages were sent.</p>";
   const page = readPlayer();
   if (page === undefined) {
     return "<p>The player could not be built. In a checkout, the first build needs access to an npm registry.</p>";
   }
+  // A long test's last messages were not kept.
+  const startMs = Math.min(focus.startMs, messages.at(-1)!.sentUs / 1000);
   const part = partOf(messages, startMs * 1000);
   const trace = traceOf(part, causedFaults);
-  const recording = JSON.stringify({ nodes: nodeIds, trace, startMs })
+  const recording = JSON.stringify({
+    nodes: nodeIds,
+    trace,
+    startMs,
+    involved: focus.lanes,
+  })
     .replaceAll("<", "\\u003c"); // it becomes part of a script element
   const data = gzipSync(recording).toString("base64");
   const [from, to] = [part[0]!, part.at(-1)!]

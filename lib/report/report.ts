@@ -1,9 +1,11 @@
 /** The report of a test: one HTML file that needs no other. */
 import { diagram } from "./diagram.ts";
-import type { HistoryEntry } from "../checkers/history.ts";
+import type { OperationStatus } from "../checkers/history.ts";
 import type { TestResult } from "../runner/result.ts";
 import { playerPart } from "./player.ts";
-import type { AnyCause } from "./cause_lines.ts";
+import { type Focus, focusOf } from "./focus.ts";
+import { escape, page } from "./html.ts";
+import { timeline } from "./timeline.ts";
 import { gradeOf, type Summary } from "./summary.ts";
 import { causesOfTest } from "./test_causes.ts";
 import { traceOf } from "../runner/trace.ts";
@@ -25,47 +27,33 @@ const HEIGHT = 200;
 const LEFT = 60;
 /** The largest number of requests in a chart. Others are left out evenly. */
 const MAX_POINTS = 5000;
-/** The largest number of messages in a diagram. */
-const MAX_MESSAGES = 200;
-const COLOURS: Readonly<Record<HistoryEntry["status"], string>> = {
+/** The colour of an operation. */
+const COLOURS: Readonly<Record<OperationStatus, string>> = {
   ok: "#2b8a3e",
   fail: "#b06000",
   info: "#d93025",
 };
 
-const STYLE =
-  `body{font:15px/1.5 system-ui,sans-serif;max-width:960px;margin:2em auto;padding:0 1em}
-pre{background:#f3f4f6;padding:1em;overflow:auto;white-space:pre-wrap;border-radius:6px}
-h2{margin-top:2em}svg{max-width:100%;height:auto;background:#fff}
-iframe{width:min(1560px,98vw);height:1000px;margin-left:calc(50% - min(780px,49vw));border:0}
-.valid{color:#2b8a3e}.invalid,.failed{color:#d93025}.unknown{color:#b06000}`;
-
 /** Returns the report as HTML. */
 export function reportPage(result: TestResult, context: ReportContext): string {
   const { summary, nodeIds, verdict, logs } = context;
-  const [cause] = result.outcome === "valid" ? [] : causesOfTest(result);
+  const focus = focusOf(result);
   const [headline = "", ...details] = verdict;
   const logParts = nodeIds.filter((node) => node in logs).map((node) =>
     `<details><summary>${escape(node)}</summary><pre>${
       escape(logs[node]!) || "empty"
     }</pre></details>`
   );
-  return `<!DOCTYPE html>
-<html lang="en"><meta charset="utf-8"><title>${escape(headline)}</title>
-<meta name="viewport" content="width=device-width"><style>${STYLE}</style>
-<h1 class="${gradeOf(summary)}">${escape(headline)}</h1>
-<pre>${escape(details.join("\n"))}</pre>
+  return page(
+    headline,
+    `<h1 class="${gradeOf(summary)}">${escape(headline)}</h1>
+${details.length > 0 ? `<pre>${escape(details.join("\n"))}</pre>` : ""}
 <p><code>${escape(summary.command)}</code><br>
 Seed ${summary.seed}: add <code>--seed ${summary.seed}</code> to repeat the requests and faults.</p>
-${cause ? evidencePart(cause, result) : ""}
+${conflictPart(result)}
+${evidencePart(focus, result)}
 <h2>All messages</h2>
-${
-    playerPart(
-      result,
-      nodeIds,
-      Math.min(cause?.atMs ?? 0, cause?.operations?.[0]?.invokedAt ?? Infinity),
-    )
-  }
+${playerPart(result, nodeIds, focus)}
 <h2>Latency</h2>
 <p>Each point is a request: <b style="color:${COLOURS.ok}">successful</b>,
 <b style="color:${COLOURS.fail}">refused</b> or
@@ -75,28 +63,32 @@ ${latencyChart(result)}
 <h2>Throughput</h2>
 ${throughputChart(result)}
 <h2>Node logs</h2>
-${logParts.join("\n")}
-</html>
-`;
+${logParts.join("\n")}`,
+  );
 }
 
-function escape(text: string): string {
-  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;")
-    .replaceAll('"', "&quot;");
+/** Draws the operations that are not linearizable. */
+function conflictPart(result: TestResult): string {
+  const conflict = causesOfTest(result).find(({ kind }) => kind === "conflict");
+  if (conflict?.operations === undefined) return "";
+  return `<h2>The operations that conflict</h2>
+<p>Each operation must take effect at one moment between its request and its reply.
+No such moment explains the red one. Time is not to scale.</p>
+${timeline(conflict.operations)}`;
 }
 
 /** Draws the messages that show a cause. */
-function evidencePart(cause: AnyCause, result: TestResult): string {
-  const numbers = [...new Set(cause.messages.map(({ m }) => m))].sort((a, b) =>
-    a - b
-  );
-  if (numbers.length === 0) return "";
-  const messages = numbers.slice(0, MAX_MESSAGES).map((m) =>
-    result.messages[m]!
-  );
+function evidencePart(
+  { messages, leftOut, faults }: Focus,
+  result: TestResult,
+): string {
+  if (messages.length === 0) return "";
+  const more = leftOut > 0
+    ? ` The diagram leaves out ${leftOut} more that show it.`
+    : "";
   return `<h2>The messages that show it</h2>
-<p>${messages.length} of ${result.messageCount} messages.</p>
-${diagram(traceOf(messages, result.causedFaults))}`;
+<p>${messages.length} of ${result.messageCount} messages.${more}</p>
+<div class="wide">${diagram(traceOf(messages, faults))}</div>`;
 }
 
 /** A chart whose horizontal axis is the time of the test. */

@@ -6,4 +6,6 @@ export interface Recording {
   trace: readonly string[];
   /** The time at which the player starts, in ms. */
   startMs: number;
+  /** The nodes, clients and services involved in the problem. */
+  involved?: readonly string[];
 }

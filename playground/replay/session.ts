@@ -16,6 +16,8 @@ import type { Recording } from "./recording.ts";
 const MIN_FLIGHT_MS = 40;
 /** The largest number of clients in the picture. */
 const MAX_CLIENTS = 20;
+/** The diagram of a cluster with more nodes has only the lanes involved in the problem. */
+const MAX_LANES = 8;
 
 /** A message in the picture. */
 interface ShownMessage extends Flying {
@@ -223,6 +225,18 @@ export class RecordedSession implements Session {
     return flying;
   }
 
+  /** Returns all lanes. In a large cluster, they are those involved, and their clients. */
+  #lanes(): string[] {
+    const { nodes, involved = [] } = this.#recording;
+    if (nodes.length <= MAX_LANES || involved.length < 2) {
+      return [...this.#clients, ...nodes, ...this.#services];
+    }
+    const clients = this.#messages
+      .filter(({ src, dest }) => isClient(src) && involved.includes(dest))
+      .map(({ src }) => src);
+    return [...new Set([...involved, ...clients])];
+  }
+
   #diagram(
     { most, width, clients }: Required<PanelQuery>["drawing"],
   ): string {
@@ -231,11 +245,8 @@ export class RecordedSession implements Session {
     // Without messages between nodes, there would be nothing to see.
     const showsClients = clients ||
       this.#messages.every(({ src, dest }) => isClient(src) || isClient(dest));
-    const lanes = [
-      ...showsClients ? this.#clients : [],
-      ...this.#recording.nodes,
-      ...this.#services,
-    ].filter((id) => seen.has(id));
+    const lanes = this.#lanes()
+      .filter((id) => seen.has(id) && (showsClients || !isClient(id)));
     if (lanes.length === 0) return "";
     const types = this.#recorder.types(this.#times.length);
     return draw(last, types, lanes, width);

@@ -90,3 +90,20 @@ Deno.test("player: the diagram shows clients if there are no messages between no
   const { diagram } = await session.panels({ drawing });
   assertStringIncludes(diagram!, 'data-lane="c1"');
 });
+
+Deno.test("player: the diagram of a large cluster has only the nodes involved", async () => {
+  const session = new RecordedSession({
+    nodes: Array.from({ length: 25 }, (_, i) => `n${i}`),
+    trace: traceOf(messages, []),
+    startMs: 400,
+    involved: ["n2", "n0"],
+  });
+  await session.load();
+  const lanesWith = async (clients: boolean) => {
+    const drawing = { most: 100, width: 500, clients };
+    const { diagram } = await session.panels({ drawing });
+    return [...diagram!.matchAll(/data-lane="(.*?)"/g)].map(([, id]) => id);
+  };
+  assertEquals(await lanesWith(false), ["n0", "n2"]);
+  assertEquals(await lanesWith(true), ["c1", "n0", "n2"]);
+});

@@ -1,0 +1,97 @@
+/** The pages of `gyre serve`: the list of stored runs, and the files of one. */
+import type { Limits } from "../maelstrom/challenges.ts";
+import { limitedFigures } from "./figures.ts";
+import { escape, page } from "./html.ts";
+import { FIGURE_NAMES, figureText } from "./limits.ts";
+import type { StoredResults, StoredRun } from "./store.ts";
+import { gradeOf } from "./summary.ts";
+
+/** A run in the list. Those of Maelstrom, and unfinished ones, have no results. */
+export interface ListedRun extends StoredRun {
+  results: StoredResults | undefined;
+}
+
+const FIGURES = Object.keys(FIGURE_NAMES) as (keyof Limits)[];
+
+/** Returns the table of runs. */
+export function runsPage(runs: readonly ListedRun[]): string {
+  const numbers = ["operations", ...Object.values(FIGURE_NAMES), "seed"]
+    .map((name) => `<th class="number">${name}</th>`);
+  return page(
+    "Stored runs",
+    `<h1>Stored runs</h1><div class="wide"><table>
+<tr><th>started</th><th>test</th><th>verdict</th>${
+      numbers.join("")
+    }<th></th></tr>
+${runs.map(rowOf).join("\n")}
+</table></div>`,
+  );
+}
+
+function rowOf({ workload, time, results }: ListedRun): string {
+  const url = `/${[workload, time].map(encodeURIComponent).join("/")}/`;
+  const name = `${results?.challenge?.id ?? ""} ${workload}`.trim();
+  const cells = results === undefined
+    ? `<td colspan="${FIGURES.length + 3}">no results.json</td>`
+    : cellsOf(results);
+  return `<tr><td><a href="${url}">${
+    escape(timeText(time))
+  }</a></td><td title="${escape(String(results?.command ?? ""))}">${
+    escape(name)
+  }</td>${cells}<td><a href="${url}?files">files</a></td></tr>`;
+}
+
+function cellsOf(results: StoredResults): string {
+  const { figures, limits, seed, text, verdict, passed } = results;
+  const isMissed = (figure: keyof Limits) =>
+    limits.some((one) => one.figure === figure && !one.met);
+  const word = verdict !== "valid" || passed
+    ? verdict
+    : FIGURES.some(isMissed)
+    ? "over a limit"
+    : "has hints";
+  const values = limitedFigures(figures);
+  return [
+    cell(word, gradeOf(results), text[0]),
+    cell(figures.operations, "number"),
+    ...FIGURES.map((figure) =>
+      cell(
+        figureText(figure, values[figure]),
+        isMissed(figure) ? "number invalid" : "number",
+      )
+    ),
+    cell(seed, "number"),
+  ].join("");
+}
+
+/** The values come from a file, so they may have any type. */
+function cell(value: unknown, style: string, title = ""): string {
+  const [classes, tip, text] = [style, title, value].map((one) =>
+    escape(String(one))
+  );
+  return `<td class="${classes}" title="${tip}">${text}</td>`;
+}
+
+/** Formats the name of a run's directory in local time. */
+function timeText(time: string): string {
+  const date = new Date(
+    time.replace(/^(....)(..)(..)T(..)(..)/, "$1-$2-$3T$4:$5:"),
+  );
+  if (Number.isNaN(date.getTime())) return time;
+  const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
+  return local.toISOString().slice(0, 19).replace("T", " ");
+}
+
+/** Returns links to the entries of a directory. The names of folders end with a slash. */
+export function filesPage(path: string, names: readonly string[]): string {
+  const items = names.map((name) => {
+    const parts = `${path}/${name}`.split(/\/+/).map(encodeURIComponent);
+    return `<li><a href="${parts.join("/")}">${escape(name)}</a></li>`;
+  });
+  return page(
+    path,
+    `<p><a href="/">All runs</a></p><h1>${escape(path)}</h1><ul>${
+      items.join("\n")
+    }</ul>`,
+  );
+}
