@@ -23,7 +23,6 @@ import {
   UsageError,
 } from "../util/command_line.ts";
 import type { ChosenChallenge } from "../report/summary.ts";
-import { isClient } from "../explain/traffic.ts";
 import { buildAdvice } from "./build_advice.ts";
 import { COMMANDS } from "./commands.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
@@ -407,11 +406,11 @@ function nodeIdsOf(values: Values): string[] {
     throw new UsageError(`two nodes have the same id: ${ids.join(", ")}`);
   }
   const reserved = ids.find((id) =>
-    isClient(id) || /^(lin|seq|lww)-kv$|^lin-tso$/.test(id)
+    /^(c\d+|(lin|seq|lww)-kv|lin-tso)$/.test(id)
   );
   if (reserved !== undefined) {
     throw new UsageError(
-      `a node can't have the id '${reserved}': ids that start with c are those of clients, and services have their own names. Use n1, n2, …`,
+      `a node can't have the id '${reserved}': c1, c2, … are clients, and services have their own names. Use n1, n2, …`,
     );
   }
   return ids.length > 0 ? ids : ["n1", "n2", "n3", "n4", "n5"];
