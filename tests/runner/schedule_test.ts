@@ -1,5 +1,5 @@
 /** The requests and faults of `gyre test`, in virtual time. */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import {
   readArguments,
   type TestCommand,
@@ -16,7 +16,14 @@ function optionsOf(args: string, seed = 1) {
   return { ...(command as TestCommand).options, seed };
 }
 
-/** Starts clients of a counter whose node n1 answers for all nodes, after 5 ms. */
+const FIELDS: Record<string, object> = {
+  read: { value: 0 },
+  send: { offset: 0 },
+  poll: { msgs: {} },
+  list_committed_offsets: { offsets: {} },
+};
+
+/** Starts clients, by default those of a counter. Node n1 answers for all nodes, after 5 ms. */
 function startLoad(args: string) {
   const options = optionsOf(`-w g-counter --node-count 2 ${args}`);
   const time = new VirtualTime();
@@ -31,7 +38,7 @@ function startLoad(args: string) {
       const body = {
         type: `${type}_ok`,
         in_reply_to: msg_id,
-        ...type === "read" && { value: 0 },
+        ...FIELDS[type],
       };
       time.schedule(
         time.nowUs() + 5000,
@@ -39,6 +46,7 @@ function startLoad(args: string) {
       );
     });
   }
+  for (let i = 0; i < 4; i++) network.connect(() => {}); // the clients of the set-up
   const workload = createWorkload(options.workload, options);
   const load = new Load(options, {
     ...{ time, random, network, workload },
@@ -108,4 +116,65 @@ Deno.test("nemesis: a kind that is named twice happens once at a time", async ()
   const { time, calls } = startNemesis("--nemesis kill,kill --node-count 2", 1);
   await time.runUntil(() => calls.length >= 4);
   assertEquals(calls, ["kill", "restart", "kill", "restart"]);
+});
+
+/** Returns the first requests of a test, which a correct node without data answers. */
+async function requestsOf(args: string, count: number) {
+  const { time, load } = startLoad(`--rate 1000 ${args}`);
+  await time.runUntil(() => load.history.length >= count);
+  return load.history;
+}
+
+const share = <T>(all: T[], has: (one: T) => boolean) =>
+  all.filter(has).length / all.length;
+
+Deno.test("requests: two thirds of g-counter's are reads", async () => {
+  const history = await requestsOf("-w g-counter", 1500);
+  assert(Math.abs(share(history, ({ f }) => f === "read") - 2 / 3) < 0.04);
+});
+
+Deno.test("requests: in lin-kv, two clients per node share a register, and the first only reads", async () => {
+  const history = await requestsOf("-w lin-kv --concurrency 4n", 500);
+  const seen = new Set(
+    history.map(({ process, key, f }) =>
+      `${process} ${key} ${f === "read" ? "r" : "w"}`
+    ),
+  );
+  assertEquals(
+    seen,
+    new Set([
+      "c4.0 0 r",
+      "c5.0 0 r",
+      "c6.0 0 w",
+      "c7.0 0 w",
+      "c8.0 1 r",
+      "c9.0 1 r",
+      "c10.0 1 w",
+      "c11.0 1 w",
+    ]),
+  );
+});
+
+Deno.test("requests: kafka counts values from 1 in each log, and rarely lists offsets", async () => {
+  const history = await requestsOf(
+    "-w kafka --key-count 1 --max-writes-per-key 2",
+    3000,
+  );
+  const sends = history.filter(({ f }) => f === "send").map(({ key, value }) =>
+    `${key}:${value}`
+  );
+  assertEquals(sends.slice(0, 5), ["0:1", "0:2", "1:1", "1:2", "2:1"]);
+  assert(
+    Math.abs(share(history, ({ f }) => f === "committed") - 1 / 64) < 0.008,
+  );
+});
+
+Deno.test("nodes can't have the ids of clients or services", () => {
+  for (const ids of ["c1,c2", "n1,lin-kv"]) {
+    assertThrows(
+      () => optionsOf(`--nodes ${ids}`),
+      Error,
+      "a node can't have the id",
+    );
+  }
 });

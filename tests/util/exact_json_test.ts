@@ -16,3 +16,8 @@ Deno.test("parseExact and stringifyExact keep all digits of large integers", () 
 Deno.test("parseExact rejects text that is not JSON", () => {
   assertThrows(() => parseExact("1234567890123456789 x"), SyntaxError);
 });
+
+Deno.test("a float without a fraction stays a float", () => {
+  const text = '[1.0,1e3,1.05,"1.0",1]';
+  assertEquals(stringifyExact(parseExact(text)), '[1.0,1000.0,1.05,"1.0",1]');
+});
