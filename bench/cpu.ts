@@ -20,8 +20,6 @@ function read(clockId: number): number {
  * Returns the user and system CPU time of a running process in ms, including its
  * ended threads. `/proc` has a resolution of only 10 ms, and `getrusage` reports a
  * child only after its end.
- *
- * @param pid The process.
  */
 export function processCpuMs(pid: number = Deno.pid): number {
   if (libc.symbols.clock_getcpuclockid(pid, clock) !== 0) {

@@ -134,8 +134,6 @@ function cpuSeconds(): number {
 /**
  * Tests the cluster.
  *
- * @param workloadName The workload.
- * @param operations The number of operations.
  * @param lost The part of the replies that get lost.
  * @param isSplit Whether each node has a state of its own.
  */

@@ -25,7 +25,6 @@ export type Sample = Record<string, number>;
  * Runs the variants in turn, A B C A B C…, so that a temporary disturbance
  * affects all of them.
  *
- * @param variants Names of the variants.
  * @param rounds Runs of each variant.
  * @param run Runs a variant once.
  */

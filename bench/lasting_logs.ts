@@ -4,8 +4,6 @@ import { kafkaWorkload, type Workload } from "../lib/sim/mod.ts";
 /**
  * Creates a workload that uses the same logs for the whole run, and polls them from
  * the beginning.
- *
- * @param count The number of logs.
  */
 export function lastingLogs(count: number): Workload {
   return {

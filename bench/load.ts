@@ -6,7 +6,6 @@ const LOAD_S = 120;
 /**
  * Starts processes that use all the CPU time they get.
  *
- * @param count Their number.
  * @returns Ends them.
  */
 export function load(count: number): () => void {

@@ -87,7 +87,7 @@ class Answerer {
   }
 }
 
-/** When the node gets the replies. */
+/** The moment at which the node gets the replies. */
 interface Answering {
   /** Maximum number of RPCs without a reply. */
   inFlight?: number;

@@ -23,7 +23,7 @@ const SEEDS = 20;
 const ROUNDS = 3;
 /** Requests in flight when throughput is measured. */
 const AT_ONCE = 300;
-/** When the leader crashes, or a partition ends. */
+/** The time of the leader's crash, or of a partition's end. */
 const AT_MS = 10_000;
 /** The default election timeout. */
 const DEFAULT_MS = 400;

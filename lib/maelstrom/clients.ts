@@ -6,8 +6,6 @@ export const SET_UP_CLIENT = "c0";
 /**
  * Whether an id belongs to a client that sets nodes up, such as "c0" or "c02".
  * Clients of the workload are numbered from "c1".
- *
- * @param id The id.
  */
 export function isSetUpClient(id: string): boolean {
   return id.startsWith(SET_UP_CLIENT);

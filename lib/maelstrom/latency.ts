@@ -16,12 +16,7 @@ export const DISTRIBUTIONS: readonly Latency["distribution"][] = [
   "exponential",
 ];
 
-/**
- * Returns a random latency, in whole µs.
- *
- * @param latency The distribution.
- * @param random The source of random numbers.
- */
+/** Returns a random latency, in whole µs. */
 export function drawLatencyUs(latency: Latency, random: Random): number {
   const meanUs = latency.meanMs * 1000;
   switch (latency.distribution) {

@@ -72,7 +72,6 @@ const IS_OF_TYPE: Readonly<
  * );
  * ```
  *
- * @param body The reply's body.
  * @param schema The fields that it must have.
  * @returns The problems, each with the name of the field; `undefined` if there are none.
  */

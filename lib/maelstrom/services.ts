@@ -11,7 +11,6 @@ export interface Service {
   /**
    * Handles a request.
    *
-   * @param request The request.
    * @returns The reply's body, without its ids; `undefined` to send no reply.
    */
   handle(request: Message): SendBody | undefined;
@@ -38,7 +37,6 @@ function error(code: number, text: string): SendBody {
 /**
  * Executes one operation on a key-value store.
  *
- * @param request The request.
  * @param current The key's value; `undefined` if the key doesn't exist.
  * @param shownFrom Formats a `cas` request's `from` in an error text.
  */
@@ -253,7 +251,6 @@ export class LwwKv implements Service {
    * An empty store.
    *
    * @param random Picks the replicas.
-   * @param replicas The number of replicas.
    * @param options Whether replicas are merged.
    */
   constructor(random: Chooser, replicas = 2, options: LwwKvOptions = {}) {

@@ -42,7 +42,7 @@ export interface PlayedPeer {
 export interface TestWorkload extends Workload {
   /**
    * Operations whose clients stay when they get no answer: those that change
-   * nothing, or all. Other clients are replaced, so a late reply to them can't be
+   * nothing, or all. Other clients are replaced, so an overdue reply to them can't be
    * delivered.
    */
   keepsClient(operation: Operation): boolean;

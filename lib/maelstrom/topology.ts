@@ -42,7 +42,6 @@ export const TOPOLOGY_SHAPES: readonly TopologyShape[] = [
  * });
  * ```
  *
- * @param shape The shape.
  * @param nodes The nodes' ids.
  */
 export function topology(

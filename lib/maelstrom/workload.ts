@@ -43,7 +43,6 @@ export interface Workload {
    * Generates an operation: right before the client sends it if the function has
    * the parameter `client`, and otherwise in advance.
    *
-   * @param random The source of random choices.
    * @param index The operation's number, from 0.
    * @param nodes The nodes' ids.
    * @param client The client. Always present in a simulation.
@@ -57,8 +56,6 @@ export interface Workload {
   /**
    * Returns the request for an operation. The reply's type must be the request's
    * with `_ok`, as in Maelstrom. Any other type is a violation, `reply-type`.
-   *
-   * @param operation The operation.
    */
   request(operation: Operation): SendBody;
   /**
@@ -66,29 +63,19 @@ export interface Workload {
    * a violation, `malformed-reply`. Without a schema, a reply may have any fields.
    */
   replies?: ReplySchemas;
-  /**
-   * Returns the result in a reply. By default this is the body's `value`.
-   *
-   * @param operation The operation.
-   * @param reply The reply's body.
-   */
+  /** Returns the result in a reply. By default this is the body's `value`. */
   result?(operation: Operation, reply: Body): unknown;
   /**
    * Operations that the same client sends to the same node right after one has
    * completed.
    *
    * @param entry The completed operation.
-   * @param client The client.
    */
   followUp?(entry: HistoryEntry, client: WorkloadClient): Operation[];
-  /**
-   * The timeout of a client's request, in ms. By default 5,000, as in Maelstrom.
-   *
-   * @param meanLatencyMs The mean latency between nodes.
-   */
+  /** The timeout of a client's request, in ms. By default 5,000, as in Maelstrom. */
   timeoutMs?(meanLatencyMs: number): number;
   /**
-   * Whether clients remain after a timeout, so that a late reply does no harm.
+   * Whether clients remain after a timeout, so that an overdue reply does no harm.
    * In Maelstrom this depends on the workload. Otherwise a node that sends a
    * reply after the client's timeout is a violation, `late-reply`.
    *
@@ -139,11 +126,7 @@ export interface Workload {
   checkStored?(history: readonly HistoryEntry[]): Finding[];
 }
 
-/**
- * Whether operations depend on the client, so that they can't be generated in advance.
- *
- * @param workload The workload.
- */
+/** Whether operations depend on the client, so that they can't be generated in advance. */
 export function usesClient({ generate }: Workload): boolean {
   return generate.length > 3;
 }

@@ -6,7 +6,7 @@ import type { Body } from "../rpc/message.ts";
 /** Options of one RPC. */
 export interface RpcOptions {
   /**
-   * How long to wait for the reply, in ms, from 1 to 24 days.
+   * The timeout, in ms, from 1 to 24 days.
    *
    * @default the node's `rpcTimeoutMs`
    */
@@ -82,7 +82,6 @@ export interface RetryOptions extends RpcOptions {
   /**
    * Decides whether to retry after an error.
    *
-   * @param error The attempt's error.
    * @param byDefault The decision without this option.
    * @default {byDefault}
    */
@@ -122,7 +121,7 @@ export interface QuorumOptions<R = Body> extends RpcOptions {
 /** Options of {@linkcode rpcHedged}, and of each of its RPCs. */
 export interface HedgeOptions<R = Body> extends QuorumOptions<R> {
   /**
-   * How long to wait for a reply before the next node is asked as well, in ms,
+   * The wait for a reply before the next node is asked as well, in ms,
    * from 1 to 24 days.
    *
    * @default {100}
@@ -190,7 +189,6 @@ const CALL_OPTIONS: Readonly<Record<keyof CallOptions, true>> = {
 /**
  * Rejects options that no function which sends RPCs has.
  *
- * @param options The options.
  * @param subject The function, for the error.
  * @throws {TypeError} An option is unknown.
  */

@@ -23,7 +23,7 @@ export interface LaunchInfo {
   journal_outdated?: boolean | null;
 }
 
-/** What `init` tells a node about its start and its network. See the getters of `Node`. */
+/** Facts from `init` about a node's start and its network. See the getters of `Node`. */
 export interface Launch {
   readonly isRestarted: boolean;
   readonly startsIndependently: boolean;
@@ -39,12 +39,7 @@ export const NOT_LAUNCHED: Launch = {
   maxMessageBytes: Infinity,
 };
 
-/**
- * Reads a valid `init`.
- *
- * @param message The message.
- * @param nodeCount The number of nodes in the cluster.
- */
+/** Reads a valid `init`. */
 export function launchOf({ id, body }: Message, nodeCount: number): Launch {
   const { restarted, journal_outdated, max_message_bytes } = body as LaunchInfo;
   return {
@@ -59,9 +54,7 @@ export function launchOf({ id, body }: Message, nodeCount: number): Launch {
  * Returns the reason why the body of an `init` is invalid; `undefined` if it is
  * valid.
  *
- * @param body The body.
  * @param nodeId The node's id; `undefined` before the first `init`.
- * @param nodeIds The ids of the cluster's nodes.
  */
 export function problemOfInit(
   { node_id, node_ids, max_message_bytes: maxBytes, ...body }:

@@ -77,7 +77,6 @@ export class Kv<V = unknown> {
   /**
    * Returns the value of a key.
    *
-   * @param key The key.
    * @param options Timeout, deadline, signal and `sync`.
    * @throws {RpcError} The key does not exist (code 20), or the read failed.
    */
@@ -94,7 +93,6 @@ export class Kv<V = unknown> {
   /**
    * Returns the value of a key, or a fallback if the key does not exist.
    *
-   * @param key The key.
    * @param fallback The result for a key without a value.
    * @param options Options of {@linkcode Kv.read}.
    * @throws {RpcError} The read failed.
@@ -115,8 +113,6 @@ export class Kv<V = unknown> {
   /**
    * Sets the value of a key.
    *
-   * @param key The key.
-   * @param value The value.
    * @param options Timeout, deadline and signal.
    * @throws {RpcError} The write failed. Unless the error is definite, it may have happened.
    */
@@ -127,7 +123,6 @@ export class Kv<V = unknown> {
   /**
    * Compares and sets: replaces the value of a key if it is the expected one.
    *
-   * @param key The key.
    * @param from The expected value.
    * @param to The new value.
    * @param options Timeout, deadline and signal.
@@ -140,8 +135,6 @@ export class Kv<V = unknown> {
   /**
    * Sets the value of a key that does not exist. It is idempotent.
    *
-   * @param key The key.
-   * @param value The value.
    * @param options Timeout, deadline and signal.
    * @returns Whether the key has this value now. If several nodes try different values, one of them gets `true`.
    * @throws {RpcError} The request failed. Unless the error is definite, it may have happened. `lww-kv` can't create keys (code 20).
@@ -171,7 +164,6 @@ export class Kv<V = unknown> {
    * happened. The update then fails with an indefinite error. An `idempotent`
    * update, such as adding to a set, starts again instead.
    *
-   * @param key The key.
    * @param fn Returns the new value for the current one, or for `undefined` if there is none. It may be called several times. If it returns an equal value, nothing is written. An error that it throws ends the update.
    * @param options Options of {@linkcode retry}.
    * @returns The new value.
@@ -226,7 +218,7 @@ export class Kv<V = unknown> {
     if (this.#service === "lww-kv") {
       throw new RpcError(
         ErrorCode.notSupported,
-        "lww-kv can't be read in sync: it knows no present",
+        "lww-kv does not support `sync`; use seq-kv or lin-kv",
       );
     }
     const value = [this.#node.now(), this.#node.random()]; // no one has written that before

@@ -268,7 +268,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
       firstMsgId,
       now: () => this.#clock.now(),
       nodeIds: () => this.#nodeIds,
-      transportDropsLate: () => this.#transport?.sendReply !== undefined,
+      transportDropsOverdue: () => this.#transport?.sendReply !== undefined,
       nextMsgId: () => this.#nextMsgId++,
       transmit: ({ src, dest }, reply, expiresAt) =>
         this.#transmit(
@@ -419,11 +419,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
     };
   }
 
-  /**
-   * Sets the node's transport.
-   *
-   * @param transport Sends the messages.
-   */
+  /** Sets the node's transport. */
   connect(transport: Transport): void {
     const isFirst = this.#transport === undefined;
     this.#transport = transport;
@@ -460,7 +456,6 @@ export class Node<Handled = Untyped, Asked = Handled> {
    * assertEquals(test.sent()[0]?.body.text, "no reply from n2 within 300 ms");
    * ```
    *
-   * @param type The request's `type`.
    * @param handler Returns the reply's body, or nothing for no reply. It may be async.
    * @param options The time limit for replies.
    * @throws {Error} The type already has a handler.
@@ -502,7 +497,6 @@ export class Node<Handled = Untyped, Asked = Handled> {
    * Sends a message that expects no reply. It has no `msg_id`, because a node
    * replies to every message that has one.
    *
-   * @param dest The receiver.
    * @param body The body. A `msg_id` in it is ignored.
    * @returns A number that is unique among this node's messages.
    * @throws {Error} The node has no transport, or has not been initialized.
@@ -513,8 +507,6 @@ export class Node<Handled = Untyped, Asked = Handled> {
   /**
    * Sends a request of the node's protocol that expects no reply.
    *
-   * @param dest The receiver.
-   * @param body The body.
    * @returns A number that is unique among this node's messages.
    */
   send<T extends RequestType<Asked>>(
@@ -721,7 +713,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
    * counted, and its sender gets an error reply if possible.
    *
    * @param line One message as JSON. Empty lines are ignored.
-   * @param readableAt When the line became readable, in ms on the node's clock ({@linkcode Node.now}); by default now. The time limit for the reply starts then.
+   * @param readableAt The time at which the line became readable, in ms on the node's clock ({@linkcode Node.now}); by default now. The time limit for the reply starts then.
    */
   receive(line: string, readableAt?: number): void {
     if (line === "") return;
@@ -750,8 +742,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
    * reply if possible.
    *
    * @param line The input, or its start.
-   * @param error The reason.
-   * @param readableAt When the line became readable: see {@linkcode Node.receive}.
+   * @param readableAt The time at which the line became readable: see {@linkcode Node.receive}.
    */
   reject(line: string, error: Error, readableAt?: number): void {
     this.#invalidLines++;
@@ -772,8 +763,6 @@ export class Node<Handled = Untyped, Asked = Handled> {
   /**
    * Logs and counts an unhandled promise rejection. `serve` calls this for those
    * of the process. Rejections caused by the node's closing are ignored.
-   *
-   * @param reason The reason of the rejection.
    */
   unhandled(reason: unknown): void {
     if (isShutDown(reason)) return;
@@ -785,7 +774,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
    * pending RPCs, and waits for running handlers. Further calls wait for the first
    * one. The RPCs are cancelled in slices of 2 ms.
    *
-   * @param graceMs How long to wait for handlers, in ms from 0 to 24 days, or `Infinity`.
+   * @param graceMs The longest wait for handlers, in ms from 0 to 24 days, or `Infinity`.
    * @throws {RangeError} `graceMs` is out of range. The node stays open.
    */
   async close(graceMs = 1000): Promise<void> {

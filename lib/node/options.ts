@@ -53,9 +53,8 @@ export interface Transport {
   /**
    * Writes a log line of a node without a `log` option.
    *
-   * @param level The level.
    * @param text The line.
-   * @param place Where an error comes from: see {@linkcode NodeOptions.log}.
+   * @param place The source of an error: see {@linkcode NodeOptions.log}.
    */
   log?(level: LogLevel, text: string, place?: string): unknown;
 }
@@ -81,15 +80,15 @@ export interface NodeOptions {
    */
   reapIntervalMs?: number | undefined;
   /**
-   * How long an expired callback may wait for unread input that may contain its
+   * An expired callback's longest wait for unread input that may contain its
    * reply, in ms, from 1 to 24 days.
    *
    * @default {2000}
    */
   inputGraceMs?: number | undefined;
   /**
-   * How long after a client's request became readable the node may reply, in ms
-   * from 1; `Infinity` for no limit. Later replies are dropped, logged, and
+   * The time limit for a reply, from when a client's request became readable, in ms
+   * from 1; `Infinity` for no limit. Overdue replies are dropped, logged, and
    * counted in `dropped_replies`: Maelstrom removes clients that have timed out,
    * and stops reading the output of a node that sends a message to one of them.
    * {@linkcode Node.on} takes a limit for one type of request. The limit of

@@ -15,9 +15,9 @@ import {
 } from "./replies.ts";
 import type { ReplyLimits, TimedRequest } from "./reply_limits.ts";
 
-/** What a {@linkcode Replier} needs from its node. */
+/** The parts of a node that a {@linkcode Replier} uses. */
 export interface ReplierOptions {
-  /** Decides which replies are too late. */
+  /** Decides which replies are overdue. */
   limits: ReplyLimits;
   /** The node's first message id. */
   firstMsgId: number;
@@ -25,8 +25,8 @@ export interface ReplierOptions {
   now: () => number;
   /** Returns the ids of the cluster's nodes. */
   nodeIds: () => readonly string[];
-  /** Whether the transport drops replies that are late when it writes them. */
-  transportDropsLate: () => boolean;
+  /** Whether the transport drops replies that are overdue when it writes them. */
+  transportDropsOverdue: () => boolean;
   /** Returns an unused message id. */
   nextMsgId: () => number;
   /** Sends a reply that has all its ids. */
@@ -41,7 +41,7 @@ export interface ReplierOptions {
   failed: (what: string, error: unknown, facts?: LogFacts) => void;
 }
 
-/** Sends replies, unless they are too late. */
+/** Sends replies, unless they are overdue. */
 export class Replier {
   readonly #options: ReplierOptions;
   readonly #limits: ReplyLimits;
@@ -68,7 +68,6 @@ export class Replier {
   /**
    * Replies with a handler's result.
    *
-   * @param request The request.
    * @param origin Its original fields.
    * @param result The handler's result.
    * @param isPrompt Whether the request has just been read.
@@ -124,7 +123,7 @@ export class Replier {
     }
   }
 
-  /** Whether a reply is too late. It is then counted, and must be dropped. */
+  /** Whether a reply is overdue. It is then counted, and must be dropped. */
   hasExpired(request: TimedRequest, expiresAt = Infinity): boolean {
     const now = expiresAt === Infinity ? 0 : this.#options.now();
     if (expiresAt >= now) return false;
@@ -136,10 +135,10 @@ export class Replier {
     checkReplyBody(body);
     const { type, msgId } = origin;
     if (msgId === undefined) return;
-    const { firstMsgId, nodeIds, transportDropsLate } = this.#options;
+    const { firstMsgId, nodeIds, transportDropsOverdue } = this.#options;
     const expiresAt = this.#limits.expiryOf(origin, nodeIds());
     // Reading the clock for each prompt reply would cost a twentieth more CPU time.
-    const isLeftToTransport = isPrompt && transportDropsLate();
+    const isLeftToTransport = isPrompt && transportDropsOverdue();
     if (!isLeftToTransport && this.hasExpired(origin, expiresAt)) return;
     const reply = copyOf(body) as SendBody & Required<BodyIds>;
     const number = this.#options.nextMsgId();

@@ -23,8 +23,6 @@ export function originOf(
  * Returns the type of a reply: `<request type>_ok`, unless the body is an error
  * or has another type of its own.
  *
- * @param requestType The request's type.
- * @param body The reply's body.
  * @param isPassedOn Whether the body is that of another node's reply, whose type is replaced.
  */
 export function replyTypeOf(

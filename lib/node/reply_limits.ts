@@ -1,4 +1,7 @@
-/** Time limits of replies to clients. */
+/**
+ * Time limits of replies to clients. A reply that misses its limit is overdue.
+ * A late reply is something else: one to an RPC of this node that has ended.
+ */
 import { isFrom, shown } from "../util/clock.ts";
 import type { LogLevel } from "./options.ts";
 
@@ -22,11 +25,11 @@ export interface TimedRequest {
   src: string;
   /** The request's type. */
   type: string;
-  /** When it became readable, in ms on the node's clock; `undefined` if unknown. */
+  /** The time at which it became readable, in ms on the node's clock; `undefined` if unknown. */
   readableAt: number | undefined;
 }
 
-/** When the reply to a request expires. */
+/** A request with the expiry time of its reply. */
 interface Expiry extends TimedRequest {
   expiresAt: number | undefined;
 }
@@ -38,16 +41,16 @@ const NO_EXPIRY: Expiry = {
   expiresAt: undefined,
 };
 
-/** Decides which replies to clients are too late, and counts and logs them. */
+/** Decides which replies to clients are overdue, and counts and logs them. */
 export class ReplyLimits {
   /** The limit of types without their own, in ms. */
   readonly defaultMs: number;
   readonly #log: (level: LogLevel, text: string) => void;
   /** Limits of single types of request. */
   readonly #byType: Map<string, number> = new Map();
-  /** When requests that were not answered at once became readable. */
+  /** The times at which open requests became readable. A request is open if it was not answered at once. */
   readonly #open: WeakMap<object, number> = new WeakMap();
-  /** When each client's latest request became readable. */
+  /** The time at which each client's latest request became readable. */
   readonly #latest: Map<string, number> = new Map();
   /** The latest arguments of `heard`. Requests that were read together share them. */
   #src = "";
@@ -60,7 +63,6 @@ export class ReplyLimits {
 
   /**
    * @param defaultMs The limit in ms; `Infinity` for none. `init` has a higher one.
-   * @param log Writes a log line.
    * @throws {RangeError} The limit is below 1, or not a number.
    */
   constructor(
@@ -81,7 +83,6 @@ export class ReplyLimits {
   /**
    * Sets the limit of one type of request.
    *
-   * @param type The type.
    * @param limitMs The limit in ms; `Infinity` for none.
    * @throws {RangeError} The limit is below 1, or not a number.
    */
@@ -95,7 +96,7 @@ export class ReplyLimits {
    * Remembers when a client was last heard from.
    *
    * @param src The client.
-   * @param readableAt When its request became readable.
+   * @param readableAt The time at which its request became readable.
    */
   heard(src: string, readableAt: number): void {
     if (src === this.#src && readableAt === this.#readableAt) return;
@@ -110,8 +111,7 @@ export class ReplyLimits {
   /**
    * Remembers the time of a request that has no reply yet.
    *
-   * @param request The request.
-   * @param readableAt When it became readable.
+   * @param readableAt The time at which it became readable.
    */
   keep(request: object, readableAt: number): void {
     this.#open.set(request, readableAt);
@@ -122,7 +122,6 @@ export class ReplyLimits {
    * time of the client's latest request: a client that has been silent for longer
    * than the limit has timed out.
    *
-   * @param request The request.
    * @returns `undefined` for an unknown client.
    */
   readableAt(request: { src: string }): number | undefined {
@@ -133,7 +132,6 @@ export class ReplyLimits {
    * Returns the time after which the reply to a request must not be sent, in ms
    * on the node's clock.
    *
-   * @param request The request.
    * @param nodeIds The cluster's nodes: only clients time out.
    * @returns `undefined` if there is no limit.
    */
@@ -156,9 +154,8 @@ export class ReplyLimits {
   }
 
   /**
-   * Counts and logs a reply that is too late.
+   * Counts and logs an overdue reply.
    *
-   * @param request The request.
    * @param now The time in ms on the node's clock.
    */
   drop({ src, type, readableAt }: TimedRequest, now: number): void {

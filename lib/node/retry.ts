@@ -11,7 +11,7 @@ import { ErrorCode, RpcError } from "../util/errors.ts";
 export type { RetryOptions };
 
 /** Default values of {@linkcode RetryOptions}. */
-export const RETRY_DEFAULTS = {
+const RETRY_DEFAULTS = {
   /** Less than Maelstrom's clients wait. */
   totalMs: 4000,
   minDelayMs: 50,

@@ -16,7 +16,7 @@ import { type RpcOptions, warnOfUnknownOptions } from "./call_options.ts";
 import type { SendBody } from "./handler.ts";
 import type { Transport } from "./options.ts";
 
-/** What {@linkcode Rpcs} needs from its node. */
+/** The parts of a node that {@linkcode Rpcs} uses. */
 export interface RpcsOptions {
   /** The node's clock. */
   clock: Clock;
@@ -164,11 +164,7 @@ export class Rpcs {
     this.#reaper.update();
   }
 
-  /**
-   * Calls the callback that a reply belongs to.
-   *
-   * @param reply The reply.
-   */
+  /** Calls the callback that a reply belongs to. */
   settle(reply: Message): ReplyOutcome {
     const outcome = this.#pending.settle(reply);
     if (outcome === "replied") this.#reaper.update();

@@ -58,14 +58,14 @@ export interface GossipOptions<D> {
    */
   type?: string;
   /**
-   * How long an acknowledgement may wait for an update to be sent with, in ms, from
+   * An acknowledgement's longest wait for an update to travel with, in ms, from
    * 1 to 24 days.
    *
    * @default {500}
    */
   ackMs?: number;
   /**
-   * How long to wait for an acknowledgement before a message is repeated, in ms,
+   * The wait for an acknowledgement before a message is repeated, in ms,
    * from 2 to 24 days. Further repeats follow after half of this time. It must be
    * longer than `ackMs` and the round trip together.
    *
@@ -87,7 +87,6 @@ export interface GossipOptions<D> {
  * ```
  *
  * @typeParam T The type of the elements.
- * @param list The list.
  * @param max Maximum length of a piece.
  */
 export function chunks<T>(list: readonly T[], max: number): T[][] {
@@ -202,8 +201,6 @@ export class Gossip<D> {
   /**
    * Merges an update into this node's state, and sends the part that was new to the
    * other nodes.
-   *
-   * @param delta The update.
    */
   add(delta: D): void {
     this.#merge(delta, undefined);

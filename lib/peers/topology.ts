@@ -4,7 +4,7 @@
 export interface GossipPeers {
   /** The ids of the peers. */
   peers: readonly string[];
-  /** How long the node collects updates before it sends them, in ms, from 1 to 24 days. */
+  /** The time for which the node collects updates before it sends them, in ms, from 1 to 24 days. */
   delayMs: number;
 }
 
@@ -36,13 +36,13 @@ export interface StarOptions {
    */
   hubs?: number;
   /**
-   * How long a hub collects updates, in ms, from 1 to 24 days.
+   * The time for which a hub collects updates, in ms, from 1 to 24 days.
    *
    * @default {200}
    */
   hubDelayMs?: number;
   /**
-   * How long the other nodes collect updates, in ms, from 1 to 24 days.
+   * The time for which the other nodes collect updates, in ms, from 1 to 24 days.
    *
    * @default {1}
    */

@@ -18,7 +18,6 @@ export class AbortGroups {
   /**
    * Adds an RPC.
    *
-   * @param signal The signal.
    * @param msgId The RPC's message id. Call {@linkcode AbortGroups.leave} when it ends.
    */
   join(signal: AbortSignal, msgId: number): void {
@@ -33,12 +32,7 @@ export class AbortGroups {
     group.ids.add(msgId);
   }
 
-  /**
-   * Removes an RPC, if it has joined.
-   *
-   * @param signal The signal.
-   * @param msgId The RPC's message id.
-   */
+  /** Removes an RPC, if it has joined. */
   leave(signal: AbortSignal, msgId: number): void {
     const group = this.#groups.get(signal);
     if (group === undefined) return;

@@ -139,7 +139,6 @@ export function decode(line: string): Message {
 /**
  * Converts a message to a line that {@linkcode decode} accepts.
  *
- * @param message The message.
  * @throws {TypeError} The message is invalid, or JSON can't represent it, for example because of a promise.
  * @throws {RangeError} The message exceeds {@linkcode MAX_DEPTH} or {@linkcode MAX_PARTS}.
  */
@@ -160,22 +159,14 @@ export function encode(message: Message): string {
   return line;
 }
 
-/**
- * Removes ids that are `null`. Nodes in Rust write absent ids that way.
- *
- * @param body A message's body.
- */
+/** Removes ids that are `null`. Nodes in Rust write absent ids that way. */
 export function dropNullIds(body: Body): void {
   const ids: { msg_id?: unknown; in_reply_to?: unknown } = body;
   if (ids.msg_id === null) delete ids.msg_id;
   if (ids.in_reply_to === null) delete ids.in_reply_to;
 }
 
-/**
- * Formats the start of a value for an error message.
- *
- * @param value Any value.
- */
+/** Formats the start of a value for an error message. */
 export function show(value: unknown): string {
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object" && value !== null) return "an object";
@@ -250,11 +241,7 @@ function isRounded(integer: string): boolean {
   return number === Infinity || BigInt(number) !== BigInt(integer);
 }
 
-/**
- * Returns the reason why a line of JSON is too large to be parsed; `undefined` if it is not.
- *
- * @param line The line.
- */
+/** Returns the reason why a line of JSON is too large to be parsed; `undefined` if it is not. */
 export function excessOf(line: string): string | undefined {
   // Counting characters, including those in strings, is ten times as fast. It is
   // enough for most lines.

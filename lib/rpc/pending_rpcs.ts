@@ -57,7 +57,7 @@ export const MAX_PENDING = 1_000_000_000;
  * Maximum length of a destination's name, in UTF-16 code units. It limits the
  * memory per pending RPC. Maelstrom's names are shorter than ten.
  */
-export const MAX_DEST_LENGTH = 255;
+const MAX_DEST_LENGTH = 255;
 
 /** Counts expired callbacks. */
 export interface Reaped {

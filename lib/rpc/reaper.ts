@@ -36,7 +36,7 @@ export interface ReaperOptions {
   caughtUp: (lateMs: number) => Promise<void> | undefined;
   /** Called with errors of `caughtUp`. */
   failed: (error: unknown) => void;
-  /** How long expired callbacks wait for `caughtUp` at most, in ms. */
+  /** The longest wait of expired callbacks for `caughtUp`, in ms. */
   graceMs: number;
 }
 

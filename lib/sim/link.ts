@@ -140,8 +140,6 @@ const LINKED_BYTES_OPTIONS: Names<NonNullable<LinkedOptions["bytes"]>> = {
  * const link = await encodeLink(run);
  * assertEquals(await decodeLink(`https://example.org/playground#${link}`), run);
  * ```
- *
- * @param run The run.
  */
 export async function encodeLink(run: LinkedRun): Promise<string> {
   const { nodeOptions, bytes } = run.options;

@@ -171,7 +171,7 @@ export const SIMULATION_DEFAULTS = {
   maxEvents: 100_000_000,
 } as const satisfies Partial<SimulationOptions>;
 
-/** Where {@linkcode Simulation.runUntil} stops: at the first limit that is reached. */
+/** Limits of {@linkcode Simulation.runUntil}. It stops at the first one that it reaches. */
 export interface RunLimit {
   /**
    * The number of steps since the beginning: see {@linkcode Simulation.steps}.

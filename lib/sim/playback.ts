@@ -83,7 +83,6 @@ export class Playback {
    * Goes forward or back to a limit. On the way back it runs forward from an
    * earlier step, where `when` may stop it before the other limits.
    *
-   * @param limit Where to stop.
    * @throws {RangeError} A limit is not a number.
    */
   async goTo(limit: RunLimit): Promise<void> {
@@ -110,7 +109,6 @@ export class Playback {
    * Changes the run at the current step. Later events are discarded. Later
    * interventions remain planned.
    *
-   * @param action The change.
    * @returns The change, and its time.
    * @throws {TypeError} The kind or a field doesn't exist.
    * @throws {RangeError} A value doesn't exist or is out of range.
@@ -135,7 +133,6 @@ export class Playback {
   /**
    * Replaces all interventions, and runs again up to the current time.
    *
-   * @param interventions The new interventions.
    * @throws {TypeError} The kind or a field of one doesn't exist.
    * @throws {RangeError} A value doesn't exist or is out of range.
    */

@@ -43,7 +43,6 @@ export interface ShrinkOptions {
  * by halves, quarters, and so on, as in delta debugging (Zeller and Hildebrandt, 2002).
  *
  * @param options The options of a failing simulation.
- * @param limits Limits of the search.
  * @throws {Error} The simulation has no violation.
  * @throws {RangeError} A limit is out of range.
  */
@@ -77,8 +76,6 @@ export async function shrink(
 /**
  * Returns the violations of a simulation, the most important first: those of the
  * workload's checks, which affect clients, and then all others.
- *
- * @param result The simulation's result.
  */
 export function byImportance(
   { violations, findings }: SimulationResult,

@@ -47,7 +47,6 @@ export class Simulation {
   /**
    * Creates a simulation. It starts with the first call of another method.
    *
-   * @param options The options.
    * @throws {TypeError} An option doesn't exist or has the wrong type.
    * @throws {RangeError} An option is out of range.
    */
@@ -104,7 +103,6 @@ export class Simulation {
    * assertEquals((await simulation.run()).outcome, "pass");
    * ```
    *
-   * @param limit Where to stop.
    * @throws {Error} The simulation is running.
    * @throws {RangeError} A limit is not a number.
    */
@@ -164,7 +162,6 @@ export class Simulation {
    * assertEquals(again.hash, hash);
    * ```
    *
-   * @param action The change.
    * @returns The change, and its time.
    * @throws {TypeError} The kind or a field doesn't exist.
    * @throws {RangeError} A value doesn't exist or is out of range.

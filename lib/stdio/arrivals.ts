@@ -36,7 +36,6 @@ export class ArrivalTimes {
   #overflow: { readableAt: number; until: number } | undefined;
   #cancelCheck: (() => void) | undefined;
 
-  /** @param loop The event loop. */
   constructor(loop: EventLoop) {
     this.#loop = loop;
     this.#emptyAt = loop.now();
@@ -77,7 +76,7 @@ export class ArrivalTimes {
    *
    * @param bytes The number of bytes read.
    * @param now The time in ms on the event loop's clock.
-   * @returns When they became readable, or earlier. Before `watch`, this is now.
+   * @returns The time at which they became readable, or earlier. Before `watch`, this is now.
    */
   end(bytes: number, now: number): number {
     this.#isWaiting = false;

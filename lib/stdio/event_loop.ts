@@ -6,15 +6,11 @@ export interface EventLoop extends Clock {
   /**
    * Calls a function in this turn of the loop, after all promise callbacks. The
    * input that was read has been handled by then.
-   *
-   * @param fn The function.
    */
   settled(fn: () => void): void;
   /**
    * Calls a function in the next turn of the loop, after pending reads and
    * writes.
-   *
-   * @param fn The function.
    */
   soon(fn: () => void): void;
 }

@@ -75,7 +75,7 @@ export class Inbox {
     this.#options = options;
   }
 
-  /** When the latest input became readable, or earlier, in ms on the event loop's clock. */
+  /** The time at which the latest input became readable, or earlier, in ms on the event loop's clock. */
   get readableAt(): number {
     return this.#readableAt;
   }

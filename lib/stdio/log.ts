@@ -51,7 +51,6 @@ const MAX_LOG_BYTES = 1024 * 1024;
  *
  * @param level The least important level that is logged.
  * @param name Returns the start of each line.
- * @param output The stream to write to.
  * @throws {RangeError} There is no such level.
  */
 export function stderrLog(

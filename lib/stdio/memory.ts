@@ -39,10 +39,6 @@ export class Memory {
   #pendingMax = 0;
   #cancelTimer: (() => void) | undefined;
 
-  /**
-   * @param pendingCount Returns the number of pending RPCs.
-   * @param runtime The runtime.
-   */
   constructor(
     pendingCount: () => number,
     runtime: MemoryRuntime,

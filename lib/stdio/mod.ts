@@ -70,7 +70,6 @@ const SERVE_OPTIONS: Record<keyof ServeOptions, true> = {
  * Deno.exit(await serve(node));
  * ```
  *
- * @param node The node.
  * @param options Input, output, limits and log.
  * @returns The exit code: 0, or 1 if stdout was closed.
  * @throws {RangeError} `logLevel` is unknown.

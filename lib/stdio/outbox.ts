@@ -8,7 +8,6 @@ export interface Output {
   /**
    * Writes some or all of the bytes.
    *
-   * @param bytes The bytes.
    * @returns The number of bytes written.
    */
   write(bytes: Uint8Array): Promise<number>;
@@ -16,8 +15,8 @@ export interface Output {
 
 /**
  * The maximum size of one write in bytes. Several writes show the progress of a
- * slow reader. Each write may involve another thread: 65,536 would cost a tenth
- * more CPU time for pumped echoes.
+ * slow reader. Each write may involve another thread: 65,536 would cost 10 %
+ * more CPU time per echo under full load.
  */
 const WRITE_BYTES = 262_144;
 
@@ -25,11 +24,7 @@ const WRITE_BYTES = 262_144;
 export interface Expiry {
   /** The current time, in ms on the clock that expiry times refer to. */
   now(): number;
-  /**
-   * Called when lines were dropped.
-   *
-   * @param count Their number.
-   */
+  /** Called when lines were dropped. */
   dropped(count: number): void;
 }
 
@@ -41,7 +36,7 @@ export class Outbox {
   readonly #encoder = new TextEncoder();
   readonly #expiry: Expiry | undefined;
   #lines: string[] = [];
-  /** Where the expiry time of the lines changes. Lines from the same input share it. */
+  /** The positions at which the lines' expiry time changes. Lines from the same input share it. */
   #expiries: { from: number; expiresAt: number }[] = [];
   /** The latest line's expiry time, and the earliest of all. */
   #lastExpiresAt = Infinity;
@@ -54,9 +49,7 @@ export class Outbox {
   readonly #failed = deferred<Error>();
 
   /**
-   * @param output The stream to write to.
    * @param maxBytes The limit for unwritten bytes, approximately.
-   * @param loop The event loop.
    * @param expiry If absent, lines don't expire.
    */
   constructor(

@@ -22,9 +22,9 @@ export interface Process extends Omit<Runtime, "used"> {
 
 /** Memory usage in bytes. */
 export interface MemoryUsage {
-  /** Of the process, as `ps` shows it. */
+  /** The process's resident memory, as `ps` shows it. */
   rss: number;
-  /** Of the engine's heap, including garbage. */
+  /** The used heap, including garbage. */
   heapUsed: number;
 }
 

@@ -101,19 +101,17 @@ export type ServedNode = Pick<
 
 /**
  * No input is read while more bytes than this are unwritten. A larger backlog
- * costs memory, and CPU time if it survives a garbage collection: a tenth more
- * for pumped echoes with 1 MiB.
+ * costs memory, and CPU time if it survives a garbage collection: 1 MiB costs
+ * 10 % more per echo under full load.
  */
 const PAUSE_BYTES = 262_144;
-/** How long a stopping node waits for a reader of stdout that does not read, in ms. */
+/** A stopping node's longest wait for a stalled reader of stdout, in ms. */
 const STALLED_MS = 5000;
 
 /**
  * Runs a node on a runtime's stdin and stdout: see `serve` in `mod.ts`.
  *
- * @param node The node.
  * @param options The line splitter, limits, log; lines of every level are logged.
- * @param runtime The runtime.
  * @returns The exit code.
  */
 export async function serveOn(
@@ -162,7 +160,7 @@ export async function serveOn(
   node.connect({
     send: (line) => send(line),
     sendReply: send,
-    maxMessageBytes: maxLineBytes, // of the other nodes, which run the same program
+    maxMessageBytes: maxLineBytes, // the other nodes run the same program
     get droppedReplies() {
       return droppedReplies;
     },
@@ -177,7 +175,7 @@ export async function serveOn(
   const writer = lines.writable.getWriter();
   const reader = lines.readable.getReader();
   let stopping = false;
-  /** When the lines being handled became readable, in ms on the node's clock. */
+  /** The time at which the current lines became readable, in ms on the node's clock. */
   let readableAt = 0;
   /** Whether the latest input was a single line. */
   let isSingle = false;
@@ -236,7 +234,7 @@ export async function serveOn(
   } = node.stats();
   const dropped = dropped_replies === 0
     ? ""
-    : `; replies dropped as late: ${dropped_replies}`;
+    : `; overdue replies dropped: ${dropped_replies}`;
   say(
     "info",
     `stopped at ${reason}: ${

@@ -32,8 +32,6 @@ export function checkServices(
 /**
  * Checks that an option is a function.
  *
- * @param value The option's value.
- * @param name The option's name.
  * @throws {TypeError} It is not.
  */
 export function checkFunction(value: unknown, name: string): void {
@@ -46,8 +44,6 @@ export function checkFunction(value: unknown, name: string): void {
 /**
  * Checks that an option is an object.
  *
- * @param value The option's value.
- * @param name The option's name.
  * @throws {TypeError} It is not.
  */
 export function checkObject(

@@ -129,7 +129,6 @@ export class TestNode {
    * {@linkcode TestNode.advance} wait for an async handler of `init`.
    *
    * @param setUp Adds the node's handlers. Use the same function as your `main.ts`.
-   * @param options The options of the node and the test.
    * @throws {RangeError} An option of the node is out of range.
    * @throws {TypeError} An option doesn't exist or has the wrong type, or `nodeIds` doesn't contain `nodeId`.
    */

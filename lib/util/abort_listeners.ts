@@ -32,7 +32,6 @@ function watch(signal: AbortSignal): Watched {
  * Sends an RPC, and records the listeners that this adds to its signal.
  *
  * @param signal The RPC's signal, if it has one.
- * @param send Sends the RPC.
  */
 export function watching<T>(signal: AbortSignal | undefined, send: () => T): T {
   if (signal === undefined) return send();
@@ -45,11 +44,7 @@ export function watching<T>(signal: AbortSignal | undefined, send: () => T): T {
   }
 }
 
-/**
- * Returns the number of listeners that RPCs have added to a signal.
- *
- * @param signal The signal.
- */
+/** Returns the number of listeners that RPCs have added to a signal. */
 export function listenersOf(signal: AbortSignal): number {
   return watched.get(signal)?.listeners.size ?? 0;
 }

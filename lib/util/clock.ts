@@ -10,7 +10,6 @@ export interface Clock {
   /**
    * Calls a function once after a delay.
    *
-   * @param fn The function.
    * @param delayMs The delay in whole ms, from 0 to {@linkcode MAX_DELAY_MS}.
    * @returns Cancels the timer.
    */
@@ -30,9 +29,7 @@ export const systemClock: Clock = {
  * Checks that a duration is a number up to {@linkcode MAX_DELAY_MS}. It may have a
  * fraction.
  *
- * @param ms The duration.
  * @param name Its name, for the error.
- * @param minMs The minimum.
  * @throws {RangeError} The duration is out of range, or not a number.
  */
 export function checkDuration(ms: number, name: string, minMs = 1): void {
@@ -48,10 +45,7 @@ export function checkDuration(ms: number, name: string, minMs = 1): void {
 /**
  * Checks that a limit is an integer in a range.
  *
- * @param value The limit.
  * @param name Its name, for the error.
- * @param min The minimum.
- * @param max The maximum.
  * @throws {RangeError} The limit is out of range, or not an integer.
  */
 export function checkLimit(
@@ -70,20 +64,12 @@ export function checkLimit(
 /**
  * Whether a value is a number in a range. Strings such as "500" are not: adding a
  * number would append it.
- *
- * @param min The minimum.
- * @param value Any value.
- * @param max The maximum.
  */
 export function isFrom(min: number, value: unknown, max: number): boolean {
   return typeof value === "number" && value >= min && value <= max;
 }
 
-/**
- * Formats a value that should have been a number, for an error. Strings get quotes.
- *
- * @param value The value.
- */
+/** Formats a value that should have been a number, for an error. Strings get quotes. */
 export function shown(value: unknown): string {
   return typeof value === "string" ? JSON.stringify(value) : String(value);
 }

@@ -55,8 +55,6 @@ const DEFINITE: ReadonlySet<number> = new Set<number>([
  * assertEquals(isDefinite(ErrorCode.timeout), false);
  * assertEquals(isDefinite(1000), false);
  * ```
- *
- * @param code The error's code.
  */
 export function isDefinite(code: number): boolean {
   return DEFINITE.has(code);

@@ -47,7 +47,6 @@ export class EventQueue {
    * Adds an event.
    *
    * @param time The time, in any unit.
-   * @param fn The function to call.
    * @returns Cancels the event.
    */
   schedule(time: number, fn: () => void): () => void {
@@ -59,7 +58,6 @@ export class EventQueue {
    * Adds an event that can't be cancelled. This is slightly faster.
    *
    * @param time The time, in any unit.
-   * @param fn The function to call.
    */
   add(time: number, fn: () => void): void {
     this.#insert(time, fn);

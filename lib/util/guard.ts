@@ -1,10 +1,6 @@
 /** Contains errors thrown by user code. */
 
-/**
- * Whether a value is a promise, including those of other libraries.
- *
- * @param value Any value.
- */
+/** Whether a value is a promise, including those of other libraries. */
 export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Partial<PromiseLike<unknown>> | null | undefined)
     ?.then === "function";

@@ -1,8 +1,4 @@
-/**
- * Joins words, as in "n0, n1 and n2".
- *
- * @param words The words.
- */
+/** Joins words, as in "n0, n1 and n2". */
 export function listed(words: readonly string[]): string {
   if (words.length < 2) return words.join("");
   return `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`;

@@ -1,7 +1,6 @@
 /**
  * Formats a number with a noun, such as "2 RPCs".
  *
- * @param count The number.
  * @param what The noun in the singular.
  */
 export function plural(count: number, what: string): string {

@@ -1,10 +1,6 @@
 /** Arguments of shell commands. */
 
-/**
- * Puts an argument into single quotes, so that a shell takes it as it is.
- *
- * @param text The argument.
- */
+/** Puts an argument into single quotes, so that a shell takes it as it is. */
 export function inQuotes(text: string): string {
   return `'${text.replaceAll("'", `'"'"'`)}'`;
 }

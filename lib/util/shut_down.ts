@@ -17,8 +17,6 @@ export function shuttingDown(what: string): RpcError {
 /**
  * Copies an error that several callbacks share, and that is therefore frozen. A
  * promise rejects with an error of its own.
- *
- * @param error The error.
  */
 export function own(error: RpcError): RpcError {
   if (!Object.isFrozen(error)) return error;
@@ -26,11 +24,7 @@ export function own(error: RpcError): RpcError {
   return all.has(error) ? remembered(copy) : copy;
 }
 
-/**
- * Whether an operation failed only because its node was closing.
- *
- * @param error The operation's error.
- */
+/** Whether an operation failed only because its node was closing. */
 export function isShutDown(error: unknown): boolean {
   try {
     return comesFromShutDown(error);

@@ -14,7 +14,6 @@ const STEPS_AT_ONCE = 8;
  * Works step by step for up to {@linkcode SLICE_MS}. The first steps run
  * synchronously.
  *
- * @param clock The clock.
  * @param step Does one step, given the time in ms. Returns whether there may be more.
  * @param then Called at the end, with whether there may be more steps.
  */
@@ -37,7 +36,6 @@ export async function slice(
  * Works step by step, in slices. The first slice starts synchronously. Each further
  * one has its own turn of the event loop.
  *
- * @param clock The clock.
  * @param step Does one step. Returns whether there may be more.
  * @param done Called after the last step.
  */

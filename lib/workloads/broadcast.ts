@@ -42,9 +42,6 @@ export interface BroadcastOptions {
  *
  * The node ignores Maelstrom's topology and uses a star. With one node in the
  * middle, a message needs at most two hops.
- *
- * @param node The node.
- * @param options The goal.
  */
 export function broadcast(node: AnyNode, options: BroadcastOptions = {}): void {
   messagesOf(node, options);

@@ -5,8 +5,6 @@ import { counter } from "./pn_counter.ts";
 /**
  * Registers the handlers of `add` and `read`. This is `pnCounter`, except that it
  * refuses a negative `delta`.
- *
- * @param node The node.
  */
 export function gCounter(node: AnyNode): void {
   counter(node, 0);

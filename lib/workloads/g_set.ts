@@ -21,7 +21,6 @@ export interface GossipedSet {
 /**
  * Creates a grow-only set that nodes share by `Gossip`.
  *
- * @param node The node.
  * @param options The topology and delays.
  */
 export function gossipedSet(
@@ -55,8 +54,6 @@ export function gossipedSet(
  *
  * A node that crashes loses the elements that it has not sent yet: those of the
  * last 0.2 s. After a restart it gets all others from its peers.
- *
- * @param node The node.
  */
 export function gSet(node: AnyNode): void {
   setOf(node);

@@ -69,7 +69,7 @@ interface Update {
   committed: Record<string, number>;
 }
 
-/** How long nodes collect updates, in ms. */
+/** The time for which nodes collect updates, in ms. */
 const DELAY_MS = 25;
 /** Maximum number of messages that a poll returns for each log. */
 export const MAX_POLLED = 100;
@@ -79,8 +79,6 @@ export const MAX_POLLED = 100;
  * `list_committed_offsets`. All reply at once from the node's own copy of the logs,
  * so they work during partitions. A poll contains all messages that are older than
  * 0.1 s and four trips between nodes, as long as all nodes reach the first one.
- *
- * @param node The node.
  */
 export function kafka(node: AnyNode): void {
   const logs = new Map<string, Log>();
@@ -291,7 +289,6 @@ function cut(segment: Segment, max: number): Segment[] {
 /**
  * Reads a `send` request.
  *
- * @param body The request's body.
  * @throws {RpcError} The request is malformed.
  */
 export function readSend({ key, msg }: Body): { key: string; msg: unknown } {
@@ -305,7 +302,6 @@ export function readSend({ key, msg }: Body): { key: string; msg: unknown } {
 /**
  * Reads the keys of a `list_committed_offsets` request.
  *
- * @param body The request's body.
  * @throws {RpcError} The request is malformed.
  */
 export function readKeys({ keys }: Body): string[] {
@@ -319,7 +315,6 @@ export function readKeys({ keys }: Body): string[] {
  * Reads a map of keys to offsets.
  *
  * @param type The request's type, for the error message.
- * @param offsets The map.
  * @throws {RpcError} The request is malformed.
  */
 export function offsetsOf(type: string, offsets: unknown): [string, number][] {

@@ -27,9 +27,6 @@ type Command =
  *
  * This needs a majority of the nodes. Without one, an operation fails with error 11
  * if it had no effect and never will have, and with error 0 if that is unknown.
- *
- * @param node The node.
- * @param options The options of `Replica`.
  */
 export function linKv(node: AnyNode, options: ReplicaOptions = {}): void {
   const registers = new Map<string, unknown>(); // by the canonical JSON of the key

@@ -13,7 +13,6 @@ export type Operation<F extends string> = [
  * Returns the operations of a `txn` request. It checks all of them, so that an
  * invalid transaction has no effect.
  *
- * @param body The request's body.
  * @param write The type of the workload's writes, such as "append".
  * @throws {RpcError} The request has no valid list of operations.
  */

@@ -8,7 +8,7 @@ import type { AnyNode } from "../node/node.ts";
 /** The sums of all increases and of all decreases, by node and incarnation. Both sums only grow. */
 type Counts = Record<string, readonly [up: number, down: number]>;
 
-/** How long nodes collect updates, in ms. All nodes have an update within 1 s. */
+/** The time for which nodes collect updates, in ms. All nodes have an update within 1 s. */
 const DELAY_MS = 300;
 
 /**
@@ -22,8 +22,6 @@ const DELAY_MS = 300;
  *
  * A restarted node has lost its sums and begins new ones. The `add` requests of
  * the last 0.3 s before a crash may be lost.
- *
- * @param node The node.
  */
 export function pnCounter(node: AnyNode): void {
   counter(node);
@@ -32,7 +30,6 @@ export function pnCounter(node: AnyNode): void {
 /**
  * Registers the handlers of a counter.
  *
- * @param node The node.
  * @param lowest The lowest accepted `delta`, if there is a limit.
  * @returns A function that returns the counter's value, as far as this node knows.
  */

@@ -20,9 +20,6 @@ type Query =
  * offsets of a log are 0, 1, 2, … This needs a majority of the nodes. Without one,
  * a request fails with error 11 if it had no effect and never will have, and with
  * error 0 if that is unknown.
- *
- * @param node The node.
- * @param options The options of `Replica`.
  */
 export function replicatedKafka(
   node: AnyNode,

@@ -15,9 +15,7 @@ interface Write<F extends string> {
  * Registers the handler of `txn`. Each transaction is one command of a
  * {@linkcode Replica}, or one query if it only reads.
  *
- * @param node The node.
  * @param write The write operation of the workload.
- * @param options The options of `Replica`.
  */
 function replicate<F extends string>(
   node: AnyNode,
@@ -63,9 +61,6 @@ function replicate<F extends string>(
  * moment between its request and its reply. This needs a majority of the nodes.
  * Without one, a transaction fails with error 11 if it had no effect and never will
  * have, and with error 0 if that is unknown.
- *
- * @param node The node.
- * @param options The options of `Replica`.
  */
 export function txnListAppend(
   node: AnyNode,
@@ -82,9 +77,6 @@ export function txnListAppend(
  * Registers the handler of `txn` for Maelstrom's `txn-rw-register`, with the
  * guarantees of {@linkcode txnListAppend}. A transaction is a list of reads
  * (`["r", key, null]`) and writes (`["w", key, value]`).
- *
- * @param node The node.
- * @param options The options of `Replica`.
  */
 export function replicatedTxnRwRegister(
   node: AnyNode,

@@ -29,8 +29,6 @@ type Write = readonly [
  * and both replace it (a lost update). Reads can be outdated. A node that crashes
  * loses the writes that it has not sent yet. After a restart, until it has received
  * the state of its peers, its writes may get an early time and be overruled.
- *
- * @param node The node.
  */
 export function txnRwRegister(node: AnyNode): void {
   const incarnation = node.random();

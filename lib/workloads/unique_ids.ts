@@ -6,8 +6,6 @@ import type { AnyNode } from "../node/node.ts";
  * number of this process, and a counter. Nodes need no messages to agree on ids,
  * so partitions have no effect. A restarted node has a new random number and
  * repeats no ids.
- *
- * @param node The node.
  */
 export function uniqueIds(node: AnyNode): void {
   const incarnation = [node.random(), node.random()]

@@ -24,7 +24,7 @@ export interface Change {
 }
 
 /** Compares two texts line by line. */
-export function changesBetween(before: string, after: string): Change[] {
+function changesBetween(before: string, after: string): Change[] {
   const [a, b] = [before.split("\n"), after.split("\n")];
   /** The length of the longest common subsequence from each pair of lines on. */
   const common = Array.from(a, () => new Uint16Array(b.length + 1));

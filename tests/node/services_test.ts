@@ -147,7 +147,7 @@ Deno.test("seq-kv: a read with `sync` returns the latest value, a plain read can
   const { error } = await lww.finish((kv) => kv.read("x", { sync: true }));
   assertEquals(
     [error?.code, error?.message],
-    [10, "lww-kv can't be read in sync: it knows no present"],
+    [10, "lww-kv does not support `sync`; use seq-kv or lin-kv"],
   );
 });
 

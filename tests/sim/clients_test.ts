@@ -200,7 +200,7 @@ Deno.test("a reply after the client's timeout is a violation", async () => {
   // The latency of the request doesn't count, because Maelstrom's clients have none.
   const clientLatency = { distribution: "constant", meanMs: 3000 } as const;
   assert(!await isLate(4000, { network: { clientLatency } }));
-  // A client with a shorter timeout than Maelstrom's doesn't make a reply late.
+  // A client with a shorter timeout than Maelstrom's doesn't make a reply overdue.
   assert(!await isLate(4000, { clientTimeoutMs: 1000 }));
   // A client with a longer timeout still gets the reply.
   assert(!await isLate(7000, { clientTimeoutMs: 8000 }));
@@ -208,7 +208,7 @@ Deno.test("a reply after the client's timeout is a violation", async () => {
   assert(!await isLate(7000, { workload: linKvWorkload }));
 });
 
-Deno.test("a pause causes no late replies", async () => {
+Deno.test("a pause causes no overdue replies", async () => {
   for (const bytes of [undefined, {}]) {
     const { violations, counts } = await simulate({
       setUp: (node) => node.on("echo", ({ body: { echo } }) => ({ echo })),

@@ -106,7 +106,7 @@ Deno.test({
 
 Deno.test({
   name:
-    "a request that arrived while the process was stopped gets no late reply",
+    "a request that arrived while the process was stopped gets no overdue reply",
   ignore: !posix,
   fn: async () => {
     const node = new NodeProcess(FAULTY);
@@ -118,14 +118,14 @@ Deno.test({
     const reply = node.next();
     await Promise.race([
       node.logged("replies dropped as their clients had timed out: 1"),
-      reply, // a late reply fails the next assertion
+      reply, // an overdue reply fails the next assertion
     ]);
     await node.request({ type: "quick", msg_id: 3 });
     const { body } = await reply;
     assertEquals([body.type, body.in_reply_to], ["quick_ok", 3]);
     const { code, stderr } = await node.end();
     assertEquals(code, 0);
-    assertStringIncludes(stderr, "; replies dropped as late: 1");
+    assertStringIncludes(stderr, "; overdue replies dropped: 1");
   },
 });
 
@@ -170,8 +170,7 @@ Deno.test({
 });
 
 Deno.test({
-  name:
-    "an RPC doesn't expire if its reply is readable behind 20,000 requests",
+  name: "an RPC doesn't expire if its reply is readable behind 20,000 requests",
   ignore: !posix,
   fn: async () => {
     const message = (body: Json, src = "c1") =>

@@ -105,14 +105,7 @@ export class Client {
   #msgId = 0;
   #process = 0;
 
-  /**
-   * Creates a client. It sends requests once it has been started.
-   *
-   * @param id Its id.
-   * @param world Its environment.
-   * @param workload The workload.
-   * @param timeouts Its timeouts.
-   */
+  /** Creates a client. It sends requests once it has been started. */
   constructor(
     id: string,
     world: ClientWorld,
@@ -146,21 +139,13 @@ export class Client {
     this.#next();
   }
 
-  /**
-   * Adds an operation. It is sent once the client has started and all earlier operations have ended.
-   *
-   * @param planned The operation.
-   */
+  /** Adds an operation. It is sent once the client has started and all earlier operations have ended. */
   ask(planned: PlannedOperation): void {
     this.#waiting.push(planned);
     if (this.#started && this.#current === undefined) this.#next();
   }
 
-  /**
-   * Called when the network duplicates a request. The node may then reply twice.
-   *
-   * @param msgId The request's `msg_id`.
-   */
+  /** Called when the network duplicates a request. The node may then reply twice. */
   doubled(msgId: number): void {
     const asked = this.#asked.get(msgId);
     if (asked) asked.twice = true; // otherwise an intervention sent it
@@ -169,7 +154,6 @@ export class Client {
   /**
    * Called when a request has reached its node.
    *
-   * @param msgId The request's `msg_id`.
    * @param at The time, in ms on the node's clock.
    */
   arrived(msgId: number, at: number): void {
@@ -182,7 +166,6 @@ export class Client {
    * and stops reading the output of a node that sends one of them a message.
    * Only the time at the node counts, as Maelstrom's clients have no latency.
    *
-   * @param reply The reply.
    * @param sentAt The time at which the node sent it, in ms on the node's clock.
    */
   checkTime({ src, body }: Message, sentAt: number): void {
@@ -207,7 +190,6 @@ export class Client {
   /**
    * Called when the handler of a request has returned nothing, or the node has replied by other means.
    *
-   * @param request The request.
    * @param replies Whether the node has replied.
    */
   handled(request: HandledRequest, replies: boolean): void {

@@ -21,20 +21,12 @@ export interface Envelope {
   readonly garbled?: boolean;
 }
 
-/**
- * Returns the message in an envelope. It is parsed only once.
- *
- * @param envelope The envelope.
- */
+/** Returns the message in an envelope. It is parsed only once. */
 export function messageOf(envelope: Envelope): Message {
   return envelope.message ??= JSON.parse(envelope.line) as Message;
 }
 
-/**
- * Puts a message into an envelope.
- *
- * @param message The message.
- */
+/** Puts a message into an envelope. */
 export function seal(message: Message): Envelope {
   const { src, dest } = message;
   return { src, dest, line: JSON.stringify(message), number: -1, message };
@@ -68,7 +60,6 @@ export class Opener {
    * would take half of a simulation's time. A message that expects no reply has
    * a number, but no `msg_id`.
    *
-   * @param line The line.
    * @returns `undefined` if it is not a message from this node, or its `msg_id` is not its number.
    */
   open(line: string): Envelope | undefined {

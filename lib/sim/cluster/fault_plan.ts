@@ -33,7 +33,6 @@ const WIPES_SHARE = 0.65;
  * });
  * ```
  *
- * @param shape The shape.
  * @param nodes The nodes, in the order in which the shape applies to them.
  */
 export function partitionDrops(
@@ -74,8 +73,6 @@ export function partitionDrops(
 /**
  * Plans one to three random faults of each kind.
  *
- * @param random The source of random numbers.
- * @param kinds The kinds.
  * @param nodes The nodes' ids.
  * @param durationMs The time by which all faults have ended, in ms.
  */
@@ -100,7 +97,6 @@ export function planFaults(
  * Plans the faults of the recovery period: each unhealthy node crashes, pauses or
  * is isolated, while the others must make progress.
  *
- * @param random The source of random numbers.
  * @param kinds The kinds of faults to choose from.
  * @param nodes All nodes' ids.
  * @param others The ids of the unhealthy nodes.
@@ -211,8 +207,6 @@ export interface FaultPlan {
 /**
  * Returns the faults of a simulation: the given ones, or random ones of the given kinds.
  *
- * @param options The simulation's options.
- * @param nodeIds The nodes' ids.
  * @param durationMs The length of the period with faults, in ms.
  * @param recoveryMs The length of the recovery period, in ms.
  */

@@ -55,7 +55,6 @@ export class InFlightMessages {
   /** By number: the copy that was sent last. */
   readonly #messages: Map<number, InFlightMessage> = new Map();
 
-  /** @param world Their environment. */
   constructor(world: InFlightWorld) {
     this.#world = world;
   }
@@ -63,7 +62,6 @@ export class InFlightMessages {
   /**
    * Adds a message.
    *
-   * @param envelope The message.
    * @param us Its latency, in µs.
    * @param mayGarble Whether the network may corrupt it when it arrives.
    * @param setsUp Whether it initializes a node, or replies to such a request.
@@ -98,11 +96,7 @@ export class InFlightMessages {
     );
   }
 
-  /**
-   * Returns the message that arrives at an event, if there is one.
-   *
-   * @param event The event.
-   */
+  /** Returns the message that arrives at an event, if there is one. */
   arrivingBy(event: () => void): InFlightMessage | undefined {
     return this.#all().find((inFlight) => inFlight.event === event);
   }
@@ -110,7 +104,6 @@ export class InFlightMessages {
   /**
    * Returns a message; `undefined` if it has arrived or was lost.
    *
-   * @param number Its number.
    * @param copy The number of its copy. By default, the one that arrives next.
    */
   find(number: number, copy: number | undefined): InFlightMessage | undefined {
@@ -119,11 +112,7 @@ export class InFlightMessages {
       .sort((a, b) => a.arrivesAtUs - b.arrivesAtUs || a.copy - b.copy)[0];
   }
 
-  /**
-   * Removes a message.
-   *
-   * @param inFlight The message.
-   */
+  /** Removes a message. */
   stop(inFlight: InFlightMessage): void {
     inFlight.cancel();
     this.#remove(inFlight);
@@ -132,7 +121,6 @@ export class InFlightMessages {
   /**
    * Changes the time at which a message arrives.
    *
-   * @param inFlight The message.
    * @param us The new time, in µs.
    */
   reschedule(inFlight: InFlightMessage, us: number): void {
@@ -144,7 +132,6 @@ export class InFlightMessages {
   /**
    * Duplicates a message. The network no longer corrupts its copies.
    *
-   * @param inFlight The message.
    * @param laterUs The delay between the message and its copy, in µs.
    */
   duplicate(inFlight: InFlightMessage, laterUs: number): void {

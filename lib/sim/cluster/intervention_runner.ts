@@ -58,10 +58,7 @@ export class InterventionRunner {
   #done = 0;
   #nextMsgId = FIRST_MSG_ID;
 
-  /**
-   * @param world Its environment.
-   * @param interventions The interventions, in order.
-   */
+  /** @param interventions The interventions, in order. */
   constructor(
     world: InterventionWorld,
     interventions: readonly Intervention[],
@@ -83,11 +80,7 @@ export class InterventionRunner {
     return this.#outcomes;
   }
 
-  /**
-   * Adds an intervention before all future ones.
-   *
-   * @param intervention The intervention.
-   */
+  /** Adds an intervention before all future ones. */
   insert(intervention: Intervention): void {
     this.#outcomes.splice(this.#done, 0, { intervention, outcome: "to come" });
   }
@@ -123,11 +116,7 @@ export class InterventionRunner {
     if (why === undefined) this.#do(action);
   }
 
-  /**
-   * Returns the reason why an intervention would have no effect now, if there is one.
-   *
-   * @param action The intervention.
-   */
+  /** Returns the reason why an intervention would have no effect now, if there is one. */
   hindrance(action: InterventionAction): string | undefined {
     const { healsAtMs } = this.#world;
     if (this.#world.nowUs() >= healsAtMs * 1000) {

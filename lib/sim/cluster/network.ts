@@ -36,12 +36,7 @@ export class Network {
   /** The active faults. */
   readonly #faults: Set<Fault> = new Set();
 
-  /**
-   * Creates a network without faults.
-   *
-   * @param random The source of random numbers.
-   * @param options The latencies.
-   */
+  /** Creates a network without faults. */
   constructor(random: Random, options: NetworkOptions = {}) {
     this.#random = random;
     this.#latency = options.latency ?? DEFAULT_LATENCY;
@@ -58,11 +53,7 @@ export class Network {
     this.#faults.add(fault);
   }
 
-  /**
-   * Ends a fault.
-   *
-   * @param fault The fault.
-   */
+  /** Ends a fault. */
   end(fault: Fault): void {
     this.#faults.delete(fault);
   }
@@ -92,12 +83,7 @@ export class Network {
     return this.#happens("corruption");
   }
 
-  /**
-   * Whether a partition separates two ids now.
-   *
-   * @param src The sender.
-   * @param dest The receiver.
-   */
+  /** Whether a partition separates two ids now. */
   separates(src: string, dest: string): boolean {
     for (const fault of this.#faults) {
       if (fault.kind === "partition" && fault.drops?.[dest]?.includes(src)) {
@@ -110,8 +96,6 @@ export class Network {
   /**
    * Returns a random latency of a message, in µs.
    *
-   * @param src The sender.
-   * @param dest The receiver.
    * @param client Whether one of the two is a client.
    * @param maxSlowUs The highest latency that slow links may cause, in µs.
    */

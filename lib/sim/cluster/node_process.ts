@@ -114,7 +114,6 @@ export class NodeProcess implements ObservedProcess {
   /**
    * Creates a process. It has not started yet.
    *
-   * @param world The process's environment.
    * @param options The node's id, its options, and how to create it.
    */
   constructor(world: ProcessWorld, options: ProcessOptions) {
@@ -228,11 +227,7 @@ export class NodeProcess implements ObservedProcess {
     return this.#heldUpUntilUs / 1000;
   }
 
-  /**
-   * Whether the reply to an RPC has arrived but is unread.
-   *
-   * @param rpc The RPC.
-   */
+  /** Whether the reply to an RPC has arrived but is unread. */
   waitsInInput(rpc: ObservedRpc): boolean {
     if (this.#pipes) return this.#pipes.holdsReplyTo(rpc);
     return this.#input.some(({ message }) =>

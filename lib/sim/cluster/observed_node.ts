@@ -29,8 +29,6 @@ export interface NodeObserver {
    * Called when the node has sent an RPC.
    *
    * @param id Its `msg_id`.
-   * @param dest The receiver.
-   * @param options Its options.
    * @param mayThrow Whether its callback may throw because of a fault.
    * @returns A function to call with the RPC's result. It returns whether the callback must throw.
    */
@@ -40,11 +38,7 @@ export interface NodeObserver {
     options: RpcOptions,
     mayThrow: boolean,
   ): (error: RpcError | undefined, reply: Body | undefined) => boolean;
-  /**
-   * Called when sending an RPC has failed.
-   *
-   * @param error The error.
-   */
+  /** Called when sending an RPC has failed. */
   refused(error: unknown): void;
   /** Called when the node continues asynchronously. */
   goesOn(): void;
@@ -64,7 +58,6 @@ export interface NodeObserver {
   /**
    * Called when a handler has returned nothing, or the node has replied by other means.
    *
-   * @param request The request.
    * @param replies Whether the node has replied.
    */
   handled(request: HandledRequest, replies: boolean): void;
@@ -98,22 +91,14 @@ export interface HandledRequest {
   msgId: number | undefined;
 }
 
-/**
- * Explains why a request has no reply although its handler has returned.
- *
- * @param request The request.
- */
+/** Explains why a request has no reply although its handler has returned. */
 export function silenceOf({ type }: HandledRequest): string {
   return `the handler of ${JSON.stringify(type)} returned nothing`;
 }
 
 const nextReap: unique symbol = Symbol("nextReap");
 
-/**
- * Returns the time at which an observed node next looks for expired RPCs.
- *
- * @param node The node.
- */
+/** Returns the time at which an observed node next looks for expired RPCs. */
 export function reapsAt(node: AnyNode): { reapsAtMs?: number } {
   const at = (node as unknown as { [nextReap]: number })[nextReap];
   return at === Infinity ? {} : { reapsAtMs: at };
@@ -328,11 +313,7 @@ function handled(
   return { src, type, msgId: msg_id ?? undefined };
 }
 
-/**
- * Whether an error means that too many RPCs are pending.
- *
- * @param error The error.
- */
+/** Whether an error means that too many RPCs are pending. */
 export function saysFull(error: unknown): boolean {
   return error instanceof RpcError &&
     error.code === ErrorCode.temporarilyUnavailable;

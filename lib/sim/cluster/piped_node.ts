@@ -20,9 +20,6 @@ export interface PipedProcess {
 /**
  * Runs a node on pipes until it ends.
  *
- * @param node The node.
- * @param pipes The pipes.
- * @param process The process.
  * @returns The exit code.
  */
 export function runOnPipes(

@@ -111,7 +111,6 @@ export class Pipes {
   /**
    * Creates the pipes of a new process.
    *
-   * @param world Their environment.
    * @param random Chooses the pieces of lines, and the kind of reader.
    * @param options The line splitter, and limits.
    * @param haltsUntilUs The time until which the reader may pause, in µs.
@@ -249,7 +248,6 @@ export class Pipes {
   /**
    * Writes a line into stdin.
    *
-   * @param envelope The line.
    * @param last Whether it is the last line, which has no line end.
    */
   deliver(envelope: Envelope, last = false): void {
@@ -319,11 +317,7 @@ export class Pipes {
     });
   }
 
-  /**
-   * Asks the process to end.
-   *
-   * @param how The way.
-   */
+  /** Asks the process to end. */
   end(how: Ending): void {
     this.#ending = how;
     this.#askedAtUs = this.#world.nowUs();
@@ -341,7 +335,6 @@ export class Pipes {
   /**
    * Called when the process has read a line.
    *
-   * @param line The line.
    * @returns The message that was written.
    */
   received(line: string): Envelope | undefined {
@@ -356,11 +349,7 @@ export class Pipes {
     return incoming?.envelope;
   }
 
-  /**
-   * Called when the process has skipped a line.
-   *
-   * @param start Its start.
-   */
+  /** Called when the process has skipped a line. */
   skipped(start: string): void {
     const text = this.#skips.shift()?.text;
     if (text === undefined || bare(text) !== bare(start)) {
@@ -373,7 +362,6 @@ export class Pipes {
   /**
    * Called when the node has sent a line.
    *
-   * @param envelope The line.
    * @param expiresAt The time after which the outbox drops it.
    */
   sent(envelope: Envelope, expiresAt = Infinity): void {
@@ -389,11 +377,7 @@ export class Pipes {
     }
   }
 
-  /**
-   * Whether stdin contains the reply to an RPC.
-   *
-   * @param rpc The RPC.
-   */
+  /** Whether stdin contains the reply to an RPC. */
   holdsReplyTo(rpc: ObservedRpc): boolean {
     return this.#lines.some(({ envelope: { src, message } }) =>
       message?.body.in_reply_to === rpc.id && mayAnswer(rpc, src)

@@ -110,7 +110,6 @@ export class ProcessObserver implements NodeObserver {
   readonly #ended: EndedCallback[] = [];
 
   /**
-   * @param world The environment.
    * @param process The process, which has not started yet.
    * @param options The node's options, and how its messages are sent.
    */
@@ -167,7 +166,6 @@ export class ProcessObserver implements NodeObserver {
   /**
    * Called when the node's turn has ended.
    *
-   * @param node The node.
    * @param waits Whether expired RPCs wait until the input has been read.
    */
   turnEnded(node: AnyNode, waits: boolean): void {
@@ -178,7 +176,6 @@ export class ProcessObserver implements NodeObserver {
   /**
    * Checks at the end that nothing is pending.
    *
-   * @param node The node.
    * @returns The problem, if async work is unfinished.
    */
   checkDrained(node: AnyNode): string | undefined {
@@ -205,7 +202,6 @@ export class ProcessObserver implements NodeObserver {
   /**
    * Reads a message that the node has sent. An invalid one is a violation.
    *
-   * @param line The message.
    * @returns `undefined` if it is invalid.
    */
   open(line: string): Envelope | undefined {

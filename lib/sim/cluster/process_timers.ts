@@ -25,8 +25,6 @@ export class ProcessTimers {
    * Sets a timer.
    *
    * @param fn Called when it fires.
-   * @param nowUs The current time.
-   * @param delayUs The delay.
    * @returns A function that cancels it.
    */
   set(fn: () => void, nowUs: number, delayUs: number): () => void {

@@ -56,7 +56,6 @@ export class Recovery {
   /**
    * Creates a recovery period. It starts with {@linkcode Recovery.begin}.
    *
-   * @param world Its environment.
    * @param nodes The ids of the healthy nodes.
    * @param probe Returns the operations of an attempt.
    */
@@ -85,11 +84,7 @@ export class Recovery {
     }
   }
 
-  /**
-   * Called when an operation has ended.
-   *
-   * @param entry The operation.
-   */
+  /** Called when an operation has ended. */
   ended(entry: HistoryEntry): void {
     const { node, status } = entry;
     const progress = this.#progress.get(node)!;

@@ -66,8 +66,6 @@ export class SetUp {
   /**
    * Creates the set-up of nodes that have not started yet.
    *
-   * @param world Its environment.
-   * @param nodeIds The nodes' ids.
    * @param prepare The workload's request to each node, if there is one.
    * @param launch Further fields of `init`.
    */
@@ -96,21 +94,13 @@ export class SetUp {
     );
   }
 
-  /**
-   * Whether a node has answered everything since it last started.
-   *
-   * @param node The node.
-   */
+  /** Whether a node has answered everything since it last started. */
   isReady(node: string): boolean {
     return this.#ready &&
       this.#progress.get(node)!.answered === this.#requests.length;
   }
 
-  /**
-   * Describes the request that a node has not answered; `undefined` if it is ready.
-   *
-   * @param node The node.
-   */
+  /** Describes the request that a node has not answered; `undefined` if it is ready. */
   missing(node: string): string | undefined {
     const type = this.#asked(node);
     const { silence } = this.#progress.get(node)!;
@@ -121,8 +111,6 @@ export class SetUp {
   /**
    * Called when a node's handler has returned nothing, or the node has replied by other means.
    *
-   * @param node The node.
-   * @param request The request.
    * @param replies Whether the node has replied.
    */
   handled(node: string, request: HandledRequest, replies: boolean): void {
@@ -136,11 +124,7 @@ export class SetUp {
     return this.#requests[this.#progress.get(node)!.answered]?.(node).type;
   }
 
-  /**
-   * Called when a node's process has started.
-   *
-   * @param node The node.
-   */
+  /** Called when a node's process has started. */
   started(node: string): void {
     this.#progress.get(node)!.answered = 0;
     this.#ask(node);

@@ -13,7 +13,6 @@ export class UnfinishedWork {
   /**
    * Adds a promise until it settles.
    *
-   * @param promise The promise.
    * @param description The work, such as "the handler of …".
    * @param fulfilled Called with the promise's value.
    */

@@ -30,7 +30,6 @@ export class ActiveFaults {
   /**
    * No fault is active yet.
    *
-   * @param parts The parts of the simulation.
    * @param planned The number of planned faults. Other faults get higher numbers.
    */
   constructor(parts: FaultyParts, planned: number) {
@@ -65,7 +64,6 @@ export class ActiveFaults {
   /**
    * Starts a fault, and schedules its end.
    *
-   * @param fault The fault.
    * @param number The number of a planned fault.
    */
   begin(fault: Fault, number: number = this.#nextNumber++): void {
@@ -84,11 +82,7 @@ export class ActiveFaults {
     timeline.at(Math.max(timeline.us, until * 1000), () => this.end(fault));
   }
 
-  /**
-   * Ends a fault. Does nothing if it has ended already.
-   *
-   * @param fault The fault.
-   */
+  /** Ends a fault. Does nothing if it has ended already. */
   end(fault: Fault): void {
     const number = this.#active.get(fault);
     if (number === undefined) return;

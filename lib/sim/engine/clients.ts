@@ -69,25 +69,16 @@ export class Clients {
   #unfinished = 0;
   #recovery: Recovery | undefined;
 
-  /** @param parts The parts of the simulation. */
   constructor(parts: ClientParts) {
     this.#parts = parts;
   }
 
-  /**
-   * Returns a client, if it exists.
-   *
-   * @param id Its id.
-   */
+  /** Returns a client, if it exists. */
   get(id: string): Client | undefined {
     return this.#clients.get(id);
   }
 
-  /**
-   * Whether a client exists.
-   *
-   * @param id Its id.
-   */
+  /** Whether a client exists. */
   has(id: string): boolean {
     return this.#clients.has(id);
   }
@@ -108,11 +99,7 @@ export class Clients {
     for (const client of this.#clients.values()) client.start();
   }
 
-  /**
-   * Returns a client, and creates it if it doesn't exist.
-   *
-   * @param id Its id.
-   */
+  /** Returns a client, and creates it if it doesn't exist. */
   getOrCreate(id: string): Client {
     let client = this.#clients.get(id);
     if (client === undefined) {
@@ -127,7 +114,6 @@ export class Clients {
    *
    * @param client The client's id.
    * @param node The node's id.
-   * @param operation The operation.
    */
   ask(client: string, node: string, operation: Operation): void {
     this.#unfinished++;
@@ -142,7 +128,6 @@ export class Clients {
   /**
    * Plans all operations of a workload.
    *
-   * @param workload The workload.
    * @param random The source of the operations, and of their times, clients and nodes.
    */
   plan(workload: Workload, random: Random): void {

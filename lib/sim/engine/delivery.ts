@@ -46,7 +46,7 @@ export interface ConnectedParts {
   readonly replies: ReplySchemas | undefined;
   /** The source of the latencies of `init`. */
   readonly initRandom: Random;
-  /** When the cluster must have recovered from all faults, in µs. Messages on slow links arrive by then. */
+  /** The deadline for recovery from all faults, in µs. Messages on slow links arrive by then. */
   readonly recoveredUs: number;
   /** Whether messages count for the metrics: clients are sending requests. */
   isMeasuring(): boolean;
@@ -66,7 +66,6 @@ export class Delivery {
   /** Only exists if someone inspects or changes the simulation, because it takes time. */
   #inFlight: InFlightMessages | undefined;
 
-  /** @param parts The parts of the simulation. */
   constructor(parts: ConnectedParts) {
     this.#parts = parts;
   }
@@ -87,11 +86,7 @@ export class Delivery {
     });
   }
 
-  /**
-   * Sends a message.
-   *
-   * @param envelope The message.
-   */
+  /** Sends a message. */
   send(envelope: Envelope): void {
     const { recorder, network, counts, processes, clients } = this.#parts;
     if (recorder.isClosed) return;
@@ -124,11 +119,7 @@ export class Delivery {
     }
   }
 
-  /**
-   * Sends a request that initializes a node, or its reply. Both always arrive.
-   *
-   * @param envelope The message.
-   */
+  /** Sends a request that initializes a node, or its reply. Both always arrive. */
   sendSetUp(envelope: Envelope): void {
     const { timeline, processes, initRandom } = this.#parts;
     this.#record(envelope);
@@ -141,7 +132,6 @@ export class Delivery {
   /**
    * Records that a message is lost.
    *
-   * @param envelope The message.
    * @param why The reason, as shown in the trace.
    */
   lose({ number }: Envelope, why: string): void {

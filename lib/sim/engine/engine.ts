@@ -56,7 +56,7 @@ import { VirtualTimeline } from "./timeline.ts";
 import { UserChecks } from "./user_checks.ts";
 import { findingsOf, outcomeOf } from "./verdict.ts";
 
-/** How often the simulation waits for pending RPCs at the end: handlers may send another one when one has ended. */
+/** The number of waits for pending RPCs at the end. A handler may send another RPC when one has ended. */
 const DRAIN_ROUNDS = 20;
 /** The time limit for processes to end, in ms: handlers get a second, and the reader of stdout may stop for a while. */
 const STOP_MS = 10_000;
@@ -123,7 +123,6 @@ export class Engine {
   #findings: Finding[] = [];
   #result: SimulationResult | undefined;
 
-  /** @param options The simulation's options. */
   constructor(options: SimulationOptions) {
     checkOptions(options);
     this.#options = withDefaults(options);
@@ -233,11 +232,7 @@ export class Engine {
     return this.#result;
   }
 
-  /**
-   * Whether a node has answered its first requests since it last started.
-   *
-   * @param node The node.
-   */
+  /** Whether a node has answered its first requests since it last started. */
   hasAnswered(node: string): boolean {
     return this.#setUp.isReady(node);
   }
@@ -293,11 +288,7 @@ export class Engine {
     return recorded;
   }
 
-  /**
-   * Runs the simulation until the limit is reached, or to its end.
-   *
-   * @param limit The limit.
-   */
+  /** Runs the simulation until the limit is reached, or to its end. */
   continue(limit: StepLimit | undefined): Promise<void> {
     this.#hasStarted = true;
     return runAlone(() =>

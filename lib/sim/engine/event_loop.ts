@@ -15,7 +15,7 @@ const TURNS = 4;
 /** The same while async handlers run, which may continue after a chain of promises. */
 const HANDLER_TURNS = 24;
 
-/** Where to stop: at the first limit that is reached. */
+/** Limits of a run. It stops at the first one that it reaches. */
 export interface StepLimit {
   /** The number of steps. */
   step: number;
@@ -57,7 +57,6 @@ export class EventLoop {
   /** Whether that turn continues asynchronously. */
   #continues = false;
 
-  /** @param parts The parts of the simulation. */
   constructor(parts: EventLoopParts) {
     this.#parts = parts;
   }
@@ -67,11 +66,7 @@ export class EventLoop {
     return this.#process !== undefined;
   }
 
-  /**
-   * Starts the turn of a process.
-   *
-   * @param process The process.
-   */
+  /** Starts the turn of a process. */
   startTurn(process: NodeProcess): void {
     this.#process = process;
     this.acting = process.id;
@@ -85,7 +80,6 @@ export class EventLoop {
   /**
    * Runs events until the simulation's end, a violation or the limit.
    *
-   * @param limit The limit.
    * @returns `false` if the limit was reached first.
    */
   async run(limit: StepLimit | undefined): Promise<boolean> {

@@ -10,10 +10,7 @@ import type { FullSimulationOptions } from "../options.ts";
 /**
  * Creates the process of a node. It has not started yet.
  *
- * @param id The node's id.
- * @param options The simulation's options.
  * @param mayRestart Whether a planned fault restarts nodes.
- * @param world The process's environment.
  */
 export function createProcess(
   id: string,

@@ -19,7 +19,6 @@ export class Recorder {
   /**
    * Creates an empty record.
    *
-   * @param timeline The simulation's time.
    * @param onTrace Called with each line of the trace.
    */
   constructor(timeline: VirtualTimeline, onTrace?: (line: string) => void) {
@@ -40,7 +39,6 @@ export class Recorder {
   /**
    * Records an event.
    *
-   * @param name The event's name.
    * @param fields Its other fields: the inside of a JSON object.
    */
   event(name: string, fields: string): void {
@@ -51,7 +49,6 @@ export class Recorder {
   /**
    * Records that a message was sent.
    *
-   * @param number The message's number.
    * @param line The message as JSON.
    */
   sent(number: number, line: string): void {

@@ -30,11 +30,7 @@ export class Rejections {
   /** The reasons, in order. */
   readonly reasons: unknown[] = [];
 
-  /**
-   * Collects rejections while a function runs.
-   *
-   * @param run The function.
-   */
+  /** Collects rejections while a function runs. */
   async during<T>(run: () => Promise<T>): Promise<T> {
     const stop = hearUnhandled((reason) => {
       if (!isShutDown(reason)) this.reasons.push(reason);
@@ -47,11 +43,7 @@ export class Rejections {
   }
 }
 
-/**
- * Describes an unhandled rejection.
- *
- * @param reason The rejection's reason.
- */
+/** Describes an unhandled rejection. */
 export function rejectionText(reason: unknown): string {
   return `a promise was rejected that nobody handles: ${
     describe(reason)

@@ -24,20 +24,13 @@ export class VirtualTimeline implements Timeline {
   /**
    * Schedules an event.
    *
-   * @param us The time.
-   * @param fn The event.
    * @returns A function that cancels it.
    */
   schedule(us: number, fn: () => void): () => void {
     return this.queue.schedule(us, fn);
   }
 
-  /**
-   * Schedules an event that is never cancelled.
-   *
-   * @param us The time.
-   * @param fn The event.
-   */
+  /** Schedules an event that is never cancelled. */
   at(us: number, fn: () => void): void {
     this.queue.add(us, fn);
   }

@@ -15,12 +15,7 @@ export class UserChecks {
   /** The nodes that were running after the last turn. */
   #nodes: ReadonlyMap<string, AnyNode> = new Map();
 
-  /**
-   * @param checks The checks.
-   * @param processes The nodes' processes, by id.
-   * @param timeline The simulation's time.
-   * @param recorder Records violations.
-   */
+  /** @param processes The nodes' processes, by id. */
   constructor(
     checks: readonly Check[],
     processes: ReadonlyMap<string, NodeProcess>,

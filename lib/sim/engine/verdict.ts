@@ -28,7 +28,6 @@ export interface FindingsOptions {
  * Checks a history.
  *
  * @param workload The workload, if there is one.
- * @param history The history.
  * @param options The facts that findings depend on, besides the history.
  */
 export function findingsOf(
@@ -54,12 +53,7 @@ export function findingsOf(
   );
 }
 
-/**
- * Returns the outcome of a simulation and its reasons.
- *
- * @param violations The violations.
- * @param findings The findings.
- */
+/** Returns the outcome of a simulation and its reasons. */
 export function outcomeOf(
   violations: readonly Violation[],
   findings: readonly Finding[],

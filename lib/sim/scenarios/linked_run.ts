@@ -14,9 +14,6 @@ import { SCENARIOS } from "./scenarios.ts";
 /**
  * Leaves out some kinds of operations. The seed chooses them, each with a
  * probability of 20 %.
- *
- * @param workload The workload.
- * @param seed The seed.
  */
 export function withFewerKinds(workload: Workload, seed: number): Workload {
   const leftOut = new Map<string, boolean>();

@@ -10,8 +10,6 @@ import type {
  * The callback exercise with promises. Timeouts of random length let RPCs
  * expire in another order than they were sent, and many RPCs share an abort
  * signal.
- *
- * @param node The node to set up.
  */
 export function promises(node: AnyNode): void {
   let controller = new AbortController();
@@ -35,11 +33,7 @@ export function promises(node: AnyNode): void {
   node.on("stats", () => node.stats());
 }
 
-/**
- * Forwards `lin-kv` requests to Maelstrom's service of that name.
- *
- * @param node The node to set up.
- */
+/** Forwards `lin-kv` requests to Maelstrom's service of that name. */
 export function linKvProxy(node: AnyNode): void {
   for (const type of ["read", "write", "cas"]) {
     node.on(type, async ({ body }) => {
@@ -53,8 +47,6 @@ export function linKvProxy(node: AnyNode): void {
 /**
  * Keeps all lists under one key of Maelstrom's `lin-kv`. A transaction is one
  * compare-and-set, which makes it atomic.
- *
- * @param node The node to set up.
  */
 export function txnListAppendProxy(node: Node<TxnListAppendProtocol>): void {
   const database = node.kv<[key: unknown, list: unknown[]][]>("lin-kv");

@@ -22,7 +22,7 @@ export interface ReplicaSnapshot {
   votedFor?: string;
   /** The number of votes that it has got in its current election. Present for candidates. */
   votes?: number;
-  /** What it knows about the other logs: the next entry to send, and the last one that matches. Present for a leader. */
+  /** A leader's view of the other logs: the next entry to send, and the last one that matches. */
   followers?: { node: string; nextIndex: number; matchIndex: number }[];
 }
 

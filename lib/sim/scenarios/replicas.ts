@@ -34,7 +34,6 @@ export const REPLICATED: ReadonlySet<string> = new Set(Object.keys(REPLICAS));
 /**
  * Returns the state of a replica.
  *
- * @param raft Its Raft.
  * @param tickMs The time between two ticks of the Raft, in ms.
  * @param sinceTickMs The time since the last tick, in ms.
  */
@@ -159,8 +158,6 @@ function disturbance(node: AnyNode, process: SimulatedProcess): () => boolean {
  * the faults are over, the leader transfers its leadership once more, so that a
  * new leader must commit everything.
  *
- * @param node The node.
- * @param process The node's simulated process.
  * @param quietAtMs The time of the last transfer.
  * @param everyMs The interval; one time in ten, something happens.
  */
@@ -228,7 +225,6 @@ const ONE_ENTRY = { maxMessageSize: 100 };
  * of late messages, and a disk. With a disk, all nodes may crash.
  *
  * @param workload The workload's name, one of {@linkcode REPLICATED}.
- * @param options The simulation's options.
  */
 export function seededReplicas(
   workload: string,

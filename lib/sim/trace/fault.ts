@@ -179,8 +179,6 @@ export const SHAPES: readonly PartitionShape[] = [
  *   "partition: halves: n0 hears nothing from n1, n2; n1, n2 hear nothing from n0",
  * );
  * ```
- *
- * @param fault The fault.
  */
 export function describeFault(fault: Fault): string {
   const text = detailsOf(fault);
