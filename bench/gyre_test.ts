@@ -22,10 +22,10 @@ const other = Deno.env.get("NODE");
 
 const maelstrom = Deno.env.get("MAELSTROM");
 
-/** The command of each tool, and where its output has the number of requests. */
-const TOOLS: Record<string, [command: string[], requests: RegExp]> = {
-  gyre: [[...gyre, "test"], /(\d+) requests?,/],
-  ...maelstrom && { Maelstrom: [[maelstrom, "test"], /:count (\d+)/] },
+/** The command of each tool. */
+const TOOLS: Record<string, string[]> = {
+  gyre: [...gyre, "test"],
+  ...maelstrom && { Maelstrom: [maelstrom, "test"] },
 };
 
 const TESTS: Record<string, string> = {
@@ -36,9 +36,19 @@ const TESTS: Record<string, string> = {
 /** The last line of the shell's `times`: the CPU time of its children. */
 const TIMES = /(\d+)m([\d.]+)s (\d+)m([\d.]+)s\s*$/;
 
+/** Returns the peak memory of the process that the file `pid` names, in MiB, while it runs. */
+function peakOf(directory: string): number | undefined {
+  try {
+    const pid = Deno.readTextFileSync(`${directory}/pid`).trim();
+    const status = Deno.readTextFileSync(`/proc/${pid}/status`);
+    return Number(/^VmHWM:\s*(\d+)/m.exec(status)![1]) / 1024;
+  } catch {
+    return undefined;
+  }
+}
+
 /** Runs a test in a directory of its own. The CPU time includes that of the nodes. */
 async function measure(tool: string, options: string): Promise<Sample> {
-  const [program, requests] = TOOLS[tool]!;
   const [workload] = options.split(" ").slice(1) as [string];
   const [bin, ...args] = gyre as [string, ...string[]];
   const node = other === undefined
@@ -46,31 +56,50 @@ async function measure(tool: string, options: string): Promise<Sample> {
     : ["--bin", Deno.realPathSync(other)];
   const cwd = Deno.makeTempDirSync({ prefix: "bench-test-" });
   const start = performance.now();
-  const { stdout } = await new Deno.Command("/bin/sh", {
-    args: ["-c", '"$@" 2>&1; times', "sh", ...program]
+  const child = new Deno.Command("/bin/sh", {
+    args: ["-c", '"$@" 2>&1 & echo $! >pid; wait; times', "sh", ...TOOLS[tool]!]
       .concat(options.split(" "), node),
     cwd,
     stdin: "null",
-  }).output();
+    stdout: "piped",
+  }).spawn();
+  let peakMib = 0;
+  const watching = setInterval(() => peakMib = peakOf(cwd) ?? peakMib, 50);
+  const { stdout } = await child.output();
+  clearInterval(watching);
   const seconds = (performance.now() - start) / 1000;
+  const results = Deno.readTextFileSync(`${cwd}/store/latest/results.edn`);
   Deno.removeSync(cwd, { recursive: true });
   const output = new TextDecoder().decode(stdout);
   const [, userMin, user, systemMin, system] = TIMES.exec(output)!.map(Number);
   return {
     "time, s": seconds,
     "CPU, s": 60 * (userMin! + systemMin!) + user! + system!,
-    "requests": Number(requests.exec(output)?.[1] ?? 0),
+    "the tool's peak memory, MiB": peakMib,
+    "requests": Number(/:count (\d+)/.exec(results)![1]),
   };
 }
 
+const LONG = "-w echo --node-count 3 --rate 200 --concurrency 100";
+
 export default {
   rounds: 1,
-  benchmarks: Object.fromEntries(
-    Object.entries(TESTS).map(([name, options]) => [name, {
-      title: `\`${options}\`.`,
-      variants: Object.keys(TOOLS),
-      base: "gyre",
-      run: (tool) => measure(tool, options),
-    }]),
-  ),
+  benchmarks: {
+    ...Object.fromEntries(
+      Object.entries(TESTS).map(([name, options]) => [name, {
+        title: `\`${options}\`.`,
+        variants: Object.keys(TOOLS),
+        base: "gyre",
+        run: (tool: string) => measure(tool, options),
+      }]),
+    ),
+    growth: {
+      title:
+        `\`${LONG}\`: time and memory must grow no faster than the test's length.`,
+      variants: ["10 s", "100 s"],
+      base: "10 s",
+      run: (length) =>
+        measure("gyre", `${LONG} --time-limit ${parseInt(length)}`),
+    },
+  },
 } satisfies Suite;

@@ -36,6 +36,10 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     does: "gyre test's verdicts against Maelstrom's",
     deno: "run -A tests/runner/verdicts.ts",
   },
+  programs: {
+    does: "gyre test's verdicts on programs in Python against Maelstrom's",
+    deno: `${TEST} tests/runner/programs.ts`,
+  },
   callbacks: {
     does: "gyre test -w callbacks with right and wrong solutions in Python",
     deno: `${TEST} tests/runner/callbacks.ts`,

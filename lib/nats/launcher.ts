@@ -1,6 +1,6 @@
 /** Runs one node as a process, and connects its stdin and stdout to NATS. */
 import process from "node:process";
-import type { ProcessExit } from "../process/line_process.ts";
+import { LineProcess, type ProcessExit } from "../process/line_process.ts";
 import { LAUNCHER } from "../raft/status.ts";
 import type { SendBody } from "../node/handler.ts";
 import { decode, type Message } from "../rpc/message.ts";
@@ -8,11 +8,12 @@ import { ErrorCode, type RpcError } from "../util/errors.ts";
 import type { Connection } from "./connection.ts";
 import { Endpoint } from "./endpoint.ts";
 import { initLine, STARTER } from "./init.ts";
-import { MAX_UNREAD_MIB, NodeProcess } from "./node_process.ts";
 import type { NodeState, Settings } from "./presence.ts";
 import { ReplicaWatch } from "./replica_watch.ts";
 import { notRunning, type Subjects } from "./subjects.ts";
 
+/** The most input that is kept for a node that doesn't read it, in MiB. */
+const MAX_UNREAD_MIB = 16;
 /** The first pause before a crashed node is started again, in ms. It doubles with each crash in a row, ... */
 const MIN_PAUSE_MS = 200;
 /** ... up to this pause. */
@@ -48,7 +49,7 @@ export class Launcher {
   readonly #subjects: Subjects;
   readonly #options: LauncherOptions;
   readonly #endpoint: Endpoint;
-  #process: NodeProcess | undefined;
+  #process: LineProcess | undefined;
   #watch: ReplicaWatch | undefined;
   /** Whether the current process has answered `init`. */
   #isInitialized = false;
@@ -138,10 +139,10 @@ export class Launcher {
       isNew,
       send: (line) => this.#write(line),
     });
-    this.#process = await NodeProcess.start({
+    this.#process = await LineProcess.start({
       file,
       args,
-      onLine: (line) => this.#send(line),
+      onLine: (line) => line.trim() === "" || this.#send(line),
       onLog: print,
       onExit: (exit) => this.#ended(exit),
     });
@@ -157,7 +158,9 @@ export class Launcher {
 
   /** Writes a line to the node, unless too much is unread. */
   #write(line: string): void {
-    if (this.#process?.send(line) !== false) return;
+    if ((this.#process?.unread ?? 0) <= MAX_UNREAD_MIB * 2 ** 20) {
+      return this.#process?.send(line);
+    }
     this.#dropped++;
     if (this.#dropLog === undefined) this.#logDrops();
   }

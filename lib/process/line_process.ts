@@ -31,7 +31,7 @@ export interface LineProcessOptions {
    */
   cwd?: string;
   /** The file that gets its stderr. An existing file is continued. */
-  logFile: string;
+  logFile?: string;
   /** Gets each line of its stdout, without the line break. */
   onLine(line: string): void;
   /** Gets the start of each line of its stdout that is longer than {@linkcode MAX_LINE}. */
@@ -74,7 +74,9 @@ export class LineProcess {
   ) {
     this.#child = child;
     guard(this.pid);
-    const log = openSync(options.logFile, "a");
+    const log = options.logFile === undefined
+      ? undefined
+      : openSync(options.logFile, "a");
     const { onLine, onLongLine = () => {} } = options;
     const onLog = (line: string) => {
       if (line === "") return;
@@ -89,7 +91,8 @@ export class LineProcess {
     });
     stderr.on(
       "data",
-      (chunk: Uint8Array) => this.#isOver || writeSync(log, chunk),
+      (chunk: Uint8Array) =>
+        log === undefined || this.#isOver || writeSync(log, chunk),
     );
     readLines(stderr, {
       maxLength: MAX_LOG_LINE,
@@ -111,7 +114,7 @@ export class LineProcess {
         this.#isOver = true;
         clearTimeout(closing);
         release(this.pid);
-        closeSync(log);
+        if (log !== undefined) closeSync(log);
         options.onExit?.(exit);
         resolve(exit);
       };
@@ -159,7 +162,12 @@ export class LineProcess {
     return this.#log;
   }
 
-  /** What it has written to stdout since the last line break. */
+  /** The size of the input that doesn't fit into its pipe yet, in bytes, approximately. */
+  get unread(): number {
+    return this.#stdin.writableLength + this.#unsent.length;
+  }
+
+  /** The text in its stdout since the last line break. */
   get unfinished(): string {
     return this.#unfinished();
   }

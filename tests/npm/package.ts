@@ -38,7 +38,7 @@ const manifest = JSON.parse(
 const entries = Object.keys(manifest.exports);
 
 /** The NATS client, as docs/cluster.md installs it. */
-const NATS = ["@nats-io/transport-node@3.4.0", "@nats-io/kv@3.4.0"];
+const NATS = ["@nats-io/transport-node@3.4.0"];
 
 const INIT =
   `{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}\n`;

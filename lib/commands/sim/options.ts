@@ -23,6 +23,9 @@ const WORKLOADS = Object.keys(SCENARIOS);
 const NODE_COUNT = numberIn({ min: 1, max: 100 });
 const TIME = numberIn({ min: 0, whole: false });
 
+/** The faults that a seed may choose, and one that must be named. */
+const FAULTS = [...FAULT_KINDS, "wipe"] as const;
+
 /** Accepts a comma-separated list, or "none" for the empty one. */
 function listOrNone<T>(parse: Parser<T | T[]>): Parser<T[]> {
   return (text, name) =>
@@ -87,8 +90,8 @@ const FLAGS = {
   },
   faults: {
     value: "A,B,…",
-    help: `the faults, or none: ${FAULT_KINDS.join(", ")}`,
-    parse: listOrNone(oneOf(FAULT_KINDS)),
+    help: `the faults, or none: ${FAULTS.join(", ")}`,
+    parse: listOrNone(oneOf(FAULTS)),
   },
   topology: {
     value: "NAME",
@@ -303,7 +306,7 @@ function hintFor(argument: string): string {
   if (/\.m?[jt]sx?$/.test(argument)) {
     return `: did you mean --node ${argument}?`;
   }
-  const isFault = FAULT_KINDS.some((kind) => kind === argument);
+  const isFault = FAULTS.some((kind) => kind === argument);
   return isFault ? ": separate faults by commas, without spaces" : "";
 }
 

@@ -1,0 +1,12 @@
+#!/usr/bin/env python3
+import json, sys
+
+for line in sys.stdin:
+    m = json.loads(line)
+    b = m["body"]
+    body = {"type": b["type"] + "_ok", "in_reply_to": b["msg_id"]}
+    if "echo" in b:
+        body["echo"] = b["echo"]
+    out = {"src": m["dest"], "dest": m["src"], "body": body}
+    body["in_reply_to"] = float(b["msg_id"])
+    print(json.dumps(out), flush=True)

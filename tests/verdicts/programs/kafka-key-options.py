@@ -1,0 +1,29 @@
+#!/usr/bin/env python3
+import json, sys
+
+
+def send(src, dest, body):
+    print(json.dumps({"src": src, "dest": dest, "body": body}), flush=True)
+
+
+def reply(m, **fields):
+    body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"].get("msg_id")}
+    send(m["dest"], m["src"], {**body, **fields})
+
+
+logs, committed = {}, {}
+for line in sys.stdin:
+    m = json.loads(line)
+    b = m["body"]
+    if b["type"] == "send":
+        log = logs.setdefault(b["key"], [])
+        log.append(b["msg"])
+        assert len(log) <= 2, "more sends to a key than --max-writes-per-key"
+        reply(m, offset=len(log) - 1)
+    elif b["type"] == "poll":
+        reply(m, msgs={k: list(enumerate(logs.get(k, [])))[o:] for k, o in b["offsets"].items()})
+    elif b["type"] == "list_committed_offsets":
+        reply(m, offsets={k: committed[k] for k in b["keys"] if k in committed})
+    else:
+        committed.update(b.get("offsets", {}))
+        reply(m)

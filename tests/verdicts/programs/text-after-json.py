@@ -1,0 +1,11 @@
+#!/usr/bin/env python3
+import json, sys
+
+for line in sys.stdin:
+    m = json.loads(line)
+    b = m["body"]
+    body = {"type": b["type"] + "_ok", "in_reply_to": b["msg_id"]}
+    if "echo" in b:
+        body["echo"] = b["echo"]
+    out = {"src": m["dest"], "dest": m["src"], "body": body}
+    print(json.dumps(out) + "\0", flush=True)  # a C string, written with its end
