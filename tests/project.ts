@@ -64,7 +64,7 @@ export class Project implements AsyncDisposable {
   addCounter(below: string): void {
     this.write(
       `${below}/counter.ts`,
-      documented("docs/peers-and-services.md", "// counter.ts\n"),
+      documented("docs/services.md", "// counter.ts\n"),
     );
     this.write(
       `${below}/main.ts`,

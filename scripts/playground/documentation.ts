@@ -4,16 +4,14 @@ import { Marked } from "npm:marked@18.2.1";
 
 const root = new URL("../../", import.meta.url);
 
-/** Returns `docs/node-api.md` and the section on services as HTML. Links to other documents become plain text. */
+/** Returns `docs/node-api.md` and the start of `docs/services.md` as HTML. Links to other documents become plain text. */
 export function documentation(): string {
   const read = (name: string) =>
     Deno.readTextFileSync(new URL(`docs/${name}`, root));
-  const [services] = /^## Services\n[^]*?(?=^#)/m.exec(
-    read("peers-and-services.md"),
-  )!;
+  const [services] = /^#[^]*?(?=^#)/m.exec(read("services.md"))!;
   // People come here to solve the challenges themselves.
   const solution = /This node solves challenge[^]*?```\n\n/;
-  const markdown = `${read("node-api.md")}\n${
+  const markdown = `${read("node-api.md")}\n#${
     services.replace(solution, "\n")
   }`;
   const marked = new Marked({

@@ -1,4 +1,4 @@
-/** `deno task sim --node` with a module that defines its workload: the example of docs/simulation.md. */
+/** `deno task sim --node` with a module that defines its workload: the example of docs/custom-workloads.md. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { root } from "../process.ts";
 import { runScript } from "../script.ts";
@@ -8,7 +8,7 @@ globalThis.addEventListener("unload", () => {
   Deno.removeSync(directory, { recursive: true });
 });
 
-const docs = Deno.readTextFileSync(new URL("docs/simulation.md", root));
+const docs = Deno.readTextFileSync(new URL("docs/custom-workloads.md", root));
 const LOCKS = /^```ts\n(\/\/ locks\.ts\n.*?)^```$/ms.exec(docs)![1]!;
 
 function sim(name: string, text: string, ...args: string[]) {

@@ -1,4 +1,4 @@
-/** Runs the compiled binary with a real Maelstrom: see docs/workloads.md. */
+/** Runs the compiled binary with a real Maelstrom: see docs/maelstrom.md. */
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -13,7 +13,7 @@ const names = [...new Set(RUNS.map(({ workload }) => workload))];
 const RELEASE = "0.2.5-SNAPSHOT";
 
 const HOW_TO_GET = `MAELSTROM must be the path of Maelstrom's program, as in
-  MAELSTROM=../maelstrom/maelstrom deno task maelstrom
+  MAELSTROM=../maelstrom/maelstrom deno task verify maelstrom
 It is in maelstrom.tar.bz2 of https://github.com/jepsen-io/maelstrom/releases
 and needs Java 11 or newer; graphviz and gnuplot are for its pictures only.`;
 
@@ -179,8 +179,8 @@ Partitions are random: while one leaves no majority whose nodes hear each other,
 The runs at rate 100000 ask for the most that there is. In the one of unique-ids nodes tell each other nothing: that is what Maelstrom itself carries on the machine, two messages an answer.
 
 By \`${
-      ["MAELSTROM=… deno task maelstrom", ...positionals].join(" ")
-    } --seconds ${seconds} --save\`: see [docs/workloads.md](../../docs/workloads.md).
+      ["MAELSTROM=… deno task verify maelstrom", ...positionals].join(" ")
+    } --seconds ${seconds} --save\`: see [docs/maelstrom.md](../../docs/maelstrom.md).
 `,
   );
 }

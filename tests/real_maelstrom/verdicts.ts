@@ -156,7 +156,7 @@ Small nodes, correct and incorrect, with the verdict of a real Maelstrom. The
 simulator must agree, except where the table says why it is stricter. "none"
 means that the run crashed or had nothing to judge.
 
-\`deno task maelstrom --verdicts\` writes this file and \`table.json\`.
+\`deno task verify maelstrom --verdicts\` writes this file and \`table.json\`.
 
 ${sections.join("\n\n")}
 `;
