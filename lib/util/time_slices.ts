@@ -2,7 +2,7 @@
 import type { Clock } from "./clock.ts";
 
 /** Maximum duration of a slice, in ms. */
-export const SLICE_MS = 2;
+const SLICE_MS = 2;
 
 /**
  * After so many steps, code that waits for promises settled by these steps runs. It

@@ -117,7 +117,7 @@ function Row({ row }: { row: MessageRow }) {
 }
 
 /** The selected message with its body. */
-export function Selected() {
+function Selected() {
   const message = details.value;
   if (message === undefined) return null;
   const { type, src, dest, atMs, body } = message;

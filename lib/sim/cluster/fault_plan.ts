@@ -102,7 +102,7 @@ export function planFaults(
  * @param others The ids of the unhealthy nodes.
  * @param window The recovery period.
  */
-export function planRecovery(
+function planRecovery(
   random: Random,
   kinds: readonly ("crash" | "pause" | "partition")[],
   nodes: readonly string[],
