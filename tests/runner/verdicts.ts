@@ -2,7 +2,7 @@
  * Runs the nodes of `tests/verdicts/` as processes, and compares the verdicts of
  * `gyre test` with those of a real Maelstrom.
  *
- * Usage: deno task test:verdicts [NAME …], such as echo or echo/extra-field
+ * Usage: deno task verify verdicts [NAME …], such as echo or echo/extra-field
  */
 import table from "../verdicts/table.json" with { type: "json" };
 import { verdictOf } from "./program.ts";
@@ -41,6 +41,6 @@ async function work(waiting: Iterator<keyof typeof table>): Promise<void> {
 
 // Tests mostly wait. More at a time would compete for the processor.
 const waiting = names.values();
-await Promise.all([work(waiting), work(waiting), work(waiting)]);
+await Promise.all(Array.from({ length: 6 }, () => work(waiting)));
 console.log(`${names.length - different} of ${names.length} verdicts agree`);
 Deno.exit(different > 0 ? 1 : 0);
