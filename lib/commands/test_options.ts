@@ -251,6 +251,11 @@ export function testCommandOf(
   const defaults = defaultsOf(parsed, id);
   const values = withDefaults(parsed, defaults);
   const nodeIds = nodeIdsOf(values);
+  if (id !== undefined && /^\d+$/.test(values.nodes ?? "")) {
+    throw new UsageError(
+      `--nodes takes ids: did you mean --node-count ${values.nodes}?`,
+    );
+  }
   return {
     testCount: values["test-count"],
     challenge: id === undefined

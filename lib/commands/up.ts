@@ -55,6 +55,7 @@ const LINE: CommandLine<typeof FLAGS> = {
   flags: FLAGS,
   positionals: true,
   notes: [
+    "Data is lost when all nodes stop, unless they have a journal: gyre up lin-kv -- --journal data",
     ENVIRONMENT,
     "If there is no server at an address of this machine, it starts one there, unless --only or a login is given.",
     "Exit code: 0 stopped, 1 can't start or go on, 2 wrong arguments.",

@@ -12,6 +12,8 @@ import type { TestOptions } from "./options.ts";
 const OVERTIME_MS = 3500;
 /** The interval of checks for its output, in ms. */
 const POLL_MS = 5;
+/** The maximum length of a message in a failure. */
+const MAX_SHOWN = 200;
 /** A line of a log that may explain a missing reply. */
 const WARNING = /\b(warn|warning|error|no reply)\b/i;
 
@@ -36,6 +38,7 @@ export class Processes {
   /** The nodes whose end is no crash. */
   readonly #ended = new Set<string>();
   readonly #closedInputs: TraceEvent[] = [];
+  readonly #lastInputs = new Map<string, string>();
   #isOver = false;
 
   constructor(options: TestOptions, context: ProcessesContext) {
@@ -69,7 +72,10 @@ export class Processes {
     this.#processes.set(node, process);
     if (this.#isOver) return void process.stop();
     this.#starts.set(node, this.starts(node) + 1);
-    network.started(node, (line) => process.send(line));
+    network.started(node, (line) => {
+      this.#lastInputs.set(node, line);
+      process.send(line);
+    });
   }
 
   kill(node: string): void {
@@ -135,8 +141,12 @@ export class Processes {
     if (this.#isOver || this.#ended.has(node)) return;
     const how = signal === null ? `exited with code ${code}` : `got ${signal}`;
     const error = firstError(this.#processes.get(node)!.log);
+    const last = this.#lastInputs.get(node)?.slice(0, MAX_SHOWN);
+    const input = last === undefined ? "" : `. Its last input was ${last}`;
     this.#context.failed(
-      `${node} crashed: it ${how}: ${error ?? "it wrote nothing to stderr"}`,
+      `${node} crashed: it ${how}: ${
+        error ?? "it wrote nothing to stderr"
+      }${input}`,
     );
   }
 }

@@ -7,11 +7,13 @@ import type { Sample } from "../maelstrom/test_workload.ts";
 import { LineProcess } from "../process/line_process.ts";
 import { canonical } from "../util/canonical.ts";
 import { deferred } from "../util/deferred.ts";
+import type { Message } from "../rpc/message.ts";
+import { parseLine } from "./envelope.ts";
 import type { TestOptions } from "./options.ts";
 
 /** The time limit of a sample case, in ms. */
 const TIMEOUT_MS = 5000;
-/** The maximum length of a wrong line in a finding. */
+/** The maximum length of a wrong value in a finding. */
 const MAX_SHOWN = 200;
 
 type Program = Pick<TestOptions, "bin" | "args">;
@@ -65,24 +67,37 @@ function firstDifference(
   { output }: Sample,
   lines: readonly string[],
 ): Problem | undefined {
-  const at = output.findIndex((message, i) =>
-    canonical(message) !== canonicalOf(lines[i])
-  );
-  if (at === -1) return undefined;
-  const actual = lines[at]?.slice(0, MAX_SHOWN) ?? "missing";
-  return {
-    kind: "wrong-value",
-    values: [lines[at], output[at]],
-    text: `${name}: line ${at + 1} of the output must be ${
-      JSON.stringify(output[at])
-    }, but is ${actual}`,
-  };
+  for (const [i, expected] of output.entries()) {
+    const line = lines[i];
+    const wrong = line === undefined
+      ? "is missing"
+      : differenceOf(line, expected);
+    if (wrong === undefined) continue;
+    return {
+      kind: "wrong-value",
+      values: [line, expected],
+      text: `${name}: line ${i + 1} of the output ${wrong}. It must be ${
+        JSON.stringify(expected)
+      }`,
+    };
+  }
+  return undefined;
 }
 
-function canonicalOf(line = ""): string | undefined {
-  try {
-    return canonical(JSON.parse(line));
-  } catch {
-    return undefined;
-  }
+/** Describes the first field of a line that differs from the expected message. */
+function differenceOf(line: string, expected: Message): string | undefined {
+  const parsed = parseLine(line);
+  if ("problem" in parsed) return `is ${parsed.problem}`;
+  const [is, must] = [fieldsOf(parsed.message), fieldsOf(expected)];
+  const name = Object.keys({ ...must, ...is }).find((name) =>
+    name in is !== name in must || canonical(is[name]) !== canonical(must[name])
+  );
+  if (name === undefined) return undefined;
+  return name in is
+    ? `has the '${name}' ${canonical(is[name]).slice(0, MAX_SHOWN)}`
+    : `has no '${name}'`;
+}
+
+function fieldsOf({ body, ...envelope }: Message): Record<string, unknown> {
+  return { ...body, ...envelope };
 }

@@ -39,6 +39,7 @@ Deno.test("a crashed node ends the test, and the output has its exit code and fi
   assertEquals(code, 255);
   assertStringIncludes(stdout, " crashed: it exited with code 1: ");
   assertStringIncludes(stdout, "TypeError: the third request is too much");
+  assertStringIncludes(stdout, 'Its last input was {"id":');
   assert(performance.now() - start < 30_000);
 });
 

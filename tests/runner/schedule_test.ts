@@ -169,6 +169,14 @@ Deno.test("requests: kafka counts values from 1 in each log, and rarely lists of
   );
 });
 
+Deno.test("a challenge refuses --nodes 5, which would be one node", () => {
+  assertThrows(
+    () => optionsOf("3c --nodes 5"),
+    Error,
+    "did you mean --node-count 5?",
+  );
+});
+
 Deno.test("nodes can't have the ids of clients or services", () => {
   for (const ids of ["c1,c2", "n1,lin-kv"]) {
     assertThrows(
