@@ -54,7 +54,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   },
   mutants: {
     does: "whether simulation finds faults planted in Raft",
-    deno: "run -A scripts/mutants.ts",
+    deno: "run -A tests/mutants/main.ts",
   },
   fuzz: {
     does: "a node with mutated conversations",

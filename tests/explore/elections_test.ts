@@ -8,7 +8,7 @@ import { Sessions } from "../../lib/raft/sessions.ts";
 import { RaftStorage } from "../../lib/raft/storage.ts";
 import { explore, replay, walk } from "../../lib/sim/mod.ts";
 import { Elections, type ElectionsOptions } from "./elections.ts";
-import { RAFT_FAULTS } from "../../scripts/raft_faults.ts";
+import { RAFT_FAULTS } from "../mutants/raft_faults.ts";
 
 /** Runs a function while a fault is planted. */
 function withFault<T>(name: string, run: () => T): T {

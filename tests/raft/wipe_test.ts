@@ -7,7 +7,7 @@ import {
   type SimulatedProcess,
   Simulation,
 } from "../../lib/sim/mod.ts";
-import { WIPE_FAULTS } from "../../scripts/raft_faults.ts";
+import { WIPE_FAULTS } from "../mutants/raft_faults.ts";
 
 Deno.test("wipe: the disk is empty, and init doesn't tell; a crash keeps the disk", async () => {
   const seen: [number, boolean, boolean][] = [];

@@ -71,7 +71,7 @@ Deno.test("deno task verify passes on a check's arguments and exit code, and ref
 Deno.test("removed options are accepted with a message that they have no effect", async () => {
   for (
     const [script, args, told] of [
-      ["scripts/mutants.ts", "--suite core --list", "--suite has no effect"],
+      ["tests/mutants/main.ts", "--suite core --list", "--suite has no effect"],
       ["bench/main.ts", "steady --help", "no effect: steady"],
     ] as const
   ) {

@@ -1,21 +1,21 @@
 /**
  * Faults of Raft implementations, planted by replacing public methods. Each must
- * be found by simulation: `deno task mutants`.
+ * be found by simulation: `deno task verify mutants`.
  */
-import { ErrorCode, RpcError } from "../lib/util/errors.ts";
-import { JournaledRaft } from "../lib/raft/journaled_raft.ts";
-import { Log } from "../lib/raft/log.ts";
+import { ErrorCode, RpcError } from "../../lib/util/errors.ts";
+import { JournaledRaft } from "../../lib/raft/journaled_raft.ts";
+import { Log } from "../../lib/raft/log.ts";
 import {
   type Member,
   memberOf,
   type RaftMessage,
   serverOf,
-} from "../lib/raft/messages.ts";
-import { Progress } from "../lib/raft/progress.ts";
-import { Raft } from "../lib/raft/raft.ts";
-import { Replica } from "../lib/raft/replica.ts";
-import { Sessions } from "../lib/raft/sessions.ts";
-import { RaftStorage } from "../lib/raft/storage.ts";
+} from "../../lib/raft/messages.ts";
+import { Progress } from "../../lib/raft/progress.ts";
+import { Raft } from "../../lib/raft/raft.ts";
+import { Replica } from "../../lib/raft/replica.ts";
+import { Sessions } from "../../lib/raft/sessions.ts";
+import { RaftStorage } from "../../lib/raft/storage.ts";
 
 /** Restores the methods that a fault has replaced. */
 export type Repair = () => void;

@@ -2,17 +2,17 @@
 import { fileURLToPath } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
 import { markdownTable } from "npm:markdown-table@3.1.0";
-import { Simulation } from "../lib/sim/mod.ts";
-import { numberIn } from "../lib/util/usage.ts";
-import { readTask, usageError } from "./options.ts";
+import { Simulation } from "../../lib/sim/mod.ts";
+import { numberIn } from "../../lib/util/usage.ts";
+import { readTask, usageError } from "../../scripts/options.ts";
 import { RAFT_FAULTS, WIPE_FAULTS } from "./raft_faults.ts";
-import { plan } from "../lib/commands/sim/plan.ts";
+import { plan } from "../../lib/commands/sim/plan.ts";
 
 /** How many seeds are simulated with a fault, at most. */
 const SEEDS = 2000;
 /** How many seeds must pass without a fault. */
 const SEEDS_WITHOUT = 20;
-const RESULTS = new URL("../bench/results/mutants-raft.md", import.meta.url);
+const RESULTS = new URL("../../bench/results/mutants-raft.md", import.meta.url);
 
 const TASK = {
   name: "deno task verify mutants",
@@ -128,7 +128,7 @@ if (values.save) {
 
 The number of seeds that simulation needs to find each fault, of at most ${
       SEEDS.toLocaleString("en")
-    }. Written by \`deno task mutants --save\`.
+    }. Written by \`deno task verify mutants --save\`.
 
 ${table}
 `,
