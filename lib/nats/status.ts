@@ -73,7 +73,7 @@ function idsOf(found: ReadonlyMap<string, Presence>): string[] {
 }
 
 /** Makes the status of a cluster from the announcements of its nodes, by id. */
-export function summarize(found: ReadonlyMap<string, Presence>): ClusterStatus {
+function summarize(found: ReadonlyMap<string, Presence>): ClusterStatus {
   const replicas = [...found.values()].flatMap(({ replica }) => replica ?? []);
   const committed = Math.max(
     ...replicas.map(({ raft }) => raft?.commitIndex ?? 0),

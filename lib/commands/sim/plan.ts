@@ -65,7 +65,7 @@ export interface Choices {
 }
 
 /** The name of a workload that the node's module defines. */
-export const CUSTOM = "custom";
+const CUSTOM = "custom";
 
 /** A planned simulation. */
 export interface Planned {
