@@ -40,9 +40,9 @@ async function ratio(
   return values.gyre! / values[other]!;
 }
 
-/** Returns a figure of the table with 100,000 pending RPCs. */
-async function pendingFigure(figure: string): Promise<number> {
-  return (await inProcess("pending_run.ts", "gyre", 1e5))[figure]!;
+/** Returns a figure of the table of pending RPCs. */
+async function pendingFigure(figure: string, count = 1e5): Promise<number> {
+  return (await inProcess("pending_run.ts", "gyre", count))[figure]!;
 }
 
 /** Returns a command that also writes its number of instructions to a file. */
@@ -117,7 +117,7 @@ const checks: Check[] = [
     what: "memory left of an RPC that was settled",
     bound: 1,
     unit: "bytes",
-    measure: () => pendingFigure("settled, bytes each"),
+    measure: () => pendingFigure("settled, bytes each", 1e6),
   },
   {
     what: "longest registration while growing to 100,000",

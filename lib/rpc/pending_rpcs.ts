@@ -153,10 +153,9 @@ export class PendingRpcs {
         `a destination's name has at most ${MAX_DEST_LENGTH} characters, got ${dest.length}`,
       );
     }
-    const deadline = now + timeoutMs;
-    const rpc = { deadline, id, position: -1, dest, timeoutMs, callback };
+    const rpc = { id, position: -1, dest, timeoutMs, callback };
     this.#table.set(id, rpc);
-    this.#heap.push(rpc);
+    this.#heap.push(rpc, now + timeoutMs);
     if (mayForward) this.#forwardable.add(rpc);
     this.#counts.registered++;
   }
@@ -212,7 +211,7 @@ export class PendingRpcs {
   reapFirst(due: number, now: number, reaped: Reaped): boolean {
     if (this.firstDeadline <= due) {
       const rpc = this.#heap.first!;
-      const ageMs = now - rpc.deadline + rpc.timeoutMs;
+      const ageMs = now - this.firstDeadline + rpc.timeoutMs;
       reaped.count++;
       reaped.oldestAgeMs = Math.max(reaped.oldestAgeMs, ageMs);
       this.#counts.reaped++;

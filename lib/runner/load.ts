@@ -209,7 +209,7 @@ export class Load {
     };
     const client: Client = new Client(id, world, workload, {
       requestMs: this.#timeoutMs,
-      replyMs: Infinity, // the network rejects late replies
+      replyMs: Infinity, // the network rejects overdue replies
     });
     client.start();
     return client;

@@ -28,15 +28,16 @@ export class Mailbox<T> {
 
   /** Adds an item that is due at a time in µs. */
   put(item: T, deadline: number): void {
-    this.#heap.push({ item, deadline, id: this.#count++, position: -1 });
+    this.#heap.push({ item, id: this.#count++, position: -1 }, deadline);
     if (!this.#isBusy) this.#deliver();
   }
 
   #deliver(): void {
     this.#isBusy = true;
     for (let next; (next = this.#heap.first) !== undefined;) {
+      const { item } = next;
+      const deadline = this.#heap.firstDeadline;
       this.#heap.remove(next);
-      const { item, deadline } = next;
       if (this.#receiver.loses(item)) continue;
       const nowUs = this.#time.nowUs();
       const waitMs = Math.floor((deadline - nowUs) / 1000); // Maelstrom sleeps whole ms

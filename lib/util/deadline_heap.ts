@@ -2,25 +2,28 @@
 
 /** An entry of a {@linkcode DeadlineHeap}. */
 export interface HeapEntry {
-  readonly deadline: number;
   /** Orders entries with equal deadlines: the lower id comes first. */
   readonly id: number;
   /** The entry's index in the heap, or -1 outside of it. Only the heap writes it. */
   position: number;
 }
 
-/** V8 keeps the memory that `pop` frees, so an array that was this long is copied when it has shrunk. */
+/** The number of children of an entry. With four, a removal moves half as many entries as with two. */
+const CHILDREN = 4;
+/** V8 keeps the memory that `pop` frees, so arrays that were this long are copied when they have shrunk. */
 const LARGE = 1000;
 
 /**
- * A binary min-heap in an array. Each entry knows its position, so adding and
- * removing both take O(log n), and a removed entry leaves nothing behind.
+ * A min-heap in an array. Each entry knows its position, so adding and removing
+ * both take O(log n), and a removed entry leaves nothing behind.
  *
- * Invariant: no entry precedes its parent, which is at `(position - 1) >> 1`.
+ * Invariant: no entry precedes its parent.
  */
 export class DeadlineHeap<Entry extends HeapEntry> {
   #entries: Entry[] = [];
-  /** The maximum size since the array was last copied. */
+  /** Their deadlines. In a field of the entry, each would be an object of its own. */
+  #deadlines: number[] = [];
+  /** The maximum size since the arrays were last copied. */
   #sizeMax = 0;
 
   get size(): number {
@@ -34,11 +37,11 @@ export class DeadlineHeap<Entry extends HeapEntry> {
 
   /** The earliest deadline; `Infinity` if the heap is empty. */
   get firstDeadline(): number {
-    return this.size === 0 ? Infinity : this.#entries[0]!.deadline;
+    return this.size === 0 ? Infinity : this.#deadlines[0]!;
   }
 
-  push(entry: Entry): void {
-    this.#place(entry, this.size);
+  push(entry: Entry, deadline: number): void {
+    this.#place(entry, deadline, this.size);
     this.#sizeMax = Math.max(this.#sizeMax, this.size);
   }
 
@@ -46,41 +49,55 @@ export class DeadlineHeap<Entry extends HeapEntry> {
   remove(entry: Entry): void {
     if (entry.position === -1) return;
     const last = this.#entries.pop()!;
-    if (last !== entry) this.#place(last, entry.position);
+    const deadline = this.#deadlines.pop()!;
+    if (last !== entry) this.#place(last, deadline, entry.position);
     entry.position = -1;
     if (this.#sizeMax >= LARGE && this.size < this.#sizeMax / 4) {
       this.#entries = this.#entries.slice();
+      this.#deadlines = this.#deadlines.slice();
       this.#sizeMax = this.size;
     }
   }
 
   /** Fills a free position with an entry, and moves it up or down to where it belongs. */
-  #place(entry: Entry, position: number): void {
-    const entries = this.#entries;
+  #place(entry: Entry, deadline: number, position: number): void {
     while (position > 0) {
-      const parent = (position - 1) >> 1;
-      if (!precedes(entry, entries[parent]!)) break;
-      this.#put(entries[parent]!, position);
+      const parent = Math.floor((position - 1) / CHILDREN);
+      if (!this.#precedes(entry, deadline, parent)) break;
+      this.#put(this.#entries[parent]!, this.#deadlines[parent]!, position);
       position = parent;
     }
-    for (;;) {
-      let child = 2 * position + 1;
-      if (child >= entries.length) break;
-      const hasSibling = child + 1 < entries.length;
-      if (hasSibling && precedes(entries[child + 1]!, entries[child]!)) child++;
-      if (precedes(entry, entries[child]!)) break;
-      this.#put(entries[child]!, position);
+    while (position * CHILDREN + 1 < this.size) {
+      const child = this.#earliestChild(position);
+      if (this.#precedes(entry, deadline, child)) break;
+      this.#put(this.#entries[child]!, this.#deadlines[child]!, position);
       position = child;
     }
-    this.#put(entry, position);
+    this.#put(entry, deadline, position);
   }
 
-  #put(entry: Entry, position: number): void {
+  #earliestChild(position: number): number {
+    let earliest = position * CHILDREN + 1;
+    const end = Math.min(earliest + CHILDREN, this.size);
+    for (let child = earliest + 1; child < end; child++) {
+      const deadline = this.#deadlines[child]!;
+      if (this.#precedes(this.#entries[child]!, deadline, earliest)) {
+        earliest = child;
+      }
+    }
+    return earliest;
+  }
+
+  /** Whether an entry comes before the one at a position. */
+  #precedes(entry: Entry, deadline: number, position: number): boolean {
+    const other = this.#deadlines[position]!;
+    return deadline < other ||
+      (deadline === other && entry.id < this.#entries[position]!.id);
+  }
+
+  #put(entry: Entry, deadline: number, position: number): void {
     this.#entries[position] = entry;
+    this.#deadlines[position] = deadline;
     entry.position = position;
   }
-}
-
-function precedes(a: HeapEntry, b: HeapEntry): boolean {
-  return a.deadline < b.deadline || (a.deadline === b.deadline && a.id < b.id);
 }

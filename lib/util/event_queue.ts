@@ -75,8 +75,8 @@ export class EventQueue {
   }
 
   #insert(deadline: number, fn: () => void): Event {
-    const event = { deadline, id: this.#scheduled++, position: -1, fn };
-    this.#heap.push(event);
+    const event = { id: this.#scheduled++, position: -1, fn };
+    this.#heap.push(event, deadline);
     return event;
   }
 }

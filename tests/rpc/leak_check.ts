@@ -96,7 +96,7 @@ for (let i = 1; i <= 3000; i++) { // ids that are no small integers
 }
 const emptied = new DeadlineHeap();
 for (let id = 0; id < 100_000; id++) {
-  emptied.push({ deadline: id, id, position: -1 });
+  emptied.push({ id, position: -1 }, id);
 }
 while (emptied.first) emptied.remove(emptied.first);
 await turn();
