@@ -11,6 +11,8 @@ import type { TestWorkload } from "../maelstrom/test_workload.ts";
 const TIMEOUT_MS = 5000;
 /** The time limit for the final requests, in ms, as in Maelstrom's `kafka`. */
 const FINAL_MS = 10_000;
+/** Timers have whole ms, so a request may leave this early, in µs. */
+const EARLY_US = 500;
 /** The mean pause before a repeated final request, in ms. */
 const FINAL_PAUSE_MS = 200;
 
@@ -66,8 +68,6 @@ export class Load {
   #dueUs: number | undefined;
   /** Whether a timer is set for that time. */
   #isTimerSet = false;
-  /** Whether the next request has had to wait for a client. */
-  #isOverdue = false;
   readonly #waiting = new Set<() => void>();
 
   constructor(options: TestOptions, context: LoadContext) {
@@ -163,10 +163,10 @@ export class Load {
     const { rate, nodeIds } = this.#options;
     while (this.#dueUs !== undefined) {
       const now = time.nowUs();
-      if (this.#dueUs > now) {
+      if (this.#dueUs - EARLY_US > now) {
         if (this.#isTimerSet) return;
         this.#isTimerSet = true;
-        time.schedule(this.#dueUs, () => {
+        time.schedule(this.#dueUs - EARLY_US, () => {
           this.#isTimerSet = false;
           this.#sendDue();
         });
@@ -175,12 +175,7 @@ export class Load {
       const idle = this.#workers.filter(({ client, node }) =>
         !client.busy && isReady(node)
       );
-      if (idle.length === 0) { // the first one that is idle goes on
-        this.#isOverdue = true;
-        return;
-      }
-      if (this.#isOverdue) this.#dueUs = now; // no burst makes up for the wait
-      this.#isOverdue = false;
+      if (idle.length === 0) return; // the first one that is idle goes on
       const { client, node } = random.pick(idle);
       const index = this.#operations++;
       client.ask({
@@ -189,7 +184,9 @@ export class Load {
         node,
         final: false,
       });
-      this.#dueUs += Math.round(random.fraction() * 2e6 / rate);
+      // As in Maelstrom, a late request delays all further ones.
+      this.#dueUs = Math.max(this.#dueUs, now) +
+        Math.round(random.fraction() * 2e6 / rate);
     }
   }
 
