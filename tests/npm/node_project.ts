@@ -30,7 +30,7 @@ function translate(code: string): string {
     .replaceAll("new TextLineStream()", "undefined");
   return PRELUDE + Object.entries(config.exports).reduce(
     (code, [entry, path]) =>
-      code.replace(`"../${path.slice(2)}"`, `"@gyre/node${entry.slice(1)}"`),
+      code.replace(`"../../${path.slice(2)}"`, `"@gyre/node${entry.slice(1)}"`),
     program,
   );
 }
