@@ -1,5 +1,4 @@
 /** The checker for counters. */
-import { canonical } from "../util/canonical.ts";
 import { plural } from "../util/plural.ts";
 import { finding, type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
@@ -7,6 +6,7 @@ import { Incarnations } from "./incarnations.ts";
 import {
   addsOf,
   finalReads,
+  malformedRead,
   noFinalRead,
   previousReads,
   type ReadOptions,
@@ -50,14 +50,7 @@ export function checkCounter(
   for (const { read, name } of readsOf(history)) {
     const { result, final, completedAt } = read;
     if (!Number.isSafeInteger(result)) {
-      problems.push(
-        problem(
-          "malformed-result",
-          [read],
-          `${name} returned ${canonical(result)}, which is not an integer`,
-          { values: [result] },
-        ),
-      );
+      problems.push(malformedRead(read, name, "an integer"));
       continue;
     }
     const last = onlyGrows ? readBefore(read) : undefined;

@@ -1,5 +1,6 @@
 /** Additions and reads in the histories of sets and counters. */
-import { undecided } from "./finding.ts";
+import { canonical } from "../util/canonical.ts";
+import { type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /** Options of `checkSet` and `checkCounter`. */
@@ -84,4 +85,18 @@ export function previousReads(
     reads.push(read);
   }
   return (read) => before.get(read);
+}
+
+/** Reports a read whose result has the wrong type. */
+export function malformedRead(
+  read: HistoryEntry,
+  name: string,
+  expected: string,
+): Problem {
+  return problem(
+    "malformed-result",
+    [read],
+    `${name} returned ${canonical(read.result)}, which is not ${expected}`,
+    { values: [read.result] },
+  );
 }

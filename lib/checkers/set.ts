@@ -14,6 +14,7 @@ import { Incarnations } from "./incarnations.ts";
 import {
   addsOf,
   finalReads,
+  malformedRead,
   noFinalRead,
   previousReads,
   type ReadOptions,
@@ -55,14 +56,7 @@ export function checkSet(
   for (const { read, name } of readsOf(history)) {
     const { result, final, node, completedAt } = read;
     if (!Array.isArray(result)) {
-      problems.push(
-        problem(
-          "malformed-result",
-          [read],
-          `${name} returned ${canonical(result)}, which is not a list`,
-          { values: [result] },
-        ),
-      );
+      problems.push(malformedRead(read, name, "a list"));
       continue;
     }
     const { counts: set, added: fresh } = shown.next(read);
