@@ -2,6 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
+import { type Machine, MachineError } from "../process/machine.ts";
+import { openMachine } from "../process/open_machine.ts";
 import { showProgress } from "../report/progress.ts";
 import { reportPage } from "../report/report.ts";
 import {
@@ -60,7 +62,8 @@ async function test(
     }
     return EXIT_CODES.valid;
   } catch (error) {
-    const isKnown = error instanceof StoreError;
+    const isKnown = error instanceof StoreError ||
+      error instanceof MachineError;
     console.error("gyre test:", isKnown ? error.message : error);
     return EXIT_CODES.failed;
   }
@@ -75,8 +78,9 @@ async function testOnce(
     ...chosen,
     seed: seed ?? Math.floor(Math.random() * MAX_SEED),
   };
+  const machine = await openMachine(options);
   const { directory, shown } = createStore(options.workload);
-  const result = await runTest(options, directory);
+  const result = await runTest(options, machine, directory);
   const grading = { args, challenge, strict };
   const summary = summaryOf(
     result,
@@ -113,9 +117,10 @@ async function testOnce(
 /** Runs a test and shows its progress. A signal ends it. */
 async function runTest(
   options: TestOptions,
+  machine: Machine,
   directory: string,
 ): Promise<TestResult> {
-  const run = new TestRun(options, {
+  const run = new TestRun(options, machine, {
     logDirectory: join(process.cwd(), directory, "node-logs"),
     print: (line) => console.error(line),
   });

@@ -1,6 +1,7 @@
 /** The command line of `gyre test`: Maelstrom's options, with the same defaults. */
 import { readFileSync, realpathSync } from "node:fs";
 import { resolve } from "node:path";
+import type { Pace } from "../process/machine.ts";
 import {
   commandOf,
   findProgram,
@@ -164,6 +165,10 @@ const FLAGS = {
     help: "repeat the requests and faults of an earlier test",
     parse: numberIn({ min: 0 }),
   },
+  "virtual-time": {
+    help:
+      "run the same test in simulated time: it is faster, and a seed repeats it exactly",
+  },
   strict: { help: "let hints fail the test, although Maelstrom accepts them" },
   json: { help: "print results.json in one line, instead of the verdict" },
   ...IGNORED,
@@ -172,10 +177,13 @@ const FLAGS = {
 type Values = FlagValues<typeof FLAGS>;
 type Parsed = Arguments<typeof FLAGS>;
 
+/** The timing of --virtual-time: that of an idle machine. */
+const USUAL_PACE: Pace = { busyMs: 0.1, interleaves: false };
+
 /** The flags that name the nodes. Each replaces a default number of nodes. */
 const NODE_FLAGS = ["node-count", "nodes", "node", "nodes-file"];
 /** The flags that leave a challenge as it is. */
-const NEUTRAL = /^(bin|log-.*|test-count|seed|strict|json)$/;
+const NEUTRAL = /^(bin|log-.*|test-count|seed|virtual-time|strict|json)$/;
 
 /** Lists the challenges for the help. */
 function challengesHelp(): string {
@@ -268,6 +276,7 @@ export function testCommandOf(
     options: {
       workload: values.workload,
       ...commandOf(programOf(values.bin), [...positionals, ...rest]),
+      pace: values["virtual-time"] ? USUAL_PACE : undefined,
       nodeIds,
       concurrency: concurrencyOf(values.concurrency, nodeIds.length),
       timeLimitMs: values["time-limit"] * 1000,

@@ -1,6 +1,7 @@
 /** Runs one node as a process, and connects its stdin and stdout to NATS. */
 import process from "node:process";
-import { LineProcess, type ProcessExit } from "../process/line_process.ts";
+import { LineProcess } from "../process/line_process.ts";
+import type { ProcessExit } from "../process/machine.ts";
 import { LAUNCHER } from "../raft/status.ts";
 import type { SendBody } from "../node/handler.ts";
 import { decode, type Message } from "../rpc/message.ts";

@@ -1,68 +1,36 @@
 /** A node as a process: it exchanges lines through stdin and stdout, and logs to stderr. */
 import { type ChildProcess, spawn } from "node:child_process";
-import { closeSync, openSync, writeSync } from "node:fs";
 import process from "node:process";
 import { guard, isPosix, release } from "./guard.ts";
-import { readLines } from "./lines.ts";
+import type { NodeProcess, ProcessExit, ProcessOptions } from "./machine.ts";
+import { ProcessOutput } from "./output.ts";
 import { type Streams, withPipes } from "./pipes.ts";
 
-/** How a process ended: by itself, or by a signal. */
-export interface ProcessExit {
-  /** The exit code; `null` after a signal. */
-  code: number | null;
-  /** The signal, such as "SIGKILL"; `null` after an exit. */
-  signal: string | null;
-}
-
 /** Options of {@linkcode LineProcess.start}. */
-export interface LineProcessOptions {
-  /** Path of the program. */
-  file: string;
-  /**
-   * Its arguments.
-   *
-   * @default {[]}
-   */
-  args?: readonly string[];
+export interface LineProcessOptions extends ProcessOptions {
   /**
    * Its working directory.
    *
    * @default that of this process
    */
   cwd?: string;
-  /** The file that gets its stderr. An existing file is continued. */
-  logFile?: string;
-  /** Gets each line of its stdout, without the line break. */
-  onLine(line: string): void;
-  /** Gets the start of each line of its stdout that is longer than {@linkcode MAX_LINE}. */
-  onLongLine?(start: string): void;
-  /** Gets each line of its stderr. */
-  onLog?(line: string): void;
-  /** It has ended, and all of its output has been read. */
-  onExit?(exit: ProcessExit): void;
 }
 
-/** The maximum length of a line of stdout, in UTF-16 code units. */
-export const MAX_LINE: number = 32 * 1024 * 1024;
-/** Longer lines of stderr are cut, except in the log file. */
-const MAX_LOG_LINE = 10_000;
-/** How many lines of stderr are kept in memory. */
-const KEPT_LINES = 100;
 /** How long a process may take to end after SIGTERM and the end of its input, in ms. */
 const GRACE_MS = 300;
 /** How long the output of a killed process may stay open, in ms: a process that left its group may hold it. */
 const CLOSE_MS = 1000;
+
 /**
  * A program that runs as the leader of its own process group. Signals reach all
  * processes that it starts. They never outlive this process, however it ends.
  */
-export class LineProcess {
+export class LineProcess implements NodeProcess {
   /** Resolves when the process has ended and all of its output has been read. */
   readonly exited: Promise<ProcessExit>;
   readonly #child: ChildProcess;
   readonly #stdin: Streams["stdin"];
-  readonly #log: string[] = [];
-  readonly #unfinished: () => string;
+  readonly #output: ProcessOutput;
   /** Lines to write at the end of this turn of the event loop. */
   #unsent = "";
   #isOver = false;
@@ -74,31 +42,10 @@ export class LineProcess {
   ) {
     this.#child = child;
     guard(this.pid);
-    const log = options.logFile === undefined
-      ? undefined
-      : openSync(options.logFile, "a");
-    const { onLine, onLongLine = () => {} } = options;
-    const onLog = (line: string) => {
-      if (line === "") return;
-      this.#log.push(line);
-      if (this.#log.length > KEPT_LINES) this.#log.shift();
-      options.onLog?.(line);
-    };
-    this.#unfinished = readLines(stdout, {
-      maxLength: MAX_LINE,
-      onLine,
-      onLongLine,
-    });
-    stderr.on(
-      "data",
-      (chunk: Uint8Array) =>
-        log === undefined || this.#isOver || writeSync(log, chunk),
-    );
-    readLines(stderr, {
-      maxLength: MAX_LOG_LINE,
-      onLine: onLog,
-      onLongLine: onLog,
-    });
+    const output = this.#output = new ProcessOutput(options);
+    stdout.on("data", (bytes: Uint8Array) => output.stdout(bytes));
+    stdout.once("end", () => output.endStdout());
+    stderr.on("data", (bytes: Uint8Array) => output.stderr(bytes));
     this.#stdin = stdin;
     stdin.on("error", () => {}); // it has closed its input, or has ended
     const allRead = Promise.all(
@@ -114,7 +61,7 @@ export class LineProcess {
         this.#isOver = true;
         clearTimeout(closing);
         release(this.pid);
-        if (log !== undefined) closeSync(log);
+        output.close();
         options.onExit?.(exit);
         resolve(exit);
       };
@@ -159,7 +106,7 @@ export class LineProcess {
 
   /** The latest lines of its stderr. */
   get log(): readonly string[] {
-    return this.#log;
+    return this.#output.log;
   }
 
   /** The size of the input that doesn't fit into its pipe yet, in bytes, approximately. */
@@ -169,7 +116,7 @@ export class LineProcess {
 
   /** The text in its stdout since the last line break. */
   get unfinished(): string {
-    return this.#unfinished();
+    return this.#output.unfinished;
   }
 
   /**

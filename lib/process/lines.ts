@@ -1,7 +1,6 @@
-/** Splits a child's output into lines of limited length. */
-import type { Readable } from "node:stream";
+/** Splits a program's output into lines of limited length. */
 
-/** Options of {@linkcode readLines}. */
+/** Options of {@linkcode LineSplitter}. */
 export interface LineReader {
   /** The maximum length of a line, in UTF-16 code units. */
   maxLength: number;
@@ -11,37 +10,47 @@ export interface LineReader {
   onLongLine(start: string): void;
 }
 
-/** Reads a stream to its end. Returns a function that returns the text after the last line break. */
-export function readLines(
-  stream: Readable,
-  { maxLength, onLine, onLongLine }: LineReader,
-): () => string {
-  const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
-  let line = "";
-  let isDropping = false;
-  const append = (text: string) => {
-    if (isDropping) return;
-    line += text;
-    if (line.length <= maxLength) return;
-    onLongLine(line.slice(0, maxLength));
-    line = "";
-    isDropping = true;
-  };
-  stream.on("data", (chunk: Uint8Array) => {
-    const text = decoder.decode(chunk, { stream: true });
+/** Takes bytes, and passes on lines. */
+export class LineSplitter {
+  /** The text after the last line break. */
+  unfinished = "";
+  readonly #reader: LineReader;
+  readonly #decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+  #isDropping = false;
+
+  constructor(reader: LineReader) {
+    this.#reader = reader;
+  }
+
+  write(bytes: Uint8Array): void {
+    const text = this.#decoder.decode(bytes, { stream: true });
     let from = 0;
     for (let end; (end = text.indexOf("\n", from)) !== -1; from = end + 1) {
-      append(text.slice(from, end));
-      if (!isDropping) onLine(line.endsWith("\r") ? line.slice(0, -1) : line);
-      line = "";
-      isDropping = false;
+      this.#append(text.slice(from, end));
+      const line = this.unfinished;
+      if (!this.#isDropping) {
+        this.#reader.onLine(line.endsWith("\r") ? line.slice(0, -1) : line);
+      }
+      this.unfinished = "";
+      this.#isDropping = false;
     }
-    append(text.slice(from));
-  });
-  stream.once("end", () => {
-    append(decoder.decode());
-    if (line !== "") onLine(line);
-    line = "";
-  });
-  return () => line;
+    this.#append(text.slice(from));
+  }
+
+  /** Passes on a last line without a line break. */
+  end(): void {
+    this.#append(this.#decoder.decode());
+    if (this.unfinished !== "") this.#reader.onLine(this.unfinished);
+    this.unfinished = "";
+  }
+
+  #append(text: string): void {
+    if (this.#isDropping) return;
+    const { maxLength, onLongLine } = this.#reader;
+    this.unfinished += text;
+    if (this.unfinished.length <= maxLength) return;
+    onLongLine(this.unfinished.slice(0, maxLength));
+    this.unfinished = "";
+    this.#isDropping = true;
+  }
 }

@@ -1,9 +1,9 @@
 /** Real time, as simulated clients, services and faults use it. */
 import { EventQueue } from "../util/event_queue.ts";
-import type { Timeline } from "../util/timeline.ts";
+import type { TestTime } from "./machine.ts";
 
 /** Real time from now on. One timer serves all scheduled calls. */
-export class RealTime implements Timeline {
+export class RealTime implements TestTime {
   readonly #queue = new EventQueue();
   readonly #start: number = performance.now();
   #timer: ReturnType<typeof setTimeout> | undefined;

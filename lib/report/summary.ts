@@ -58,6 +58,8 @@ export interface Summary {
   limits: readonly CheckedLimit[];
   /** The duration of the whole test. */
   durationMs: number;
+  /** Its duration in virtual time, if it ran in that. */
+  virtualMs: number | undefined;
 }
 
 const MAX_REJECTED = 20;
@@ -94,6 +96,7 @@ export function summaryOf(
     figures,
     limits,
     durationMs: Math.round(durationMs),
+    virtualMs: options.pace && Math.round(result.elapsedMs),
   };
 }
 

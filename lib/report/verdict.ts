@@ -42,7 +42,7 @@ export function verdictLines(
       `${headline(first!)}.`,
       ...others.map((line) => `  ${line}`),
       ...causeLines(causesOfTest(result), seconds),
-      ...outcome === "failed" ? [] : [cost],
+      ...result.failure === undefined ? [cost] : [],
       ...challengeNotes(summary),
     ];
   }
@@ -152,10 +152,13 @@ function describeMissing(
   }, for example ${canonical(values[0])}`;
 }
 
-function costOf({ figures, durationMs }: Summary): string {
+function costOf({ figures, durationMs, virtualMs }: Summary): string {
+  const virtual = virtualMs === undefined
+    ? ""
+    : `${Math.round(virtualMs / 1000)} s in `;
   return `${plural(figures.operations, "request")}, ${
     figures.messagesPerOperation.toFixed(1)
-  } messages each, ${(durationMs / 1000).toFixed(1)} s.`;
+  } messages each, ${virtual}${(durationMs / 1000).toFixed(1)} s.`;
 }
 
 /** Describes the time until all nodes knew a value. */

@@ -7,7 +7,7 @@ import type { Message } from "../rpc/message.ts";
 import type { Random } from "../util/random.ts";
 import { drawLatencyUs, type Latency } from "../maelstrom/latency.ts";
 import type { Service } from "../maelstrom/services.ts";
-import { MAX_LINE } from "../process/line_process.ts";
+import { MAX_LINE } from "../process/output.ts";
 import { type Deferred, deferred } from "../util/deferred.ts";
 import { stringifyExact } from "../util/exact_json.ts";
 import { parseLine } from "./envelope.ts";

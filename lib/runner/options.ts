@@ -2,6 +2,7 @@
 import type { TopologyShape } from "../maelstrom/topology.ts";
 import type { Latency } from "../maelstrom/latency.ts";
 import type { WorkloadOptions } from "../maelstrom/test_workload.ts";
+import type { Pace } from "../process/machine.ts";
 
 /** A kind of fault that a test causes. */
 export type NemesisFault = "partition" | "kill" | "pause";
@@ -21,6 +22,8 @@ export interface TestOptions extends WorkloadOptions {
   bin: string;
   /** The program's arguments. */
   args: readonly string[];
+  /** The timing of the program in virtual time. Without it, time is real. */
+  pace?: Pace | undefined;
   /** How long clients send requests, in ms. */
   timeLimitMs: number;
   /** The wait before the final requests, in ms. */

@@ -1,8 +1,6 @@
-/** The nodes of a test as real processes: their starts, signals, crashes and logs. */
-import { tmpdir } from "node:os";
+/** The nodes of a test as processes: their starts, signals, crashes and logs. */
 import { join } from "node:path";
-import { LineProcess, type ProcessExit } from "../process/line_process.ts";
-import type { RealTime } from "../process/real_time.ts";
+import type { Machine, NodeProcess, ProcessExit } from "../process/machine.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
 import { findError, firstError } from "./first_error.ts";
 import type { TestNetwork } from "./network.ts";
@@ -19,7 +17,7 @@ const WARNING = /\b(warn|warning|error|no reply)\b/i;
 
 /** The environment of {@linkcode Processes}. */
 export interface ProcessesContext {
-  time: RealTime;
+  machine: Machine;
   network: TestNetwork;
   /** The directory of the nodes' logs. */
   logDirectory: string;
@@ -27,13 +25,15 @@ export interface ProcessesContext {
   print(line: string): void;
   /** Called when a process has crashed, or can't be started. */
   failed(text: string): void;
+  /** Called when a node does something that can't be simulated. */
+  unsupported(text: string): void;
 }
 
 /** Runs a program once for each node, and connects it to the network. */
 export class Processes {
   readonly #options: TestOptions;
   readonly #context: ProcessesContext;
-  readonly #processes = new Map<string, LineProcess>();
+  readonly #processes = new Map<string, NodeProcess>();
   readonly #starts = new Map<string, number>();
   /** The nodes whose end is no crash. */
   readonly #ended = new Set<string>();
@@ -54,18 +54,19 @@ export class Processes {
   /** Starts a node, once its previous process has ended. */
   async start(node: string): Promise<void> {
     const { bin, args, logStderr } = this.#options;
-    const { network, logDirectory, print, failed } = this.#context;
+    const { machine, network, logDirectory, print, failed, unsupported } =
+      this.#context;
     await this.#processes.get(node)?.exited;
     if (this.#isOver) return;
     this.#ended.delete(node);
-    const process = await LineProcess.start({
+    const process = await machine.start({
       file: bin,
       args,
-      cwd: tmpdir(), // as in Maelstrom
       logFile: join(logDirectory, `${node}.log`),
       onLine: (line) => this.#isOver || network.fromNode(node, line),
       onLongLine: (start) => network.lineTooLong(node, start),
       onExit: (exit) => this.#exited(node, exit),
+      onUnsupported: (action) => unsupported(`${node} ${action}`),
       ...logStderr ? { onLog: (line) => print(`${node}: ${line}`) } : {},
     }).catch((error) => failed(`${bin} can't be started: ${error.message}`));
     if (!process) return;
@@ -101,7 +102,7 @@ export class Processes {
    * @param hasSent Whether the node has sent a message since it was asked.
    */
   async watchSilence(node: string, hasSent: () => boolean): Promise<void> {
-    const { time, network } = this.#context;
+    const { machine: { time }, network } = this.#context;
     const process = this.#processes.get(node)!;
     const isSilent = () =>
       process.unfinished === "" && !network.isIgnored(node) && !hasSent();

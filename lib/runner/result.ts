@@ -6,7 +6,7 @@ import type { Fault, SentMessage } from "./network.ts";
 
 /** The result of a test. */
 export interface TestResult {
-  /** "failed" if the test could not go on, such as after a crash. */
+  /** "failed" if the test could not go on, such as after a crash; "unknown" also if a node can't be simulated. */
   outcome: "valid" | "invalid" | "unknown" | "failed";
   /** The reason why the test ended early. */
   failure: string | undefined;
@@ -32,4 +32,6 @@ export interface TestResult {
   messagesBetweenNodes: number;
   /** The duration of the load, in ms. */
   loadMs: number;
+  /** The duration of the whole test in its own time, real or virtual, in ms. */
+  elapsedMs: number;
 }

@@ -4,7 +4,7 @@ import { maelstromServices } from "../maelstrom/services.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
 import { topology } from "../maelstrom/topology.ts";
 import { createWorkload } from "../maelstrom/workloads.ts";
-import { RealTime } from "../process/real_time.ts";
+import type { Machine, TestTime } from "../process/machine.ts";
 import { deferred } from "../util/deferred.ts";
 import { Random } from "../util/random.ts";
 import { checkHistory, findHints, outcomeOf } from "./conclusion.ts";
@@ -20,6 +20,9 @@ import { askOnce, SetUpFailure } from "./set_up.ts";
 
 /** A test can't go on; the message says why. */
 class TestFailure extends Error {}
+
+/** A node does something that can't be simulated. That is not its fault. */
+class NoVerdict extends TestFailure {}
 
 /** The state of a running test. */
 export interface TestProgress {
@@ -41,11 +44,12 @@ export interface TestOutput {
   print(line: string): void;
 }
 
-/** A test with real processes, in real time, on Maelstrom's schedule. */
+/** A test of a program, in real or virtual time, on Maelstrom's schedule. */
 export class TestRun {
   readonly #options: TestOptions;
   readonly #output: TestOutput;
-  readonly #time = new RealTime();
+  readonly #machine: Machine;
+  readonly #time: TestTime;
   readonly #workload: TestWorkload;
   readonly #network: TestNetwork;
   readonly #processes: Processes;
@@ -62,17 +66,21 @@ export class TestRun {
   #loadMs = 0;
   #recoveredUs: number | undefined;
 
-  constructor(options: TestOptions, output: TestOutput) {
+  /** @param machine Runs the program. The test closes it. */
+  constructor(options: TestOptions, machine: Machine, output: TestOutput) {
     this.#options = options;
+    this.#machine = machine;
+    this.#time = machine.time;
     this.#output = output;
     this.#failure.promise.catch(() => {}); // it may reject while nothing awaits it
     this.#workload = createWorkload(options.workload, options);
     this.#network = this.#createNetwork();
     this.#processes = new Processes(options, {
       ...output,
-      time: this.#time,
+      machine,
       network: this.#network,
       failed: (text) => this.cancel(text),
+      unsupported: (text) => this.#failure.reject(new NoVerdict(text)),
     });
     this.#load = new Load(options, {
       time: this.#time,
@@ -159,11 +167,15 @@ export class TestRun {
       const findings = checkHistory(this.#workload, history, availability);
       return this.#result([...findings, ...ofSamples]);
     } catch (error) {
+      if (error instanceof NoVerdict) {
+        return { ...this.#result([], error.message), outcome: "unknown" };
+      }
       if (error instanceof TestFailure) return this.#result([], error.message);
       if (!(error instanceof SetUpFailure)) throw error;
       return this.#result(await this.#examine(error), error.message);
     } finally {
       await this.#stop();
+      this.#machine.close();
     }
   }
 
@@ -172,7 +184,12 @@ export class TestRun {
     const { nodeIds, timeLimitMs } = this.#options;
     const { samples = [] } = this.#workload;
     const { logDirectory } = this.#output;
-    const ofSamples = await checkSamples(samples, this.#options, logDirectory);
+    const ofSamples = await checkSamples(
+      samples,
+      this.#options,
+      this.#machine,
+      logDirectory,
+    );
     await this.#setUp();
     this.#messages.forgetSetUp();
     this.#startUs = this.#time.nowUs();
@@ -275,6 +292,7 @@ export class TestRun {
       messageCount: this.#messages.count,
       messagesBetweenNodes: this.#messages.betweenNodes,
       loadMs: this.#loadMs,
+      elapsedMs: this.#time.nowUs() / 1000,
     };
   }
 

@@ -1,10 +1,9 @@
 /** Checks a program against a workload's sample cases, each with a process of its own. */
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { finding, type Problem } from "../checkers/finding.ts";
 import type { Finding } from "../checkers/history.ts";
 import type { Sample } from "../maelstrom/test_workload.ts";
-import { LineProcess } from "../process/line_process.ts";
+import type { Machine } from "../process/machine.ts";
 import { canonical } from "../util/canonical.ts";
 import { deferred } from "../util/deferred.ts";
 import type { Message } from "../rpc/message.ts";
@@ -22,12 +21,13 @@ type Program = Pick<TestOptions, "bin" | "args">;
 export async function checkSamples(
   samples: readonly Sample[],
   program: Program,
+  machine: Machine,
   logDirectory: string,
 ): Promise<Finding[]> {
   if (samples.length === 0) return [];
   const problems = await Promise.all(samples.map(async (sample, i) => {
     const logFile = join(logDirectory, `sample-${i + 1}.log`);
-    const lines = await outputOf(sample, program, logFile);
+    const lines = await outputOf(sample, program, machine, logFile);
     return firstDifference(`sample case ${i + 1}`, sample, lines) ?? [];
   }));
   return finding("samples", problems.flat(), `${samples.length} sample cases`);
@@ -37,14 +37,14 @@ export async function checkSamples(
 async function outputOf(
   { input, output }: Sample,
   { bin, args }: Program,
+  machine: Machine,
   logFile: string,
 ): Promise<string[]> {
   const lines: string[] = [];
   const { promise: isOver, resolve } = deferred<void>();
-  const process = await LineProcess.start({
+  const process = await machine.start({
     file: bin,
     args,
-    cwd: tmpdir(),
     logFile,
     onLine(line) {
       if (lines.length < output.length) lines.push(line);
@@ -53,10 +53,9 @@ async function outputOf(
     onExit: () => resolve(),
   }).catch(() => undefined); // the test itself reports why
   if (process === undefined) return [];
-  const timer = setTimeout(resolve, TIMEOUT_MS);
+  machine.time.sleep(TIMEOUT_MS).then(resolve);
   for (const message of input) process.send(JSON.stringify(message));
   await isOver;
-  clearTimeout(timer);
   const inTime = [...lines];
   await process.stop();
   return inTime;

@@ -1,22 +1,18 @@
 import { assertEquals } from "@std/assert";
-import { once } from "node:events";
-import { Readable } from "node:stream";
-import { readLines } from "../../lib/process/lines.ts";
+import { LineSplitter } from "../../lib/process/lines.ts";
 
-Deno.test("readLines keeps empty lines, and drops a long one without holding it", async () => {
-  const chunks = ["a\r\n\nb", "cd\n123", "456", "789\nlast"];
-  const stream = Readable.from(
-    chunks.map((text) => new TextEncoder().encode(text)),
-  );
+Deno.test("LineSplitter keeps empty lines, and drops a long one without holding it", () => {
   const got: string[] = [];
-  const unfinished = readLines(stream, {
+  const lines = new LineSplitter({
     maxLength: 4,
     onLine: (line) => got.push(line),
     onLongLine: (start) => got.push(`long: ${start}`),
   });
-  const held: string[] = [];
-  stream.on("data", () => held.push(unfinished()));
-  await once(stream, "end");
+  const held = ["a\r\n\nb", "cd\n123", "456", "789\nlast"].map((text) => {
+    lines.write(new TextEncoder().encode(text));
+    return lines.unfinished;
+  });
+  lines.end();
   assertEquals(got, ["a", "", "bcd", "long: 1234", "last"]);
   assertEquals(held, ["b", "123", "", "last"]);
 });

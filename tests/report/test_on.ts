@@ -38,6 +38,7 @@ export function testOn(
     messages: [],
     messageCount: 0,
     messagesBetweenNodes: 0,
+    elapsedMs: 0,
     loadMs: 2 * history.length,
     ...fields,
   };

@@ -1,0 +1,56 @@
+/** The interface of a program that runs only when it is told to: a traced process, or WebAssembly. */
+import type { Random } from "../util/random.ts";
+import type { ProcessExit, ProcessOptions } from "./machine.ts";
+import type { NodeClock } from "./node_clock.ts";
+
+/** A program whose time, input and random numbers are all under control. */
+export interface Guest {
+  /** Adds bytes to its stdin. It reads them when it runs. */
+  write(bytes: Uint8Array): void;
+  /** Closes its stdin, after the bytes so far. */
+  endInput(): void;
+  /**
+   * Runs it until it waits or ends, but for at most `calls` system calls.
+   *
+   * @returns The time of its clock at which it wants to continue, in ns: `Infinity`
+   * if it waits only for input, and `undefined` if it is still busy.
+   * @throws {Unsupported}
+   */
+  run(calls: number): number | undefined;
+  /** Passes on stderr that it has held back. */
+  flushLog?(): void;
+  /** Ends it, if it still runs, and frees its resources. */
+  kill(): void;
+}
+
+/** The surroundings of a {@linkcode Guest}. */
+export interface GuestHost {
+  readonly clock: NodeClock;
+  /** The number of guests that the test has started before this one. */
+  readonly index: number;
+  /** Returns a generator for one purpose. The seed, the guest and the purpose decide its numbers. */
+  random(purpose: string): Random;
+  /** Takes bytes of its stdout. The guest may reuse them afterwards. */
+  output(bytes: Uint8Array): void;
+  /** Takes bytes of its stderr. The guest may reuse them afterwards. */
+  log(bytes: Uint8Array): void;
+  /** It has ended by itself, during {@linkcode Guest.run}. */
+  exited(exit: ProcessExit): void;
+}
+
+/** Creates the guests of one test. */
+export interface Guests {
+  /** Prepares a program, without running any of its code. */
+  create(
+    program: Pick<ProcessOptions, "file" | "args">,
+    host: GuestHost,
+  ): Guest;
+  /** Frees its resources, after all guests were killed. */
+  close(): void;
+}
+
+/** A guest does something that can't be simulated. The message continues "n1 …", as in "opens a network socket". */
+export class Unsupported extends Error {}
+
+/** A guest that computes this long without a system call is ended, in ms of real time. */
+export const MAX_COMPUTE_MS = 5000;

@@ -1,0 +1,87 @@
+/** The interface of all ways to run a user's program: real, traced, and WebAssembly. */
+import type { Timeline } from "../util/timeline.ts";
+
+/** How a process ended: by itself, or by a signal. */
+export interface ProcessExit {
+  /** The exit code; `null` after a signal. */
+  code: number | null;
+  /** The signal, such as "SIGKILL"; `null` after an exit. */
+  signal: string | null;
+}
+
+/** A program, and the receivers of its output. */
+export interface ProcessOptions {
+  /** Path of the program. */
+  file: string;
+  /**
+   * Its arguments.
+   *
+   * @default {[]}
+   */
+  args?: readonly string[];
+  /** The file that gets its stderr. An existing file is continued. */
+  logFile?: string;
+  /** Gets each line of its stdout, without the line break. */
+  onLine(line: string): void;
+  /** Gets the start of each line of its stdout that is too long. */
+  onLongLine?(start: string): void;
+  /** Gets each line of its stderr. */
+  onLog?(line: string): void;
+  /** It has ended, and all of its output has been read. */
+  onExit?(exit: ProcessExit): void;
+  /** It was ended because it did something that can't be simulated, such as "opens a network socket". */
+  onUnsupported?(action: string): void;
+}
+
+/** The errors of a node's clocks. */
+export interface ClockFault {
+  /** The speed of both clocks: 1 is correct. */
+  rate: number;
+  /** The error of the wall clock, in ms. */
+  offsetMs: number;
+}
+
+/** A running program, with all processes that it has started. */
+export interface NodeProcess {
+  /** Resolves when it has ended and all of its output has been read. */
+  readonly exited: Promise<ProcessExit>;
+  /** The latest lines of its stderr. */
+  readonly log: readonly string[];
+  /** The text in its stdout since the last line break. */
+  readonly unfinished: string;
+  /** Writes a line, without its line break, to its stdin. */
+  send(line: string): void;
+  /** Closes its stdin. Most programs then flush their output and end. */
+  endInput(): void;
+  signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void;
+  /** Changes its clocks from now on. A real process has no such method. */
+  setClock?(fault: ClockFault): void;
+  stop(): Promise<ProcessExit>;
+}
+
+/** The time of one test: real or virtual. */
+export interface TestTime extends Timeline {
+  sleep(ms: number): Promise<void>;
+  /** Cancels all calls. */
+  stop(): void;
+}
+
+/** Runs the programs of one test. */
+export interface Machine {
+  readonly time: TestTime;
+  /** @throws {Error} The program can't be started. */
+  start(options: ProcessOptions): Promise<NodeProcess>;
+  /** Frees its resources, after all programs have ended. */
+  close(): void;
+}
+
+/** The timing of programs in virtual time. */
+export interface Pace {
+  /** The mean time for which a node is busy before it reads new input, in ms. */
+  busyMs: number;
+  /** Whether threads are also held up at their system calls, so that handlers overlap. */
+  interleaves: boolean;
+}
+
+/** This system or runtime can't run a program in the requested way. The message says what works instead. */
+export class MachineError extends Error {}

@@ -1,0 +1,59 @@
+/** The clocks of a node in virtual time. */
+import type { ClockFault } from "./machine.ts";
+
+/** The monotonic clock at the start of a test, in ns: the machine has been up for a while. */
+const UPTIME_NS = 1000e9;
+/** The wall clock at the start of a test, in ms since 1970. */
+const START_MS = Date.UTC(2030, 0, 1);
+
+/** Each reading moves a clock by this much, in ns, so that no two are equal. */
+export const READING_NS = 50;
+
+/** A monotonic clock and a wall clock, which follow the time of a test. */
+export class NodeClock {
+  /** The monotonic clock, in whole ns. Readings move it, so it may be slightly ahead of the test. */
+  ns: number = UPTIME_NS;
+  /** The wall clock minus the monotonic clock, in ns. */
+  wallOffsetNs: bigint = wallOffset(0);
+  #rate = 1;
+  /** The time of the test at which the rate last changed, and the clock at that time. */
+  #baseUs = 0;
+  #baseNs = UPTIME_NS;
+
+  /** Reads the monotonic clock. */
+  read(): number {
+    return this.ns += READING_NS;
+  }
+
+  /** Reads the wall clock, in ns since 1970. */
+  readWall(): bigint {
+    return BigInt(this.read()) + this.wallOffsetNs;
+  }
+
+  /** Moves the clock forward to a time of the test, plus a fraction of a µs. */
+  advanceTo(us: number, extraNs: number): void {
+    this.ns = Math.max(this.ns, this.#nsAt(us) + extraNs);
+  }
+
+  /** Returns the first time of the test at which the clock shows `ns`. */
+  usAt(ns: number): number {
+    return this.#baseUs + Math.ceil((ns - this.#baseNs) / 1000 / this.#rate);
+  }
+
+  /** Changes the clocks at a time of the test. */
+  set(us: number, { rate, offsetMs }: ClockFault): void {
+    this.#baseNs = this.#nsAt(us);
+    this.#baseUs = us;
+    this.#rate = rate;
+    this.wallOffsetNs = wallOffset(offsetMs);
+  }
+
+  #nsAt(us: number): number {
+    return this.#baseNs + Math.ceil((us - this.#baseUs) * 1000 * this.#rate);
+  }
+}
+
+function wallOffset(errorMs: number): bigint {
+  return BigInt(Math.round(START_MS + errorMs)) * 1_000_000n -
+    BigInt(UPTIME_NS);
+}

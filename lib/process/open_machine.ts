@@ -1,0 +1,59 @@
+/** Chooses the way to run a program. */
+import { tmpdir } from "node:os";
+import type { Guests } from "./guest.ts";
+import { LineProcess } from "./line_process.ts";
+import { type Machine, MachineError, type Pace } from "./machine.ts";
+import { RealTime } from "./real_time.ts";
+import { VirtualProcess } from "./virtual_process.ts";
+import { VirtualTime } from "./virtual_time.ts";
+
+/** Options of {@linkcode openMachine}. */
+export interface MachineOptions {
+  /** The absolute path of the program. */
+  bin: string;
+  seed: number;
+  /** The timing in virtual time. Without it, time is real. */
+  pace?: Pace | undefined;
+}
+
+/**
+ * Prepares the machine for one test.
+ *
+ * @param core Tells tests that run side by side apart, from 0, so that each gets its own core.
+ * @throws {MachineError} This system can't run the program in that way.
+ */
+export async function openMachine(
+  options: MachineOptions,
+  core?: number,
+): Promise<Machine> {
+  const { seed, pace } = options;
+  const guests = await guestsFor(options, core);
+  if (guests === undefined) return realMachine();
+  const time = pace === undefined ? new RealTime() : new VirtualTime();
+  const context = { time, guests, seed, busyMs: pace?.busyMs ?? 0 };
+  let index = 0;
+  return {
+    time,
+    // deno-lint-ignore require-await -- errors become rejections
+    start: async (process) =>
+      new VirtualProcess(process, { ...context, index: index++ }),
+    close: () => guests.close(),
+  };
+}
+
+function guestsFor(
+  { pace }: MachineOptions,
+  _core: number | undefined,
+): Promise<Guests | undefined> {
+  if (pace === undefined) return Promise.resolve(undefined);
+  throw new MachineError("virtual time can't run this program");
+}
+
+function realMachine(): Machine {
+  return {
+    time: new RealTime(),
+    // Maelstrom starts programs in this directory, too.
+    start: (options) => LineProcess.start({ ...options, cwd: tmpdir() }),
+    close() {},
+  };
+}

@@ -1,0 +1,168 @@
+/** A guest as a node of a test: decides when it runs. */
+import { Random } from "../util/random.ts";
+import { type Guest, type Guests, Unsupported } from "./guest.ts";
+import type {
+  ClockFault,
+  NodeProcess,
+  ProcessExit,
+  ProcessOptions,
+  TestTime,
+} from "./machine.ts";
+import { NodeClock } from "./node_clock.ts";
+import { ProcessOutput } from "./output.ts";
+
+/** Programs start up to this much apart, in µs. Some seed their random numbers with the time. */
+const MAX_START_US = 2000;
+/** A node that keeps running gets a slice of system calls in each interval of this length, in µs. */
+const SLICE_US = 1000;
+/** The system calls in a slice. Slices without output shrink, so that a polling loop costs little. */
+const MAX_CALLS = 256;
+const MIN_CALLS = 16;
+const KILLED: ProcessExit = { code: null, signal: "SIGKILL" };
+const encoder = new TextEncoder();
+
+/** The surroundings of a {@linkcode VirtualProcess}. */
+export interface VirtualContext {
+  time: TestTime;
+  guests: Guests;
+  seed: number;
+  /** The number of processes that the test has started before this one. */
+  index: number;
+  /** The mean time for which it is busy before it reads new input, in ms. */
+  busyMs: number;
+}
+
+/** Runs a guest whenever it has input, or one of its timers is due. */
+export class VirtualProcess implements NodeProcess {
+  readonly exited: Promise<ProcessExit>;
+  readonly #options: ProcessOptions;
+  readonly #time: TestTime;
+  readonly #busyMs: number;
+  readonly #random: Random;
+  readonly #clock = new NodeClock();
+  readonly #output: ProcessOutput;
+  readonly #guest: Guest;
+  #resolve!: (exit: ProcessExit) => void;
+  /** The input that arrived while it was busy, and the time at which it gets it. */
+  #input = "";
+  #inputUs = Infinity;
+  #endsInput = false;
+  #next: { us: number; cancel(): void } | undefined;
+  #calls = MAX_CALLS;
+  #exit: ProcessExit | undefined;
+  #isPaused = false;
+  #isOver = false;
+
+  constructor(
+    options: ProcessOptions,
+    { time, guests, seed, index, busyMs }: VirtualContext,
+  ) {
+    const random = (purpose: string) => new Random(seed, `${purpose} ${index}`);
+    this.exited = new Promise((resolve) => this.#resolve = resolve);
+    this.#options = options;
+    this.#time = time;
+    this.#busyMs = busyMs;
+    this.#random = random("pace");
+    this.#guest = guests.create(options, {
+      clock: this.#clock,
+      index,
+      random,
+      output: (bytes) => {
+        this.#calls = MAX_CALLS;
+        this.#output.stdout(bytes);
+      },
+      log: (bytes) => this.#output.stderr(bytes),
+      exited: (exit) => this.#exit = exit,
+    });
+    this.#output = new ProcessOutput(options);
+    this.#runAt(time.nowUs() + this.#random.int(MAX_START_US));
+  }
+
+  get log(): readonly string[] {
+    if (!this.#isOver) this.#guest.flushLog?.();
+    return this.#output.log;
+  }
+
+  get unfinished(): string {
+    return this.#output.unfinished;
+  }
+
+  send(line: string): void {
+    this.#input += line + "\n";
+    this.#expectInput();
+  }
+
+  endInput(): void {
+    this.#endsInput = true;
+    this.#expectInput();
+  }
+
+  signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
+    if (name === "SIGKILL") return this.#end(KILLED);
+    this.#isPaused = name === "SIGSTOP";
+    this.#runAt(this.#time.nowUs());
+  }
+
+  setClock(fault: ClockFault): void {
+    this.#clock.set(this.#time.nowUs(), fault);
+    this.#runAt(this.#time.nowUs()); // its timers are due at another time now
+  }
+
+  stop(): Promise<ProcessExit> {
+    this.#end(KILLED);
+    return this.exited;
+  }
+
+  #expectInput(): void {
+    if (this.#inputUs !== Infinity) return;
+    const busyUs = this.#busyMs * 1000 * this.#random.exponential();
+    this.#inputUs = this.#time.nowUs() + Math.ceil(busyUs);
+    this.#runAt(this.#inputUs);
+  }
+
+  #runAt(us: number): void {
+    if (this.#isOver || us >= (this.#next?.us ?? Infinity)) return;
+    this.#next?.cancel();
+    this.#next = { us, cancel: this.#time.schedule(us, () => this.#run()) };
+  }
+
+  #run(): void {
+    this.#next = undefined;
+    if (this.#isPaused) return;
+    const nowUs = this.#time.nowUs();
+    this.#clock.advanceTo(nowUs, this.#random.int(1000));
+    if (this.#inputUs <= nowUs) this.#passInput();
+    const calls = this.#calls;
+    this.#calls = Math.max(MIN_CALLS, calls / 2);
+    let untilNs: number | undefined;
+    try {
+      untilNs = this.#guest.run(calls);
+    } catch (error) {
+      if (!(error instanceof Unsupported)) throw error;
+      this.#options.onUnsupported?.(error.message);
+      return this.#end(KILLED);
+    }
+    if (this.#exit !== undefined) return this.#end(this.#exit);
+    if (untilNs === undefined) return this.#runAt(nowUs + SLICE_US);
+    this.#calls = MAX_CALLS;
+    const untilUs = Math.min(this.#clock.usAt(untilNs), this.#inputUs);
+    this.#runAt(Math.max(nowUs + 1, untilUs));
+  }
+
+  #passInput(): void {
+    if (this.#input !== "") this.#guest.write(encoder.encode(this.#input));
+    if (this.#endsInput) this.#guest.endInput();
+    this.#input = "";
+    this.#inputUs = Infinity;
+  }
+
+  #end(exit: ProcessExit): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#next?.cancel();
+    this.#guest.kill();
+    this.#output.close();
+    this.#options.onExit?.(exit);
+    this.#resolve(exit);
+  }
+}

@@ -1,0 +1,54 @@
+/** Time that jumps from event to event. */
+import process from "node:process";
+import { setImmediate } from "node:timers/promises";
+import { EventQueue } from "../util/event_queue.ts";
+import type { TestTime } from "./machine.ts";
+
+/** The event loop gets a turn after this many events, for signals and the progress line. */
+const EVENTS_PER_TURN = 64;
+
+/**
+ * Calls scheduled functions in order, without waiting. All promises settle between
+ * two calls. Code on this time must await nothing real: time would pass meanwhile.
+ */
+export class VirtualTime implements TestTime {
+  readonly #queue = new EventQueue();
+  #nowUs = 0;
+  #isRunning = false;
+  #isOver = false;
+
+  nowUs(): number {
+    return this.#nowUs;
+  }
+
+  schedule(us: number, fn: () => void): () => void {
+    if (!this.#isRunning) this.#run();
+    return this.#queue.schedule(us, fn);
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.schedule(this.#nowUs + Math.round(ms * 1000), resolve);
+    });
+  }
+
+  stop(): void {
+    this.#isOver = true;
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true;
+    for (let events = 0;; events++) {
+      await (events % EVENTS_PER_TURN === 0 ? setImmediate() : settled());
+      if (this.#isOver || this.#queue.size === 0) break;
+      this.#nowUs = Math.max(this.#nowUs, this.#queue.nextTime);
+      this.#queue.take()();
+    }
+    this.#isRunning = false;
+  }
+}
+
+/** Resolves once no other microtask is left, if a microtask calls it. */
+function settled(): Promise<void> {
+  return new Promise((resolve) => process.nextTick(resolve));
+}
