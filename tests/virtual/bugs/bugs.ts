@@ -1,0 +1,123 @@
+/** Twelve bugs that learners make, each in a small node that also has a corrected version. */
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export type Language = "go" | "rust" | "python";
+
+/** A bug. Its source is the file of its name, in the folder of its language. */
+export interface Bug {
+  name: string;
+  language: Language;
+  description: string;
+  /** The arguments of `gyre test` and `gyre sim` with which it can fail. */
+  options: readonly string[];
+}
+
+/** A program for `--bin`, and its arguments. */
+export interface Program {
+  bin: string;
+  args: string[];
+}
+
+export const BUGS: readonly Bug[] = [{
+  name: "retry-gives-up",
+  language: "go",
+  description: "stops resending after ten attempts",
+  options: ["3c"],
+}, {
+  name: "lock-held-across-rpc",
+  language: "go",
+  description: "waits for a peer while it holds the lock that the peer needs",
+  options: ["3b", "--availability", "total"],
+}, {
+  name: "lock-released-across-rpc",
+  language: "go",
+  description: "releases its lock between reading and updating its total",
+  options: ["4", "--concurrency", "2n"],
+}, {
+  name: "stale-read",
+  language: "go",
+  description: "trusts a read from seq-kv",
+  options: ["4"],
+}, {
+  name: "ack-clears-too-much",
+  language: "rust",
+  description: "drops messages that were queued while a batch was in flight",
+  options: ["3c"],
+}, {
+  name: "first-write-races",
+  language: "rust",
+  description: "creates a missing key with write instead of cas",
+  options: ["4"],
+}, {
+  name: "ids-from-the-clock",
+  language: "rust",
+  description: "makes ids from its name and the time in ms",
+  options: ["2"],
+}, {
+  name: "lock-per-operation",
+  language: "rust",
+  description: "locks each operation instead of the transaction",
+  options: ["6a"],
+}, {
+  name: "retry-counts-twice",
+  language: "python",
+  description: "applies a resent addition again",
+  options: ["4", "--latency", "100"],
+}, {
+  name: "reply-after-client-left",
+  language: "python",
+  description: "replies only once all peers have the message",
+  options: ["3c"],
+}, {
+  name: "old-total-wins",
+  language: "python",
+  description: "lets a resent old total replace a newer one",
+  options: ["4"],
+}, {
+  name: "poll-skips-gap",
+  language: "python",
+  description: "polls past an offset that is reserved but not yet written",
+  options: ["5b"],
+}];
+
+/** The commands that compile a language's folder, without the path of the output. */
+const COMPILERS = {
+  go: ["go", "build", "-buildvcs=false", "-o"],
+  rust: ["rustc", "--edition=2021", "-O", "main.rs", "-o"],
+} as const;
+
+/** Returns the program of a bug, or of its corrected version. Builds it if its sources have changed. */
+export function programOf(
+  { name, language }: Bug,
+  version: "buggy" | "fixed" = "buggy",
+): Program {
+  return {
+    bin: build(language),
+    args: version === "fixed" ? [name, "fixed"] : [name],
+  };
+}
+
+function build(language: Language): string {
+  const cwd = fileURLToPath(new URL(language, import.meta.url));
+  if (language === "python") return join(cwd, "main.py");
+  const bin = join(tmpdir(), `gyre-bugs-${language}-${hashOfFolder(cwd)}`);
+  if (existsSync(bin)) return bin;
+  const [compiler, ...args] = COMPILERS[language];
+  const unfinished = `${bin}-${Deno.pid}`;
+  execFileSync(compiler, [...args, unfinished], { cwd });
+  Deno.renameSync(unfinished, bin);
+  return bin;
+}
+
+function hashOfFolder(folder: string): string {
+  const hash = createHash("sha256");
+  for (const name of readdirSync(folder).sort()) {
+    hash.update(Deno.readFileSync(join(folder, name)));
+  }
+  return hash.digest("hex");
+}
