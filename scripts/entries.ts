@@ -7,5 +7,6 @@ export const ENTRIES: readonly string[] = [
   ...Object.keys(COMMANDS).map((name) => `commands/${name}`),
   "commands/sim/translate",
   "commands/sim/worker",
+  "process/wasi/worker",
   ...Object.values(EXPORTS),
 ];

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import type { Guests } from "./guest.ts";
 import { LineProcess } from "./line_process.ts";
 import { type Machine, MachineError, type Pace } from "./machine.ts";
+import { isWebAssembly } from "./program_file.ts";
 import { RealTime } from "./real_time.ts";
 import { VirtualProcess } from "./virtual_process.ts";
 import { VirtualTime } from "./virtual_time.ts";
@@ -41,11 +42,15 @@ export async function openMachine(
   };
 }
 
-function guestsFor(
-  { pace }: MachineOptions,
+async function guestsFor(
+  { bin, pace }: MachineOptions,
   _core: number | undefined,
 ): Promise<Guests | undefined> {
-  if (pace === undefined) return Promise.resolve(undefined);
+  if (isWebAssembly(bin)) {
+    const { openWasiGuests } = await import("./wasi/wasi_guests.ts");
+    return openWasiGuests(bin);
+  }
+  if (pace === undefined) return undefined;
   throw new MachineError("virtual time can't run this program");
 }
 

@@ -39,11 +39,20 @@ export function problemWithProgram(path: string): string | undefined {
   if (stat.isDirectory()) {
     return `${path} is a directory: name the program in it`;
   }
+  if (isWebAssembly(path)) return undefined;
+  if (path.endsWith(".wasm")) {
+    return `${path} is not WebAssembly: build it for wasip1, as in GOOS=wasip1 GOARCH=wasm go build`;
+  }
   if (!isPosix) return undefined;
   if ((stat.mode & 0o111) === 0) {
     return `${path} is not executable: run chmod +x ${path}`;
   }
   return problemWithInterpreter(path, firstLine(path));
+}
+
+/** Whether a file starts with the magic number of WebAssembly. */
+export function isWebAssembly(path: string): boolean {
+  return firstLine(path).startsWith("\0asm");
 }
 
 /** Returns the command that starts a program. As in Maelstrom, the shell runs a script without `#!`. */

@@ -15,8 +15,11 @@ const built = join(root, "dist/npm");
 const INLINE_MAP =
   /\/\/# sourceMappingURL=data:application\/json;base64,([\w+/=]+)\s*$/;
 
-/** The only module that imports a package which is not optional. */
-const STRIP_TYPES = "lib/commands/sim/strip_types";
+/** The modules that import a package which is not optional, with its name. All have the MIT licence. */
+const BUNDLED: Readonly<Record<string, string>> = {
+  "lib/commands/sim/strip_types": "sucrase",
+  "lib/process/wasi/shim": "@bjorn3/browser_wasi_shim",
+};
 
 /** All files below a folder. */
 function filesOf(dir: string): string[] {
@@ -98,14 +101,16 @@ function moveMap(file: string): void {
   );
 }
 
-/** Replaces the module that strips types with a bundle, so that the package has no dependencies. */
-async function bundleStripTypes(compiled: string): Promise<void> {
-  const code = await runBundler(["--minify", `${STRIP_TYPES}.ts`], root);
-  const notice =
-    "// Contains sucrase and its dependencies: https://www.npmjs.com/package/sucrase (MIT licence)";
-  const file = join(compiled, `${STRIP_TYPES}.js`);
-  Deno.writeTextFileSync(file, `${notice}\n${code}\n`);
-  Deno.removeSync(`${file}.map`);
+/** Replaces the modules that import packages with bundles, so that the package has no dependencies. */
+async function bundlePackages(compiled: string): Promise<void> {
+  for (const [module, name] of Object.entries(BUNDLED)) {
+    const code = await runBundler(["--minify", `${module}.ts`], root);
+    const notice =
+      `// Contains ${name} and its dependencies: https://www.npmjs.com/package/${name} (MIT licence)`;
+    const file = join(compiled, `${module}.js`);
+    Deno.writeTextFileSync(file, `${notice}\n${code}\n`);
+    Deno.removeSync(`${file}.map`);
+  }
 }
 
 /**
@@ -126,7 +131,7 @@ export async function compilePackage(assets: readonly string[]): Promise<void> {
       if (file.endsWith(".js")) moveMap(file);
       else if (!file.endsWith(".d.ts")) Deno.removeSync(file);
     }
-    await bundleStripTypes(compiled);
+    await bundlePackages(compiled);
     // Without exports, TypeScript doesn't take the declarations for a module.
     Deno.writeTextFileSync(
       join(compiled, "lib/commands/sim/cli.d.ts"),

@@ -1,0 +1,102 @@
+/** The memory that a test shares with the thread of a program. The two take turns, so only one runs at a time. */
+import { Pipe } from "./pipe.ts";
+
+/** A program for a thread. */
+export interface Launch {
+  module: WebAssembly.Module;
+  args: readonly string[];
+  /** The seed of its random bytes. */
+  seed: number;
+}
+
+/** The owner of the turn: the program, or else the test, for one of several reasons. */
+export const Turn = {
+  /** The thread is still loading its modules. */
+  starting: 0,
+  program: 1,
+  /** The program waits for input, or until `untilNs`. */
+  waiting: 2,
+  /** The program has used up its system calls. */
+  busy: 3,
+  /** Its stdout or stderr is full. */
+  full: 4,
+  /** No program runs. The previous one has left an `exitCode`, or a text in `unsupported`. */
+  idle: 5,
+} as const;
+export type Turn = typeof Turn[keyof typeof Turn];
+
+/** The indexes of {@linkcode Channel.values}. */
+export const Value = {
+  /** The number of system calls that the program may still make. */
+  calls: 0,
+  /** Its monotonic clock. */
+  nowNs: 1,
+  untilNs: 2,
+  /** 1 if no input follows the bytes in `stdin`. */
+  inputEnds: 3,
+  /** 1 if the program must end. */
+  killed: 4,
+  exitCode: 5,
+  /** 1 if the program gets the files of the thread's previous program. */
+  keepsFiles: 6,
+} as const;
+
+/** The exit code of a program that has trapped. */
+export const TRAPPED = -1;
+
+const VALUE_COUNT = Object.keys(Value).length;
+const WALL_OFFSET_AT = 8;
+const VALUES_AT = 16;
+const PIPES_AT = VALUES_AT + VALUE_COUNT * Float64Array.BYTES_PER_ELEMENT;
+const PIPE_COUNT = 4;
+
+/** One thread's view of the shared memory. Only the owner of the turn may change it. */
+export class Channel {
+  readonly buffer: SharedArrayBuffer;
+  readonly values: Float64Array;
+  /** One element: the wall clock minus the monotonic clock. */
+  readonly wallOffsetNs: BigInt64Array;
+  readonly stdin: Pipe;
+  readonly stdout: Pipe;
+  readonly stderr: Pipe;
+  /** The action that could not be simulated. */
+  readonly unsupported: Pipe;
+  readonly #turn: Int32Array;
+
+  constructor(
+    buffer: SharedArrayBuffer = new SharedArrayBuffer(
+      PIPES_AT + PIPE_COUNT * Pipe.BYTES,
+    ),
+  ) {
+    const pipe = (n: number) => new Pipe(buffer, PIPES_AT + n * Pipe.BYTES);
+    this.buffer = buffer;
+    this.#turn = new Int32Array(buffer, 0, 1);
+    this.wallOffsetNs = new BigInt64Array(buffer, WALL_OFFSET_AT, 1);
+    this.values = new Float64Array(buffer, VALUES_AT, VALUE_COUNT);
+    this.stdin = pipe(0);
+    this.stdout = pipe(1);
+    this.stderr = pipe(2);
+    this.unsupported = pipe(3);
+  }
+
+  get turn(): Turn {
+    return Atomics.load(this.#turn, 0) as Turn;
+  }
+
+  /** Gives the turn to the other thread. */
+  pass(turn: Turn): void {
+    Atomics.store(this.#turn, 0, turn);
+    Atomics.notify(this.#turn, 0);
+  }
+
+  /** Blocks for as long as the turn is `turn`. Returns `false` after a timeout. */
+  waitWhile(turn: Turn, timeoutMs: number = Infinity): boolean {
+    // The notification of an earlier turn can arrive late.
+    while (this.turn === turn) {
+      if (Atomics.wait(this.#turn, 0, turn, timeoutMs) === "timed-out") {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,100 @@
+/** The files of a node, in memory. */
+import { Unsupported } from "../guest.ts";
+import {
+  Directory,
+  type Fd,
+  File,
+  Inode,
+  OpenFile,
+  PreopenDirectory,
+  wasi,
+} from "./shim.ts";
+
+const MAX_DISK_MIB = 256;
+const MAX_DISK_BYTES = MAX_DISK_MIB * 2 ** 20;
+
+/** A file system with a size limit. At first it has only empty directories. */
+export class Disk {
+  readonly root: PreopenDirectory;
+  /** An upper bound of the size of all files. */
+  #bytes = 0;
+
+  constructor() {
+    // The library numbers files across disks, so a run would depend on earlier ones.
+    Object.assign(Inode, { next_ino: 1n });
+    const log = new Directory([]);
+    this.root = new PreopenDirectory(
+      "/",
+      new Map([
+        ["tmp", new Directory([])],
+        ["var", new Directory([["log", log]])],
+      ]),
+    );
+  }
+
+  /** Returns the descriptor to use in place of one that the library has opened. */
+  adopt(fd: Fd, flags: number): Fd {
+    return fd instanceof OpenFile ? new DiskFile(this, fd.file, flags) : fd;
+  }
+
+  /**
+   * Extends a file with zeros, in amortized constant time for each byte.
+   *
+   * @throws {Unsupported} The disk is full.
+   */
+  grow(file: File, size: number): void {
+    const { data } = file;
+    const added = size - data.length;
+    if (added <= 0) return;
+    if (this.#bytes + added > MAX_DISK_BYTES) {
+      this.#bytes = Math.max(sizeOf(this.root.dir), data.length);
+    }
+    this.#bytes += added;
+    if (this.#bytes > MAX_DISK_BYTES) {
+      throw new Unsupported(`stores more than ${MAX_DISK_MIB} MiB in files`);
+    }
+    const fits = size <= data.buffer.byteLength;
+    const buffer = fits ? data.buffer : new ArrayBuffer(size + data.length);
+    file.data = new Uint8Array(buffer, 0, size);
+    if (!fits) file.data.set(data);
+  }
+}
+
+function sizeOf(inode: Inode): number {
+  if (inode instanceof File) return inode.data.length;
+  return [...(inode as Directory).contents.values()]
+    .reduce((sum, entry) => sum + sizeOf(entry), 0);
+}
+
+/** An open file that grows through its disk. The library would copy all of a log file for each new line. */
+class DiskFile extends OpenFile {
+  readonly #disk: Disk;
+  readonly #appends: boolean;
+
+  constructor(disk: Disk, file: File, flags: number) {
+    super(file);
+    this.#disk = disk;
+    this.#appends = (flags & wasi.FDFLAGS_APPEND) !== 0;
+  }
+
+  override fd_write(data: Uint8Array): ReturnType<Fd["fd_write"]> {
+    if (this.#appends) this.file_pos = this.file.size;
+    this.#disk.grow(this.file, Number(this.file_pos) + data.length);
+    return super.fd_write(data);
+  }
+
+  override fd_pwrite(data: Uint8Array, at: bigint): ReturnType<Fd["fd_write"]> {
+    this.#disk.grow(this.file, Number(at) + data.length);
+    return super.fd_pwrite(data, at);
+  }
+
+  override fd_allocate(at: bigint, length: bigint): number {
+    this.#disk.grow(this.file, Number(at + length));
+    return wasi.ERRNO_SUCCESS;
+  }
+
+  override fd_filestat_set_size(size: bigint): number {
+    this.#disk.grow(this.file, Number(size));
+    return super.fd_filestat_set_size(size);
+  }
+}

@@ -1,0 +1,65 @@
+/** A program's side of a channel: its clocks, and the points at which the test takes over. */
+import { READING_NS } from "../node_clock.ts";
+import { type Channel, Turn, Value } from "./channel.ts";
+import type { Pipe } from "./pipe.ts";
+
+/** Unwinds the stack of a program that the test has killed. */
+export class Killed extends Error {}
+
+/** Blocks a program's thread while the test runs. Each method that blocks may throw {@linkcode Killed}. */
+export class Scheduler {
+  readonly channel: Channel;
+
+  constructor(channel: Channel) {
+    this.channel = channel;
+  }
+
+  /** The monotonic clock. */
+  get nowNs(): number {
+    return this.channel.values[Value.nowNs]!;
+  }
+
+  /** The wall clock minus the monotonic clock. */
+  get wallOffsetNs(): bigint {
+    return this.channel.wallOffsetNs[0]!;
+  }
+
+  /** Whether a read of stdin would return at once. */
+  get hasInput(): boolean {
+    const { stdin, values } = this.channel;
+    return stdin.length > 0 || values[Value.inputEnds] === 1;
+  }
+
+  /** Reads the monotonic clock, which moves it. */
+  readClock(): number {
+    return this.channel.values[Value.nowNs]! += READING_NS;
+  }
+
+  /** Counts a system call. Blocks first if the program has used up its calls. */
+  countCall(): void {
+    const { values } = this.channel;
+    if (values[Value.calls] === 0) this.#block(Turn.busy);
+    values[Value.calls]!--;
+  }
+
+  /** Blocks until input arrives, or until a time. It may return earlier. */
+  wait(untilNs: number): void {
+    this.channel.values[Value.untilNs] = untilNs;
+    this.#block(Turn.waiting);
+  }
+
+  /** Writes all bytes to stdout or stderr. */
+  write(pipe: Pipe, bytes: Uint8Array): void {
+    while ((bytes = pipe.write(bytes)).length > 0) this.#block(Turn.full);
+  }
+
+  #block(reason: Turn): void {
+    const { channel } = this;
+    // A program with exception handlers can catch `Killed`, and call again.
+    if (!channel.values[Value.killed]) {
+      channel.pass(reason);
+      channel.waitWhile(reason);
+    }
+    if (channel.values[Value.killed]) throw new Killed();
+  }
+}

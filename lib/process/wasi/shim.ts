@@ -1,0 +1,13 @@
+/** The WASI library. The npm package has this file as a bundle, so that it needs no other package. */
+// The specifier is complete, because projects that link to Gyre don't have its import map.
+export {
+  Directory,
+  Fd,
+  File,
+  Inode,
+  OpenFile,
+  PreopenDirectory,
+  WASI,
+  wasi,
+  WASIProcExit,
+} from "npm:@bjorn3/browser_wasi_shim@0.4.2";

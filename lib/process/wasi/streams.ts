@@ -1,0 +1,66 @@
+/** The descriptors of stdin, stdout and stderr. */
+import type { Pipe } from "./pipe.ts";
+import type { Scheduler } from "./scheduler.ts";
+import { Fd, wasi } from "./shim.ts";
+
+/** One end of a pipe. WASI has no file type for pipes. */
+abstract class Stream extends Fd {
+  protected flags = 0;
+
+  override fd_fdstat_get(): ReturnType<Fd["fd_fdstat_get"]> {
+    const fdstat = new wasi.Fdstat(wasi.FILETYPE_UNKNOWN, this.flags);
+    return { ret: wasi.ERRNO_SUCCESS, fdstat };
+  }
+
+  override fd_fdstat_set_flags(flags: number): number {
+    this.flags = flags;
+    return wasi.ERRNO_SUCCESS;
+  }
+
+  override fd_filestat_get(): ReturnType<Fd["fd_filestat_get"]> {
+    const filestat = new wasi.Filestat(0n, wasi.FILETYPE_UNKNOWN, 0n);
+    return { ret: wasi.ERRNO_SUCCESS, filestat };
+  }
+}
+
+/** Stdin. */
+export class Input extends Stream {
+  readonly #scheduler: Scheduler;
+
+  constructor(scheduler: Scheduler) {
+    super();
+    this.#scheduler = scheduler;
+  }
+
+  /** Blocks until a read is possible. Returns `false` instead if the program has set `NONBLOCK`, as Go does. */
+  awaitInput(): boolean {
+    while (!this.#scheduler.hasInput) {
+      if (this.flags & wasi.FDFLAGS_NONBLOCK) return false;
+      this.#scheduler.wait(Infinity);
+    }
+    return true;
+  }
+
+  /** Fills one of the buffers of a read. It never blocks, as an earlier buffer may hold input already. */
+  override fd_read(size: number): ReturnType<Fd["fd_read"]> {
+    const data = this.#scheduler.channel.stdin.read(size);
+    return { ret: wasi.ERRNO_SUCCESS, data };
+  }
+}
+
+/** Stdout or stderr. */
+export class Output extends Stream {
+  readonly #scheduler: Scheduler;
+  readonly #pipe: Pipe;
+
+  constructor(scheduler: Scheduler, pipe: Pipe) {
+    super();
+    this.#scheduler = scheduler;
+    this.#pipe = pipe;
+  }
+
+  override fd_write(data: Uint8Array): ReturnType<Fd["fd_write"]> {
+    this.#scheduler.write(this.#pipe, data);
+    return { ret: wasi.ERRNO_SUCCESS, nwritten: data.length };
+  }
+}

@@ -1,0 +1,145 @@
+/** Runs a program with WASI's system calls: those of the library, except for time, input and random bytes. */
+import { Buffer } from "node:buffer";
+import { Random } from "../../util/random.ts";
+import { Unsupported } from "../guest.ts";
+import type { Launch } from "./channel.ts";
+import type { Disk } from "./disk.ts";
+import { poll } from "./poll.ts";
+import type { Scheduler } from "./scheduler.ts";
+import { WASI, wasi, WASIProcExit } from "./shim.ts";
+import { Input, Output } from "./streams.ts";
+
+type Calls = WASI["wasiImport"];
+
+const MAX_MEMORY_MIB = 1024;
+/** The name and the environment are constant, so that runs don't depend on a path or a shell. */
+const PROGRAM_NAME = "node.wasm";
+const ENVIRONMENT = ["HOME=/tmp", "PWD=/tmp", "TMPDIR=/tmp"];
+/** The positions of two arguments of `path_open`. */
+const OPEN_ARGUMENT = { flags: 7, result: 8 };
+const OK = wasi.ERRNO_SUCCESS;
+
+/**
+ * Runs a program to its end, and returns its exit code.
+ *
+ * @throws {Unsupported | Killed} Any other error is a trap.
+ */
+export function runProgram(
+  { module, args, seed }: Launch,
+  scheduler: Scheduler,
+  disk: Disk,
+): number {
+  const { stdout, stderr } = scheduler.channel;
+  const system = new WASI([PROGRAM_NAME, ...args], ENVIRONMENT, [
+    new Input(scheduler),
+    new Output(scheduler, stdout),
+    new Output(scheduler, stderr),
+    disk.root,
+  ], { debug: false });
+  const calls = {
+    ...system.wasiImport,
+    ...clockCalls(system, scheduler),
+    ...descriptorCalls(system, disk),
+    ...processCalls(system, new Random(seed, "bytes")),
+  };
+  for (const { name } of WebAssembly.Module.imports(module)) {
+    if (Object.hasOwn(calls, name)) continue;
+    throw new Unsupported(`imports ${name}, which WASI preview 1 doesn't have`);
+  }
+  const instance = new WebAssembly.Instance(module, {
+    wasi_snapshot_preview1: metered(calls, system, scheduler),
+  });
+  return system.start(instance as unknown as Parameters<WASI["start"]>[0]);
+}
+
+/** Makes each call count itself, and check the size of the program's memory. */
+function metered(calls: Calls, system: WASI, scheduler: Scheduler): Calls {
+  const meter = (call: Calls[string]) => (...args: unknown[]) => {
+    scheduler.countCall();
+    const { byteLength } = system.inst.exports.memory.buffer;
+    if (byteLength > MAX_MEMORY_MIB * 2 ** 20) {
+      throw new Unsupported(`uses more than ${MAX_MEMORY_MIB} MiB of memory`);
+    }
+    return call(...args);
+  };
+  return Object.fromEntries(
+    Object.entries(calls).map(([name, call]) => [name, meter(call)]),
+  );
+}
+
+function memoryOf(system: WASI): DataView {
+  return new DataView(system.inst.exports.memory.buffer);
+}
+
+function clockCalls(system: WASI, scheduler: Scheduler): Calls {
+  return {
+    clock_res_get(_id: number, resultAt: number): number {
+      memoryOf(system).setBigUint64(resultAt, 1n, true);
+      return OK;
+    },
+    clock_time_get(id: number, _precision: bigint, resultAt: number): number {
+      let ns = BigInt(scheduler.readClock());
+      if (id === wasi.CLOCKID_REALTIME) ns += scheduler.wallOffsetNs;
+      memoryOf(system).setBigUint64(resultAt, ns, true);
+      return OK;
+    },
+    poll_oneoff(
+      subscriptionsAt: number,
+      eventsAt: number,
+      count: number,
+      resultAt: number,
+    ): number {
+      if (count <= 0) return wasi.ERRNO_INVAL;
+      const memory = memoryOf(system);
+      const request = { memory, subscriptionsAt, eventsAt, count };
+      memory.setUint32(resultAt, poll(request, scheduler, system.fds), true);
+      return OK;
+    },
+  };
+}
+
+function descriptorCalls(system: WASI, disk: Disk): Calls {
+  const { fds, wasiImport: library } = system;
+  const refuseSocket = () => {
+    throw new Unsupported("uses a network socket");
+  };
+  return {
+    fd_read(fd: number, ...rest: number[]): unknown {
+      const source = fds[fd];
+      return source instanceof Input && !source.awaitInput()
+        ? wasi.ERRNO_AGAIN
+        : library["fd_read"]!(fd, ...rest);
+    },
+    path_open(...args: number[]): unknown {
+      const error = library["path_open"]!(...args);
+      if (error !== OK) return error;
+      const fd = memoryOf(system).getUint32(args[OPEN_ARGUMENT.result]!, true);
+      fds[fd] = disk.adopt(fds[fd]!, args[OPEN_ARGUMENT.flags]!);
+      return OK;
+    },
+    sock_accept: refuseSocket,
+    sock_recv: refuseSocket,
+    sock_send: refuseSocket,
+    sock_shutdown: refuseSocket,
+  };
+}
+
+function processCalls(system: WASI, random: Random): Calls {
+  return {
+    // The library counts characters instead of bytes.
+    args_sizes_get(countAt: number, bytesAt: number): number {
+      const bytes = Buffer.byteLength(system.args.join("\0") + "\0");
+      memoryOf(system).setUint32(countAt, system.args.length, true);
+      memoryOf(system).setUint32(bytesAt, bytes, true);
+      return OK;
+    },
+    proc_exit(code: number): never {
+      throw new WASIProcExit(code & 0xff);
+    },
+    random_get(at: number, length: number): number {
+      const bytes = new Uint8Array(memoryOf(system).buffer, at, length);
+      for (let i = 0; i < length; i++) bytes[i] = random.int(256);
+      return OK;
+    },
+  };
+}

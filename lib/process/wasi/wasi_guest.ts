@@ -1,0 +1,85 @@
+/** A WebAssembly program, as its test sees it. */
+import { type Guest, type GuestHost, Unsupported } from "../guest.ts";
+import type { ProcessExit } from "../machine.ts";
+import { type Launch, TRAPPED, Turn, Value } from "./channel.ts";
+import type { Thread } from "./thread.ts";
+
+/** A trap is reported like the `abort` of a native program. */
+const ABORTED: ProcessExit = { code: null, signal: "SIGABRT" };
+
+/** Moves a program's time, input and output to and from its thread. */
+export class WasiGuest implements Guest {
+  readonly #thread: Thread;
+  readonly #host: GuestHost;
+  /** The program, until its first run. */
+  #launch: Launch | undefined;
+  /** The input that is not in the pipe yet. */
+  readonly #input: Uint8Array[] = [];
+  #inputEnds = false;
+
+  constructor(thread: Thread, launch: Launch, host: GuestHost) {
+    this.#thread = thread;
+    this.#launch = launch;
+    this.#host = host;
+  }
+
+  write(bytes: Uint8Array): void {
+    this.#input.push(bytes);
+  }
+
+  endInput(): void {
+    this.#inputEnds = true;
+  }
+
+  run(calls: number): number | undefined {
+    if (this.#launch !== undefined) this.#thread.launch(this.#launch);
+    this.#launch = undefined;
+    const { clock } = this.#host;
+    const { values, wallOffsetNs, stdin } = this.#thread.channel;
+    values[Value.calls] = calls;
+    values[Value.nowNs] = clock.ns;
+    wallOffsetNs[0] = clock.wallOffsetNs;
+    const needsRefill = () => stdin.length === 0 && this.#input.length > 0;
+    let turn: Turn;
+    do turn = this.#resume(); while (
+      turn === Turn.full || (turn === Turn.waiting && needsRefill())
+    );
+    clock.ns = values[Value.nowNs]!;
+    if (turn === Turn.idle) this.#reportEnd();
+    return turn === Turn.busy ? undefined : values[Value.untilNs];
+  }
+
+  kill(): void {
+    this.#thread.kill();
+  }
+
+  #resume(): Turn {
+    const { stdout, stderr } = this.#thread.channel;
+    this.#fillStdin();
+    try {
+      return this.#thread.resume();
+    } finally {
+      // Text decoders don't accept shared memory.
+      if (stderr.length > 0) this.#host.log(stderr.read().slice());
+      if (stdout.length > 0) this.#host.output(stdout.read().slice());
+    }
+  }
+
+  #fillStdin(): void {
+    const { stdin, values } = this.#thread.channel;
+    while (this.#input.length > 0) {
+      this.#input[0] = stdin.write(this.#input[0]!);
+      if (this.#input[0].length > 0) return;
+      this.#input.shift();
+    }
+    values[Value.inputEnds] = Number(this.#inputEnds);
+  }
+
+  #reportEnd(): void {
+    const { unsupported, values } = this.#thread.channel;
+    const action = new TextDecoder().decode(unsupported.read().slice());
+    if (action !== "") throw new Unsupported(action);
+    const code = values[Value.exitCode]!;
+    this.#host.exited(code === TRAPPED ? ABORTED : { code, signal: null });
+  }
+}

@@ -1,0 +1,33 @@
+/** Runs programs for WASI preview 1, on any system. */
+import type { Guests } from "../guest.ts";
+import { loadModule } from "./load_module.ts";
+import { Thread } from "./thread.ts";
+import { WasiGuest } from "./wasi_guest.ts";
+
+const SEEDS = 2 ** 32;
+
+/**
+ * Prepares the guests of one test.
+ *
+ * @param path The WebAssembly file that all of them run.
+ * @throws {MachineError} The file is no program for WASI preview 1.
+ */
+export async function openWasiGuests(path: string): Promise<Guests> {
+  const module = loadModule(path);
+  await Thread.prepare();
+  /** The thread of each node, which holds its files. A restarted node has the same log file. */
+  const threads = new Map<string | number, Thread>();
+  return {
+    create({ args = [], logFile }, host) {
+      const node = logFile ?? host.index;
+      const thread = threads.get(node) ?? Thread.take();
+      threads.set(node, thread);
+      const seed = host.random("bytes").int(SEEDS);
+      return new WasiGuest(thread, { module, args, seed }, host);
+    },
+    close() {
+      for (const thread of threads.values()) thread.release();
+      threads.clear();
+    },
+  };
+}
