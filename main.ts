@@ -6,7 +6,9 @@ import { dispatch } from "./lib/commands/dispatcher.ts";
 /** A node needs no permissions, except for the files of `--journal`. */
 function dropPermissions(): void {
   const hasJournal = Deno.args.some((arg) => arg.split("=")[0] === "--journal");
-  for (const name of ["run", "env", "read", "write", "net", "sys"] as const) {
+  for (
+    const name of ["run", "env", "read", "write", "net", "sys", "ffi"] as const
+  ) {
     if (hasJournal && (name === "read" || name === "write")) continue;
     Deno.permissions.revokeSync({ name });
   }

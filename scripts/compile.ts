@@ -72,7 +72,7 @@ const { target, runtime, output = join(root, "dist/gyre") } = values;
 const entry = resolve(values.entry ?? join(root, "main.ts"));
 const isGyre = entry === join(root, "main.ts");
 const permissions =
-  (values.allow ?? (isGyre ? "read,write,run,env,net,sys" : ""))
+  (values.allow ?? (isGyre ? "read,write,run,env,net,sys,ffi" : ""))
     .split(",").filter((name) => name !== "").map((name) => `--allow-${name}`);
 const extension = target.includes("windows") ? ".exe" : "";
 const binary = resolve(output.replace(/\.exe$/, "") + extension);

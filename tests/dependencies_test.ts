@@ -215,14 +215,17 @@ Deno.test("the binary loads only the requested workload", () => {
   }
 });
 
-Deno.test("only lib/stdio/deno.ts uses Deno, and only two files of the library use node:fs or node:tty", () => {
+Deno.test("only two files use Deno, and only two files of the library use node:fs or node:tty", () => {
   const lib = new URL("lib/", root);
   const touching = (globals: RegExp) =>
     readdirSync(lib, { recursive: true }).map(String)
       .map((file) => file.replaceAll("\\", "/"))
       .filter((file) => file.endsWith(".ts"))
       .filter((file) => globals.test(code(new URL(file, lib))));
-  assertEquals(touching(/\bDeno\./), ["stdio/deno.ts"]);
+  assertEquals(touching(/\bDeno[.;]/).sort(), [
+    "process/native/libc.ts",
+    "stdio/deno.ts",
+  ]);
   const others = touching(/\bfrom "node:(fs|tty|child_process)"|\bBun\b/)
     .filter((file) => !/^(commands|nats|process|report|runner)\//.test(file)); // `gyre test` and `gyre up`
   assertEquals(others, ["raft/file_journal.ts", "stdio/node.ts"]);

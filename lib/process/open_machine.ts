@@ -2,7 +2,8 @@
 import { tmpdir } from "node:os";
 import type { Guests } from "./guest.ts";
 import { LineProcess } from "./line_process.ts";
-import { type Machine, MachineError, type Pace } from "./machine.ts";
+import type { Machine, Pace } from "./machine.ts";
+import { openNative } from "./native/open.ts";
 import { isWebAssembly } from "./program_file.ts";
 import { RealTime } from "./real_time.ts";
 import { VirtualProcess } from "./virtual_process.ts";
@@ -44,14 +45,13 @@ export async function openMachine(
 
 async function guestsFor(
   { bin, pace }: MachineOptions,
-  _core: number | undefined,
+  core: number | undefined,
 ): Promise<Guests | undefined> {
   if (isWebAssembly(bin)) {
     const { openWasiGuests } = await import("./wasi/wasi_guests.ts");
     return openWasiGuests(bin);
   }
-  if (pace === undefined) return undefined;
-  throw new MachineError("virtual time can't run this program");
+  return pace && await openNative(pace, core);
 }
 
 function realMachine(): Machine {

@@ -1,0 +1,57 @@
+/** System calls that read the time, or sleep. */
+import { ERRNO, longs } from "../linux.ts";
+import type { Handlers, Thread, Wait } from "../tasks.ts";
+import {
+  ABSOLUTE,
+  endOf,
+  isWallClock,
+  SLACK_NS,
+  timeAt,
+  TIMESPEC,
+  TIMEVAL,
+  writeLeft,
+  writeNs,
+} from "./time_values.ts";
+
+/** @param leftAt The address for the time that is left after a signal. */
+function sleep(thread: Thread, untilNs: number, leftAt: number): Wait {
+  return {
+    untilNs: Math.max(untilNs, thread.node.clock.ns + SLACK_NS),
+    finish(reason) {
+      if (reason === "timeout") return 0;
+      writeLeft(thread, leftAt, untilNs, TIMESPEC);
+      return -ERRNO.EINTR;
+    },
+  };
+}
+
+export const CLOCK_CALLS: Handlers = {
+  nanosleep: (thread) =>
+    sleep(thread, endOf(thread, thread.long(0)), thread.long(1)),
+  clock_nanosleep(thread) {
+    const [isWall, time] = [isWallClock(thread.int(0)), thread.long(2)];
+    return thread.int(1) & ABSOLUTE
+      ? sleep(thread, timeAt(thread, time, isWall), 0)
+      : sleep(thread, endOf(thread, time), thread.long(3));
+  },
+  sched_yield(thread) {
+    thread.hasYielded = true;
+    return 0;
+  },
+  clock_gettime(thread) {
+    const { clock } = thread.node;
+    const ns = isWallClock(thread.int(0)) ? clock.readWall() : clock.read();
+    writeNs(thread, thread.long(1), ns, TIMESPEC);
+    return 0;
+  },
+  gettimeofday(thread) {
+    writeNs(thread, thread.long(0), thread.node.clock.readWall(), TIMEVAL);
+    thread.write(thread.long(1), longs(0));
+    return 0;
+  },
+  time(thread) {
+    const seconds = Number(thread.node.clock.readWall() / 1_000_000_000n);
+    thread.write(thread.long(0), longs(seconds));
+    return seconds;
+  },
+};

@@ -1,0 +1,49 @@
+/** Copies of a thread's descriptors, with which Gyre finds out whether a call would block. */
+import { libc, syscall } from "../libc.ts";
+import { FCNTL, FILE_TYPE, getLong, OPEN, viewOf } from "../linux.ts";
+import type { Thread } from "../tasks.ts";
+import { STAT, SYSCALL } from "../x86_64.ts";
+
+/** The numbers of `/dev/random` and `/dev/urandom`. */
+const RANDOM_DEVICES = [0x108, 0x109];
+const FSTAT = BigInt(SYSCALL.fstat);
+const stat = new Uint8Array(256);
+const statView = viewOf(stat);
+/** Room for the array of `poll`, with two integers for each descriptor. */
+let polled = new Int32Array(64);
+
+/** Returns a copy of a descriptor, which the caller must close; -1 if there is no such descriptor. */
+export function copyOf(thread: Thread, fd: number): number {
+  return syscall("pidfd_getfd", thread.process.pidfd, fd);
+}
+
+/** Whether a call on a descriptor may wait. That is false for an invalid one. */
+export function isBlocking(copy: number): boolean {
+  return (libc.fcntl(copy, FCNTL.GETFL, 0) & OPEN.NONBLOCK) === 0;
+}
+
+export function kindOf(copy: number): "file" | "random" | "other" {
+  if (libc.syscallInto(FSTAT, copy, stat) !== 0) return "other";
+  const type = statView.getUint32(STAT.mode, true) & FILE_TYPE.MASK;
+  if (type === FILE_TYPE.REGULAR) return "file";
+  const isRandom = type === FILE_TYPE.DEVICE &&
+    RANDOM_DEVICES.includes(getLong(statView, STAT.device));
+  return isRandom ? "random" : "other";
+}
+
+/**
+ * Whether one of some descriptors is ready or has an error.
+ *
+ * @param interests Each descriptor, followed by its events.
+ */
+export function isAnyReady(interests: readonly number[]): boolean {
+  const { length } = interests;
+  if (length > polled.length) polled = new Int32Array(length);
+  for (let i = 0; i < length; i++) polled[i] = interests[i]!;
+  // A tick makes `poll` fail only if nothing is ready.
+  return libc.poll(polled, BigInt(length / 2), 0) > 0;
+}
+
+export function closeAll(interests: readonly number[]): void {
+  for (let i = 0; i < interests.length; i += 2) libc.close(interests[i]!);
+}

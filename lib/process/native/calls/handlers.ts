@@ -1,0 +1,32 @@
+/** The system calls that stop a thread: those that can block, and those whose results differ between runs. */
+import type { Handler } from "../tasks.ts";
+import { type CallName, SYSCALL } from "../x86_64.ts";
+import { CLOCK_CALLS } from "./clocks.ts";
+import { FILE_CALLS } from "./files.ts";
+import { FUTEX_CALLS } from "./futex.ts";
+import { HOST_CALLS } from "./host.ts";
+import { POLL_CALLS } from "./polling.ts";
+import { PROCESS_CALLS } from "./processes.ts";
+import { SIGNAL_CALLS } from "./signals.ts";
+import { TIMER_CALLS } from "./timers.ts";
+import { TRANSFER_CALLS } from "./transfers.ts";
+
+/** The filter tests them in this order, so the frequent ones come first. */
+const ALL = Object.entries({
+  ...FUTEX_CALLS,
+  ...TRANSFER_CALLS,
+  ...CLOCK_CALLS,
+  ...POLL_CALLS,
+  ...FILE_CALLS,
+  ...PROCESS_CALLS,
+  ...SIGNAL_CALLS,
+  ...TIMER_CALLS,
+  ...HOST_CALLS,
+}) as [CallName, Handler][];
+
+export const HANDLED: readonly CallName[] = ALL.map(([name]) => name);
+
+/** The handlers by the number of their system call. */
+export const HANDLERS: ReadonlyMap<number, Handler> = new Map(
+  ALL.map(([name, handler]) => [SYSCALL[name], handler]),
+);

@@ -1,0 +1,127 @@
+/** System calls that wait for one of several descriptors. The kernel performs them once one is ready. */
+import { getLong, POLL, viewOf } from "../linux.ts";
+import {
+  type Handlers,
+  type Outcome,
+  REAL,
+  type Thread,
+  type Wait,
+} from "../tasks.ts";
+import { closeAll, copyOf, isAnyReady } from "./descriptors.ts";
+import { signalSetAt } from "./signals.ts";
+import { endOf, TIMESPEC, TIMEVAL, writeLeft } from "./time_values.ts";
+
+/** The most descriptors that Gyre reads from one call. */
+const MAX_FDS = 8192;
+/** The size of `struct pollfd`, and the offsets of the wanted and the returned events. */
+const [POLLFD_SIZE, EVENTS, RETURNED] = [8, 4, 6];
+
+/**
+ * @param interests Copies of descriptors, each followed by its events.
+ * @param maskAt The address of the signals that are blocked meanwhile, or 0.
+ */
+function awaitAny(
+  thread: Thread,
+  interests: readonly number[],
+  untilNs: number,
+  maskAt: number,
+  finish: Wait["finish"],
+): Wait {
+  const isInvalid = interests.includes(-1); // the kernel reports that
+  return {
+    untilNs,
+    isReady: () => isInvalid || isAnyReady(interests),
+    ...maskAt !== 0 && { blocked: signalSetAt(thread, maskAt) },
+    finish,
+    release: () => closeAll(interests),
+  };
+}
+
+function afterMs(thread: Thread, ms: number): number {
+  return ms < 0 ? Infinity : thread.node.clock.ns + ms * 1e6;
+}
+
+function epollWait(thread: Thread, maskAt: number): Outcome {
+  if (thread.int(3) === 0) return REAL;
+  const interests = [copyOf(thread, thread.int(0)), POLL.IN];
+  const untilNs = afterMs(thread, thread.int(3));
+  return awaitAny(
+    thread,
+    interests,
+    untilNs,
+    maskAt,
+    (reason) => reason === "timeout" ? 0 : REAL,
+  );
+}
+
+/** Returns the interests of `poll` or `ppoll`, and clears their results. */
+function pollInterests(thread: Thread): number[] {
+  const count = Math.min(thread.int(1) >>> 0, MAX_FDS);
+  const entries = thread.read(thread.long(0), POLLFD_SIZE * count);
+  const view = viewOf(entries);
+  const interests: number[] = [];
+  for (let at = 0; at < entries.length; at += POLLFD_SIZE) {
+    view.setUint16(at + RETURNED, 0);
+    const fd = view.getInt32(at, true);
+    if (fd < 0) continue;
+    interests.push(copyOf(thread, fd), view.getUint16(at + EVENTS, true));
+  }
+  thread.write(thread.long(0), entries);
+  return interests;
+}
+
+function selectInterests(thread: Thread): number[] {
+  const count = Math.min(thread.int(0) >>> 0, MAX_FDS);
+  return [POLL.IN, POLL.OUT, POLL.PRI].flatMap((event, i) => {
+    const bits = thread.read(thread.long(i + 1), Math.ceil(count / 8));
+    return Array.from({ length: count }, (_, fd) => fd)
+      .filter((fd) => bits[fd >> 3]! >> (fd & 7) & 1)
+      .flatMap((fd) => [copyOf(thread, fd), event]);
+  });
+}
+
+/** Waits in a call whose timeout is in memory, where the kernel leaves the remaining time. */
+function awaitWithTimeoutAt(
+  thread: Thread,
+  interests: readonly number[],
+  [timeoutAt, unit]: readonly [number, number],
+  maskAt: number,
+): Wait {
+  const untilNs = endOf(thread, timeoutAt, unit);
+  return awaitAny(thread, interests, untilNs, maskAt, (reason) => {
+    if (timeoutAt === 0) return REAL;
+    writeLeft(thread, timeoutAt, untilNs, unit);
+    if (reason === "timeout") return REAL; // with no time left
+    return (result) => {
+      writeLeft(thread, timeoutAt, untilNs, unit);
+      return result;
+    };
+  });
+}
+
+export const POLL_CALLS: Handlers = {
+  epoll_wait: (thread) => epollWait(thread, 0),
+  epoll_pwait: (thread) => epollWait(thread, thread.long(4)),
+  poll: (thread) =>
+    thread.int(2) === 0 ? REAL : awaitAny(
+      thread,
+      pollInterests(thread),
+      afterMs(thread, thread.int(2)),
+      0,
+      (reason) => reason === "timeout" ? 0 : REAL,
+    ),
+  ppoll(thread) {
+    const timeout = [thread.long(2), TIMESPEC] as const;
+    const interests = pollInterests(thread);
+    return awaitWithTimeoutAt(thread, interests, timeout, thread.long(3));
+  },
+  select(thread) {
+    const timeout = [thread.long(4), TIMEVAL] as const;
+    return awaitWithTimeoutAt(thread, selectInterests(thread), timeout, 0);
+  },
+  pselect6(thread) {
+    const timeout = [thread.long(4), TIMESPEC] as const;
+    const maskAt = getLong(thread.peek(thread.long(5), 8), 0);
+    return awaitWithTimeoutAt(thread, selectInterests(thread), timeout, maskAt);
+  },
+};

@@ -1,0 +1,67 @@
+/** Reads and writes `timespec` and `timeval` in a thread's memory. */
+import { getLong, longs } from "../linux.ts";
+import type { Thread } from "../tasks.ts";
+
+/** The unit of the second field, in ns. */
+export const TIMESPEC = 1;
+export const TIMEVAL = 1000;
+/** The flag of `clock_nanosleep` and of timers for an absolute time. */
+export const ABSOLUTE = 1;
+/** No timeout is shorter than Linux's default timer slack, in ns. */
+export const SLACK_NS = 50_000;
+const [CLOCK_REALTIME, CLOCK_REALTIME_COARSE] = [0, 5];
+
+/** Whether a clock's id means the wall clock. All others are the monotonic clock. */
+export function isWallClock(id: number): boolean {
+  return id === CLOCK_REALTIME || id === CLOCK_REALTIME_COARSE;
+}
+
+export function readNs(thread: Thread, address: number, unit: number): number {
+  const value = thread.peek(address, 16);
+  return getLong(value, 0) * 1e9 + getLong(value, 8) * unit;
+}
+
+export function writeNs(
+  thread: Thread,
+  address: number,
+  ns: number | bigint,
+  unit: number,
+): void {
+  const whole = BigInt(ns);
+  const fraction = Math.floor(Number(whole % 1_000_000_000n) / unit);
+  thread.write(address, longs(Number(whole / 1_000_000_000n), fraction));
+}
+
+/** Returns the end of a duration, on the monotonic clock. Without an address, there is none. */
+export function endOf(
+  thread: Thread,
+  address: number,
+  unit: number = TIMESPEC,
+): number {
+  if (address === 0) return Infinity;
+  return thread.node.clock.ns + readNs(thread, address, unit);
+}
+
+/** Returns an absolute time on the monotonic clock. Without an address, there is none. */
+export function timeAt(
+  thread: Thread,
+  address: number,
+  isWall: boolean,
+): number {
+  if (address === 0) return Infinity;
+  const value = thread.peek(address, 16);
+  const ns = value.getBigInt64(0, true) * 1_000_000_000n +
+    value.getBigInt64(8, true);
+  return Number(isWall ? ns - thread.node.clock.wallOffsetNs : ns);
+}
+
+/** Writes the time that is left until `untilNs`. */
+export function writeLeft(
+  thread: Thread,
+  address: number,
+  untilNs: number,
+  unit: number,
+): void {
+  const leftNs = untilNs === Infinity ? 0 : untilNs - thread.node.clock.ns;
+  writeNs(thread, address, Math.max(0, leftNs), unit);
+}

@@ -1,0 +1,135 @@
+/** System calls that read and write. The kernel performs them as soon as they can't block. */
+import { Buffer } from "node:buffer";
+import { Unsupported } from "../../guest.ts";
+import { libc } from "../libc.ts";
+import { getLong, PIPE_BUF, POLL } from "../linux.ts";
+import {
+  type Handlers,
+  type Outcome,
+  randomBytes,
+  REAL,
+  type Thread,
+  type Wait,
+} from "../tasks.ts";
+import { copyOf, isAnyReady, isBlocking, kindOf } from "./descriptors.ts";
+import { checkAddress } from "./host.ts";
+
+const MSG_DONTWAIT = 0x40;
+/** The most bytes that one call gets from a source of randomness. */
+const MAX_RANDOM = 1 << 16;
+/** The most bytes that one call may write to a pipe. */
+const MAX_WRITE = 1 << 28;
+
+/** A range of a thread's memory. */
+type Span = readonly [address: number, length: number];
+
+const finish = (): Outcome => REAL;
+
+/** Lets the call run once a descriptor is ready. It closes the copy. */
+function whenReady(copy: number, event: number): Outcome {
+  const interests = [copy, event];
+  if (isAnyReady(interests) || !isBlocking(copy)) {
+    libc.close(copy);
+    return REAL;
+  }
+  return {
+    untilNs: Infinity,
+    isReady: () => isAnyReady(interests),
+    finish,
+    release: () => void libc.close(copy),
+  };
+}
+
+/** The same for a socket, whose call has flags. */
+function whenSocketReady(
+  thread: Thread,
+  flags: number,
+  event: number,
+): Outcome {
+  if (flags & MSG_DONTWAIT) return REAL;
+  return whenReady(copyOf(thread, thread.int(0)), event);
+}
+
+function fillRandom(thread: Thread, [address, length]: Span): number {
+  const bytes = randomBytes(thread.node, Math.min(length, MAX_RANDOM));
+  thread.write(address, bytes);
+  return bytes.length;
+}
+
+function read(thread: Thread, firstSpan: (thread: Thread) => Span): Outcome {
+  const copy = copyOf(thread, thread.int(0));
+  const kind = kindOf(copy);
+  if (kind === "other") return whenReady(copy, POLL.IN);
+  libc.close(copy);
+  return kind === "random" ? fillRandom(thread, firstSpan(thread)) : REAL;
+}
+
+function write(thread: Thread, spans: readonly Span[]): Outcome {
+  const copy = copyOf(thread, thread.int(0));
+  const size = spans.reduce((sum, [, length]) => sum + length, 0);
+  if (size <= PIPE_BUF || !isBlocking(copy) || kindOf(copy) !== "other") {
+    return whenReady(copy, POLL.OUT);
+  }
+  if (size > MAX_WRITE) {
+    libc.close(copy);
+    throw new Unsupported(`writes more than ${MAX_WRITE >> 20} MiB at once`);
+  }
+  const parts = spans.map(([address, length]) => thread.read(address, length));
+  return writeInPieces(copy, Buffer.concat(parts));
+}
+
+/** Performs a write that may not fit into its pipe, as the reader makes room. */
+function writeInPieces(copy: number, bytes: Uint8Array): Wait {
+  const interests = [copy, POLL.OUT];
+  let written = 0;
+  const wait: Wait = {
+    untilNs: Infinity,
+    isReady: () => isAnyReady(interests),
+    finish(reason) {
+      if (reason === "signal") return written || REAL;
+      do {
+        const piece = bytes.subarray(written, written + PIPE_BUF);
+        const count = libc.write(copy, piece, BigInt(piece.length));
+        if (count < 0) return written || REAL; // the kernel reports the error
+        written += count;
+      } while (written < bytes.length && isAnyReady(interests));
+      return written < bytes.length ? wait : written;
+    },
+    release: () => void libc.close(copy),
+  };
+  return wait;
+}
+
+function bufferOf(thread: Thread): Span {
+  return [thread.long(1), thread.long(2)];
+}
+
+/** Returns the buffers of `readv` or `writev`. */
+function vectorOf(thread: Thread): Span[] {
+  const length = Math.max(0, Math.min(thread.int(2), 1024));
+  const vector = thread.peek(thread.long(1), 16 * length);
+  return Array.from({ length }, (_, i) => [
+    getLong(vector, 16 * i),
+    getLong(vector, 16 * i + 8),
+  ]);
+}
+
+function firstOfVector(thread: Thread): Span {
+  return vectorOf(thread).find(([, length]) => length > 0) ?? [0, 0];
+}
+
+export const TRANSFER_CALLS: Handlers = {
+  read: (thread) => read(thread, bufferOf),
+  write: (thread) => write(thread, [bufferOf(thread)]),
+  readv: (thread) => read(thread, firstOfVector),
+  writev: (thread) => write(thread, vectorOf(thread)),
+  recvfrom: (thread) => whenSocketReady(thread, thread.int(3), POLL.IN),
+  recvmsg: (thread) => whenSocketReady(thread, thread.int(2), POLL.IN),
+  sendto: (thread) =>
+    checkAddress(thread, thread.long(4)) ??
+      whenSocketReady(thread, thread.int(3), POLL.OUT),
+  sendmsg: (thread) =>
+    checkAddress(thread, getLong(thread.peek(thread.long(1), 8), 0)) ??
+      whenSocketReady(thread, thread.int(2), POLL.OUT),
+  getrandom: (thread) => fillRandom(thread, [thread.long(0), thread.long(1)]),
+};

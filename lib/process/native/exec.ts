@@ -1,0 +1,131 @@
+/** Prepares a process after `execve`, before its first instruction. */
+import { Unsupported } from "../guest.ts";
+import { patchRandomInstructions } from "./instructions.ts";
+import { cString } from "./libc.ts";
+import {
+  AT_FDCWD,
+  getLong,
+  longs,
+  MAP_SHARED,
+  OPEN,
+  PROT,
+  SIGNAL,
+} from "./linux.ts";
+import { Refused } from "./spawn.ts";
+import { randomBytes, type Thread } from "./tasks.ts";
+import { eventOf, hasEnded, signalOf } from "./tracee.ts";
+import { VDSO_SIZE } from "./vdso.ts";
+import {
+  CALL_AND_TRAP,
+  type CallName,
+  is64Bit,
+  PAGE_SIZE,
+  REGISTERS,
+  SYSCALL,
+  TRAP_COUNTER,
+} from "./x86_64.ts";
+
+const PR_SET_NO_NEW_PRIVS = 38;
+/** The arguments of `seccomp` that add a filter, without the slow mitigations of speculative execution. */
+const ADD_FILTER = [1, 4];
+/** Entries of the auxiliary vector: 16 random bytes, which seed Go's maps and scheduler, and the vDSO. */
+const [AT_RANDOM, AT_SYSINFO_EHDR] = [25, 33];
+
+type Inject = (call: CallName, ...args: readonly number[]) => number;
+
+/**
+ * Gives a process the node's clock and random numbers.
+ *
+ * @param filter For the node's first process. The others inherit it.
+ * @throws {Refused | Unsupported}
+ */
+export function prepare(
+  thread: Thread,
+  vdsoPath: string,
+  filter?: Uint8Array,
+): void {
+  thread.resume(0, true);
+  thread.waitFully(); // the end of execve
+  thread.loadRegisters();
+  if (!is64Bit(thread.registers)) throw new Unsupported("is a 32-bit program");
+  const stack = thread.get(REGISTERS.stack);
+  const spare = stack - PAGE_SIZE;
+  const vdso = injecting(thread, (inject) => {
+    const address = mapVdso(thread, inject, spare, vdsoPath);
+    if (filter !== undefined) {
+      thread.write(spare, longs(filter.length / 8, spare + 16));
+      thread.write(spare + 16, filter);
+      inject("prctl", PR_SET_NO_NEW_PRIVS, 1);
+      inject("prctl", ...TRAP_COUNTER);
+      inject("seccomp", ...ADD_FILTER, spare);
+    }
+    return address;
+  });
+  thread.write(spare, new Uint8Array(PAGE_SIZE)); // the path differs between runs
+  replaceAuxiliaryValues(thread, stack, vdso);
+  patchRandomInstructions(thread);
+}
+
+function mapVdso(
+  thread: Thread,
+  inject: Inject,
+  spare: number,
+  path: string,
+): number {
+  thread.write(spare, cString(path));
+  const fd = inject("openat", AT_FDCWD, spare, OPEN.RDWR);
+  const access = PROT.READ | PROT.WRITE | PROT.EXEC;
+  const address = inject("mmap", 0, VDSO_SIZE, access, MAP_SHARED, fd);
+  inject("close", fd);
+  return address;
+}
+
+/** Lets a thread make system calls, and then restores its code and registers. */
+function injecting<T>(thread: Thread, makeCalls: (inject: Inject) => T): T {
+  const registers = new Uint8Array(thread.registers.buffer);
+  const saved = registers.slice();
+  const start = thread.get(REGISTERS.instruction);
+  const code = thread.read(start, CALL_AND_TRAP.length);
+  thread.patch(start, CALL_AND_TRAP);
+  const result = makeCalls((call, ...args) => {
+    thread.set(REGISTERS.instruction, start);
+    thread.set(REGISTERS.result, SYSCALL[call]);
+    REGISTERS.arguments.forEach((at, i) => thread.set(at, args[i] ?? 0));
+    thread.storeRegisters();
+    runToTrap(thread);
+    thread.loadRegisters();
+    if (thread.get(REGISTERS.result) < 0) throw new Refused(call);
+    return thread.get(REGISTERS.result);
+  });
+  thread.patch(start, code);
+  registers.set(saved);
+  thread.storeRegisters();
+  return result;
+}
+
+function runToTrap(thread: Thread): void {
+  for (;;) {
+    thread.resume();
+    const status = thread.waitFully();
+    if (hasEnded(status)) throw new Error("it was killed while it started");
+    if (eventOf(status) !== 0) continue;
+    if (signalOf(status) === SIGNAL.SIGTRAP) return;
+    thread.signal = signalOf(status);
+  }
+}
+
+/** The stack starts with the number of arguments, the arguments, the environment and the auxiliary vector. */
+function replaceAuxiliaryValues(
+  thread: Thread,
+  stack: number,
+  vdso: number,
+): void {
+  const word = (at: number) => getLong(thread.peek(at, 8), 0);
+  let at = stack + 8 * (word(stack) + 2);
+  while (word(at) !== 0) at += 8;
+  for (at += 8; word(at) !== 0; at += 16) {
+    if (word(at) === AT_SYSINFO_EHDR) thread.write(at + 8, longs(vdso));
+    if (word(at) !== AT_RANDOM) continue;
+    thread.write(word(at + 8), randomBytes(thread.node, 16));
+  }
+}

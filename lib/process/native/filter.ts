@@ -1,0 +1,73 @@
+/** The seccomp filter, which decides at which system calls a thread stops. All others run at full speed. */
+import { ERRNO, PIPE_BUF, PROT } from "./linux.ts";
+import { type CallName, SYSCALL } from "./x86_64.ts";
+
+/** An instruction of BPF: its code, the numbers of instructions to skip if true and if false, and a constant. */
+type Instruction = readonly [number, number, number, number];
+
+const [LOAD, IF_EQUAL, IF_GREATER, IF_ANY_BIT, RETURN] = [32, 21, 37, 69, 6];
+const [ALLOW, STOP, FAIL] = [0x7fff0000, 0x7ff00000, 0x50000];
+const STDERR = 2;
+
+/** Programs are told that these calls don't exist, and use older ones. */
+const HIDDEN: readonly CallName[] = [
+  "rseq",
+  "io_uring_setup",
+  "clone3",
+  "epoll_pwait2",
+  "futex_waitv",
+];
+
+const loadArgument = (i: number): Instruction => [LOAD, 0, 0, 16 + 8 * i];
+const result = (action: number): Instruction => [RETURN, 0, 0, action];
+
+/** Decides for each of these calls by its arguments. */
+const NARROWED: Partial<Record<CallName, Instruction[]>> = {
+  // Only code from a file needs a look.
+  mmap: [
+    loadArgument(2),
+    [IF_ANY_BIT, 0, 2, PROT.EXEC],
+    loadArgument(4),
+    [IF_EQUAL, 0, 1, -1],
+    result(ALLOW),
+    result(STOP),
+  ],
+};
+
+/** Lets short writes to stderr pass. */
+const UNLESS_LOG: Instruction[] = [
+  loadArgument(0),
+  [IF_EQUAL, 0, 3, STDERR],
+  loadArgument(2),
+  [IF_GREATER, 1, 0, PIPE_BUF],
+  result(ALLOW),
+  result(STOP),
+];
+
+/**
+ * Returns the filter's instructions.
+ *
+ * @param calls The system calls that stop a thread.
+ * @param stopsAtLog Whether each write to stderr is a chance to switch threads.
+ */
+export function filterFor(
+  calls: readonly CallName[],
+  stopsAtLog: boolean,
+): Uint8Array {
+  const narrowed = stopsAtLog ? NARROWED : { ...NARROWED, write: UNLESS_LOG };
+  const when = (call: CallName, body: Instruction[]): Instruction[] => [
+    [IF_EQUAL, 0, body.length, SYSCALL[call]],
+    ...body,
+  ];
+  const program: Instruction[] = [
+    [LOAD, 0, 0, 0],
+    ...calls.flatMap((call) => when(call, narrowed[call] ?? [result(STOP)])),
+    ...HIDDEN.flatMap((call) => when(call, [result(FAIL | ERRNO.ENOSYS)])),
+    result(ALLOW),
+  ];
+  const words = program.flatMap(([code, ifTrue, ifFalse, constant]) => [
+    code | ifTrue << 16 | ifFalse << 24,
+    constant,
+  ]);
+  return new Uint8Array(Int32Array.from(words).buffer);
+}

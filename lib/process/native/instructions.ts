@@ -1,0 +1,56 @@
+/** Emulates the processor's own sources of time and randomness. */
+import { readProc } from "./libc.ts";
+import { viewOf } from "./linux.ts";
+import { randomBytes, type Thread } from "./tasks.ts";
+import {
+  emulateInstruction,
+  FAULT_OPCODE,
+  findRandomInstructions,
+  MAX_EMULATED_LENGTH,
+  RANDOM_OPCODE,
+  REGISTERS,
+} from "./x86_64.ts";
+
+/** A line of `/proc/PID/maps` with code from a file: its start, its end, and its offset, device and inode. */
+const CODE_MAPPING = /^(\w+)-(\w+) r-xp (\w+ \S+ [1-9]\d*) /gm;
+/** The offsets of random instructions in each part of a file. Searching a large program takes a while. */
+const found = new Map<string, readonly number[]>();
+
+/**
+ * Makes the random instructions in a process's code fault.
+ *
+ * @param start The address of the only mapping to change.
+ */
+export function patchRandomInstructions(thread: Thread, start?: number): void {
+  const maps = readProc(`${thread.tid}/maps`);
+  for (const [, first, last, part] of maps.matchAll(CODE_MAPPING)) {
+    const from = parseInt(first!, 16);
+    if (from !== (start ?? from)) continue;
+    const size = parseInt(last!, 16) - from;
+    const key = `${part} ${size}`;
+    if (!found.has(key)) {
+      found.set(key, findRandomInstructions(thread.read(from, size)));
+    }
+    for (const offset of found.get(key)!) {
+      // A new file may have got the inode of an old one.
+      const code = thread.read(from + offset, RANDOM_OPCODE.length);
+      if (code.every((byte, i) => byte === RANDOM_OPCODE[i])) {
+        thread.patch(from + offset, FAULT_OPCODE);
+      }
+    }
+  }
+}
+
+/** Performs the instruction at which a thread has faulted. Returns `false` if the fault is real. */
+export function emulateFaulting(thread: Thread): boolean {
+  const { node } = thread;
+  thread.loadRegisters();
+  const address = thread.get(REGISTERS.instruction);
+  const code = thread.read(address, MAX_EMULATED_LENGTH);
+  const isEmulated = emulateInstruction(code, thread.registers, {
+    ticks: () => BigInt(node.clock.read()),
+    random: () => viewOf(randomBytes(node, 8)).getBigUint64(0),
+  });
+  if (isEmulated) thread.storeRegisters();
+  return isEmulated;
+}

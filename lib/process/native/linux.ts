@@ -1,0 +1,73 @@
+/** Constants of Linux, and its 64-bit integers as numbers. */
+
+// deno-fmt-ignore
+export const ERRNO = {
+  ENOENT: 2, ESRCH: 3, EINTR: 4, EAGAIN: 11, EINVAL: 22, ENOSYS: 38, ETIMEDOUT: 110,
+} as const;
+
+// deno-fmt-ignore
+export const SIGNAL = {
+  SIGHUP: 1, SIGINT: 2, SIGQUIT: 3, SIGILL: 4, SIGTRAP: 5, SIGABRT: 6, SIGBUS: 7,
+  SIGFPE: 8, SIGKILL: 9, SIGUSR1: 10, SIGSEGV: 11, SIGUSR2: 12, SIGPIPE: 13,
+  SIGALRM: 14, SIGTERM: 15, SIGCHLD: 17, SIGCONT: 18, SIGSTOP: 19, SIGTSTP: 20,
+  SIGTTIN: 21, SIGTTOU: 22, SIGURG: 23, SIGWINCH: 28,
+} as const;
+
+/** Byte offsets in `siginfo_t`. */
+export const SIGINFO = {
+  size: 128,
+  signal: 0,
+  code: 8,
+  pid: 16,
+  value: 24,
+  childTimes: 32,
+} as const;
+
+// deno-fmt-ignore
+export const PTRACE = {
+  POKETEXT: 4, CONT: 7, GETREGS: 12, SETREGS: 13, SYSCALL: 24, GETEVENTMSG: 0x4201,
+  GETSIGINFO: 0x4202, SETSIGINFO: 0x4203, SEIZE: 0x4206,
+} as const;
+
+/** The reasons for a stop, besides signals. */
+// deno-fmt-ignore
+export const EVENT = { FORK: 1, VFORK: 2, CLONE: 3, EXEC: 4, SECCOMP: 7 } as const;
+
+export const POLL = { IN: 1, PRI: 2, OUT: 4 } as const;
+export const PROT = { READ: 1, WRITE: 2, EXEC: 4 } as const;
+export const OPEN = { RDWR: 2, NONBLOCK: 0x800, CLOEXEC: 0x80000 } as const;
+export const FCNTL = { GETFL: 3, SETFL: 4, SETPIPE_SZ: 1031 } as const;
+export const MAP_SHARED = 1;
+export const AT_FDCWD = -100;
+/** A write of this many bytes to a pipe that has room doesn't block. */
+export const PIPE_BUF = 4096;
+
+/** The bits of a file's mode that give its type. */
+// deno-fmt-ignore
+export const FILE_TYPE = {
+  MASK: 0o170000, DEVICE: 0o20000, DIRECTORY: 0o40000, REGULAR: 0o100000,
+} as const;
+
+/** Reads a signed 64-bit integer. It is exact up to 2^53, which all addresses are below. */
+export function getLong(view: DataView, at: number): number {
+  return view.getUint32(at, true) + view.getInt32(at + 4, true) * 2 ** 32;
+}
+
+export function setLong(view: DataView, at: number, value: number): void {
+  view.setUint32(at, value >>> 0, true);
+  view.setInt32(at + 4, Math.floor(value / 2 ** 32), true);
+}
+
+/** Returns the bytes of 64-bit integers. */
+export function longs(...values: readonly number[]): Uint8Array {
+  return new Uint8Array(BigInt64Array.from(values, BigInt).buffer);
+}
+
+/** Returns the bytes of 32-bit integers. */
+export function ints(...values: readonly number[]): Uint8Array {
+  return new Uint8Array(Int32Array.from(values).buffer);
+}
+
+export function viewOf(bytes: Uint8Array): DataView {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+}

@@ -1,0 +1,79 @@
+/** Chooses the thread of a node that runs next. The seed decides, and nothing else does. */
+import type { Pace } from "../machine.ts";
+import { isInterrupted } from "./signals.ts";
+import type { Thread, TracedNode } from "./tasks.ts";
+
+/** At one of this many stops, another thread may be chosen although the present one could go on. */
+const SWITCH_ONE_IN = 4;
+/** With interleaving, a thread is held up at one of this many system calls. */
+const HOLD_ONE_IN = 8;
+/** Holds take at most one part in this many of a node's time, so that it keeps up with its input. */
+const HOLD_SHARE = 4;
+/** The period over which that share counts, in ns. */
+const HOLD_PERIOD_NS = 100e6;
+
+export class Scheduler {
+  readonly #node: TracedNode;
+  readonly #pace: Pace;
+  /** The time from which the holds so far no longer count. */
+  #repaidNs = 0;
+
+  constructor(node: TracedNode, pace: Pace) {
+    this.#node = node;
+    this.#pace = pace;
+  }
+
+  /** The next time at which a thread or a timer is due. */
+  get dueNs(): number {
+    const { tasks, timers } = this.#node;
+    let first = timers.dueNs;
+    for (const { wait, heldUntilNs } of tasks.threads) {
+      first = Math.min(first, wait?.untilNs ?? heldUntilNs);
+    }
+    return first;
+  }
+
+  /**
+   * Returns a thread that can run, if there is one.
+   *
+   * @param last The thread that has just stopped.
+   */
+  next(last: Thread | undefined): Thread | undefined {
+    const { tasks: { threads }, timers, clock: { ns }, order } = this.#node;
+    if (timers.size > 0) timers.fireDue(ns);
+    if (last !== undefined && this.#goesOn(last)) return last;
+    let ready = threads.filter((thread) => canRun(thread, ns));
+    if (ready.some(({ hasYielded }) => hasYielded)) {
+      const others = ready.filter(({ hasYielded }) => !hasYielded);
+      for (const thread of ready) thread.hasYielded = false;
+      if (others.length > 0) ready = others;
+    }
+    return ready.length > 1 ? order.pick(ready) : ready[0];
+  }
+
+  #goesOn(thread: Thread): boolean {
+    const { tasks, order } = this.#node;
+    if (thread.isGone || thread.wait || thread.hasYielded) return false;
+    if (tasks.threads.length === 1) return true;
+    if (this.#pace.interleaves && thread.isAtCall && this.#holds(thread)) {
+      return false;
+    }
+    return order.int(SWITCH_ONE_IN) > 0;
+  }
+
+  #holds(thread: Thread): boolean {
+    const { clock: { ns }, order } = this.#node;
+    if (this.#repaidNs > ns + HOLD_PERIOD_NS) return false;
+    if (order.int(HOLD_ONE_IN) > 0) return false;
+    const holdNs = Math.ceil(this.#pace.busyMs * 1e6 * order.exponential());
+    this.#repaidNs = Math.max(this.#repaidNs, ns) + HOLD_SHARE * holdNs;
+    thread.heldUntilNs = ns + holdNs;
+    return true;
+  }
+}
+
+function canRun(thread: Thread, ns: number): boolean {
+  const { wait } = thread;
+  if (wait === undefined) return thread.heldUntilNs <= ns;
+  return wait.untilNs <= ns || wait.isReady?.() || isInterrupted(thread);
+}

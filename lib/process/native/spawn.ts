@@ -1,0 +1,84 @@
+/** Starts a program under `ptrace`. Nothing else is ever traced. */
+import { addressOf, cString, errno, libc } from "./libc.ts";
+import { EVENT, longs, PTRACE, SIGNAL } from "./linux.ts";
+import { Tracee } from "./tracee.ts";
+
+/** Reports ends of system calls distinctly, and kills all tracees when the tracer ends, however it ends. */
+const [MARK_CALLS, KILL_ON_EXIT] = [1, 1 << 20];
+const OPTIONS = Object.values(EVENT)
+  .reduce((all, event) => all | 1 << event, MARK_CALLS | KILL_ON_EXIT);
+/** Flags of `posix_spawn`: a process group of its own, default signal handlers, and no blocked signals. */
+const SPAWN_FLAGS = 2 | 4 | 8;
+/** More than the size of glibc's structures for `posix_spawn`. */
+const STRUCT_SIZE = 512;
+const ADDR_NO_RANDOMIZE = 0x40000;
+/** Says that it is ready, and starts the program after an empty line. If Gyre ends first, so does the shell. */
+const SCRIPT = 'echo; read _ && exec "$@"';
+
+/** The kernel refuses a part of tracing. The message names the system call. */
+export class Refused extends Error {}
+
+/** Options of {@linkcode spawn}. */
+export interface Command {
+  argv: readonly string[];
+  env: Readonly<Record<string, string | undefined>>;
+  cwd: string;
+  /** Its stdin, stdout and stderr. */
+  fds: readonly number[];
+}
+
+/**
+ * Starts the shell that will become the program, with fixed addresses.
+ *
+ * @returns Its process id.
+ * @throws {Refused}
+ */
+export function spawn({ argv, env, cwd, fds }: Command): number {
+  const actions = new Uint8Array(STRUCT_SIZE);
+  const attributes = new Uint8Array(STRUCT_SIZE);
+  const allSignals = new Uint8Array(STRUCT_SIZE).fill(0xff);
+  const words = textList(["sh", "-c", SCRIPT, "sh", ...argv]);
+  const variables = textList(Object.entries(env).map((pair) => pair.join("=")));
+  const pid = new Int32Array(1);
+  const before = libc.personality(ADDR_NO_RANDOMIZE);
+  if (before === -1) throw new Refused("personality");
+  fds.forEach((fd, i) => libc.posix_spawn_file_actions_adddup2(actions, fd, i));
+  libc.posix_spawn_file_actions_addchdir_np(actions, cString(cwd));
+  libc.posix_spawnattr_setsigdefault(attributes, allSignals);
+  libc.posix_spawnattr_setflags(attributes, SPAWN_FLAGS);
+  const shell = cString("/bin/sh");
+  const error = libc
+    .posix_spawn(pid, shell, actions, attributes, words, variables);
+  libc.personality(before);
+  libc.posix_spawn_file_actions_destroy(actions);
+  if (error !== 0) throw new Error(`posix_spawn failed with error ${error}`);
+  return pid[0]!;
+}
+
+/**
+ * Traces a shell that {@linkcode spawn} has started and that is ready.
+ *
+ * @throws {Refused} The shell has then ended.
+ */
+export function seize(pid: number): void {
+  if (libc.ptrace(PTRACE.SEIZE, pid, 0n, BigInt(OPTIONS)) === 0) return;
+  const cause = errno();
+  libc.kill(pid, SIGNAL.SIGKILL);
+  new Tracee(pid).waitFully();
+  throw new Refused("ptrace", { cause });
+}
+
+/** Returns an array of pointers that ends with NULL, followed by their texts. */
+function textList(texts: readonly string[]): Uint8Array {
+  const encoded = texts.map(cString);
+  let at = 8 * (texts.length + 1);
+  const size = encoded.reduce((sum, { length }) => sum + length, at);
+  const list = new Uint8Array(new ArrayBuffer(size));
+  const base = addressOf(list);
+  encoded.forEach((text, i) => {
+    list.set(longs(base + at), 8 * i);
+    list.set(text, at);
+    at += text.length;
+  });
+  return list;
+}

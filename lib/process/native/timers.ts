@@ -1,0 +1,41 @@
+/** The timers that a node has set in the kernel: `alarm`, interval timers, POSIX timers and `timerfd`. */
+
+export interface Timer {
+  /** The next expiry on the node's monotonic clock; `Infinity` if it is not set. */
+  dueNs: number;
+  /** The time between expiries; 0 if there is only one. */
+  intervalNs: number;
+  /** Whether absolute times for it are on the wall clock. */
+  readonly isWall: boolean;
+  /** A descriptor that Gyre holds for it. */
+  readonly fd?: number;
+  /** Called with the number of expiries since the last call. */
+  fire(count: number): void;
+}
+
+/** A node's timers, by a key that names their kind and their owner. */
+export class Timers extends Map<string, Timer> {
+  #lastId = 0;
+
+  /** Returns the id of a new POSIX timer. */
+  nextId(): number {
+    return ++this.#lastId;
+  }
+
+  /** The time of the next expiry. */
+  get dueNs(): number {
+    let first = Infinity;
+    for (const { dueNs } of this.values()) first = Math.min(first, dueNs);
+    return first;
+  }
+
+  fireDue(ns: number): void {
+    for (const timer of this.values()) {
+      const { dueNs, intervalNs } = timer;
+      if (dueNs > ns) continue;
+      const count = 1 + (intervalNs && Math.floor((ns - dueNs) / intervalNs));
+      timer.dueNs = intervalNs === 0 ? Infinity : dueNs + count * intervalNs;
+      timer.fire(count);
+    }
+  }
+}

@@ -1,0 +1,214 @@
+/**
+ * A Linux program as a guest. One of its threads runs at a time, from one stop to the
+ * next. A thread whose system call would block stays stopped until the call can go on.
+ */
+import type { Guest, GuestHost } from "../guest.ts";
+import type { Pace } from "../machine.ts";
+import { HANDLERS } from "./calls/handlers.ts";
+import { wakeJoiners } from "./calls/futex.ts";
+import { started } from "./calls/processes.ts";
+import { prepare } from "./exec.ts";
+import { emulateFaulting } from "./instructions.ts";
+import { libc } from "./libc.ts";
+import { EVENT, SIGNAL } from "./linux.ts";
+import { Scheduler } from "./scheduler.ts";
+import { accept, noteTakenSignals } from "./signals.ts";
+import { type Command, seize, spawn } from "./spawn.ts";
+import { Streams } from "./streams.ts";
+import {
+  type Outcome,
+  type Process,
+  Tasks,
+  type Thread,
+  type TracedNode,
+} from "./tasks.ts";
+import { Timers } from "./timers.ts";
+import {
+  CALL_ENDED,
+  eventOf,
+  hasEnded,
+  signalOf,
+  type Status,
+} from "./tracee.ts";
+import { Vdso } from "./vdso.ts";
+import { Watchdog } from "./watchdog.ts";
+import { REGISTERS } from "./x86_64.ts";
+
+/** The settings that all programs of a test share. */
+export interface TraceSettings extends Pick<Command, "env" | "cwd"> {
+  pace: Pace;
+  /** The seccomp filter. */
+  filter: Uint8Array;
+  /** The real time at which the test began, in ms since 1970. */
+  realStartMs: number;
+}
+
+export class TracedProgram implements Guest {
+  readonly #host: GuestHost;
+  readonly #node: TracedNode;
+  readonly #scheduler: Scheduler;
+  readonly #streams: Streams;
+  readonly #vdso: Vdso;
+  readonly #root: Process;
+  /** The filter, until the first process has it. */
+  #filter: Uint8Array | undefined;
+
+  /** @throws {Error} The program can't be started, or tracing is refused. */
+  constructor(
+    argv: readonly string[],
+    host: GuestHost,
+    { env, cwd, pace, filter, realStartMs }: TraceSettings,
+  ) {
+    const streams = this.#streams = new Streams(host);
+    const pid = spawn({ argv, env, cwd, fds: streams.theirs });
+    streams.awaitShell();
+    seize(pid);
+    streams.releaseShell();
+    const node = this.#node = {
+      clock: host.clock,
+      tasks: new Tasks(host.index),
+      timers: new Timers(),
+      order: host.random("threads"),
+      entropy: host.random("entropy"),
+      realStartMs,
+    };
+    this.#host = host;
+    this.#filter = filter;
+    this.#scheduler = new Scheduler(node, pace);
+    this.#vdso = new Vdso(host.clock);
+    this.#root = node.tasks.addProcess(pid, node).process;
+  }
+
+  write(bytes: Uint8Array): void {
+    this.#streams.write(bytes);
+  }
+
+  endInput(): void {
+    this.#streams.endInput();
+  }
+
+  run(calls: number): number | undefined {
+    const [first] = this.#node.tasks.threads;
+    // The shell is not stopped: it is on its way to `execve`.
+    if (this.#filter) this.#stopped(first!, this.#awaitStop(first!));
+    let thread: Thread | undefined;
+    for (; calls > 0 && this.#root.exit === undefined; calls--) {
+      thread = this.#scheduler.next(thread);
+      if (thread !== undefined) this.#step(thread);
+      else if (!this.#moveBytes()) {
+        noteTakenSignals(this.#node.tasks);
+        return this.#scheduler.dueNs;
+      }
+    }
+    this.#moveBytes();
+    if (this.#root.exit !== undefined) this.#host.exited(this.#root.exit);
+    return undefined;
+  }
+
+  kill(): void {
+    const { tasks, timers } = this.#node;
+    for (const process of tasks.processes.reverse()) tasks.kill(process);
+    for (const { fd } of timers.values()) if (fd !== undefined) libc.close(fd);
+    this.#streams.drainLog();
+    this.#streams.close();
+    this.#vdso.close();
+  }
+
+  /** Fills stdin, and empties stdout and stderr. Returns whether that may let a thread go on. */
+  #moveBytes(): boolean {
+    const streams = this.#streams;
+    const moved = [
+      streams.fillInput(),
+      streams.drainOutput(),
+      streams.drainLog(),
+    ];
+    return moved.includes(true);
+  }
+
+  /** Lets a thread run to its next stop, unless its system call has to wait. */
+  #step(thread: Thread): void {
+    const outcome = decide(thread);
+    if (thread.isGone) return;
+    if (typeof outcome === "object") return void (thread.wait = outcome);
+    if (typeof outcome === "function") thread.after = outcome;
+    if (typeof outcome === "number") {
+      thread.set(REGISTERS.call, -1); // the kernel skips the call
+      thread.set(REGISTERS.result, outcome);
+      thread.storeRegisters();
+    }
+    this.#vdso.publish();
+    thread.resume(thread.signal, thread.after !== undefined);
+    thread.signal = 0;
+    if (thread.isExiting) return this.#node.tasks.collect(thread.process);
+    const status = this.#awaitStop(thread);
+    this.#vdso.collect();
+    this.#stopped(thread, status);
+  }
+
+  /** Real time decides when a tick comes, so nothing here may affect the course of the test. */
+  #awaitStop(thread: Thread): Status {
+    const { tasks } = this.#node;
+    for (let watchdog: Watchdog | undefined;;) {
+      const status = thread.tryWait();
+      if (status !== undefined) return status;
+      if (watchdog === undefined) {
+        watchdog = new Watchdog(thread.tid);
+        continue;
+      }
+      // `execve`, or a kill from outside, ends the other threads, and waits until they are collected.
+      for (const other of tasks.threadsOf(thread.process).slice(1)) {
+        if (other !== thread && other.tryCollect()) tasks.remove(other);
+      }
+      watchdog.tick(this.#streams.drainLog());
+    }
+  }
+
+  #stopped(thread: Thread, status: Status): void {
+    if (hasEnded(status)) return this.#ended(thread, status);
+    const event = eventOf(status);
+    const signal = signalOf(status);
+    if (event === EVENT.SECCOMP) {
+      thread.loadRegisters();
+      thread.isAtCall = true;
+    } else if (event === EVENT.EXEC) {
+      thread.process.hasLeft = true;
+      prepare(thread, this.#vdso.path, this.#filter);
+      this.#filter = undefined;
+    } else if (event !== 0) started(thread, event);
+    else if (signal === CALL_ENDED) {
+      thread.loadRegisters();
+      thread.set(REGISTERS.result, thread.after!(thread.get(REGISTERS.result)));
+      thread.storeRegisters();
+      thread.after = undefined;
+    } else {
+      const isFault = signal === SIGNAL.SIGSEGV || signal === SIGNAL.SIGILL;
+      if (!isFault || !emulateFaulting(thread)) accept(thread, signal);
+    }
+  }
+
+  #ended(thread: Thread, status: Status): void {
+    const { tasks } = this.#node;
+    tasks.remove(thread);
+    if (thread.tid === thread.process.pid) tasks.ended(thread.process, status);
+    else if ((status & 0x7f) !== 0) tasks.collect(thread.process);
+    else wakeJoiners(thread);
+  }
+}
+
+/** Returns the course of the system call that a thread stands at or waits in, if any. */
+function decide(thread: Thread): Outcome {
+  const { wait, isAtCall, node } = thread;
+  thread.isAtCall = false;
+  thread.wait = undefined;
+  if (isAtCall) return HANDLERS.get(thread.get(REGISTERS.call))!(thread);
+  if (wait === undefined) return undefined;
+  const outcome = wait.finish(
+    wait.isReady?.()
+      ? "ready"
+      : wait.untilNs <= node.clock.ns
+      ? "timeout"
+      : "signal",
+  );
+  if (outcome !== wait) wait.release?.();
+  return outcome;
+}

@@ -1,0 +1,132 @@
+/** A traced thread: its registers, its memory, and its stops. Only the thread that started it may use it. */
+import { addressOf, errno, libc } from "./libc.ts";
+import { ERRNO, getLong, PTRACE, setLong, SIGNAL, viewOf } from "./linux.ts";
+import { REGISTERS } from "./x86_64.ts";
+
+/** Flags of `waitpid`: threads count, too; don't wait. */
+const [ALL_TASKS, NO_HANG] = [0x40000000, 1];
+/** The signal of a stop at the end of a system call. */
+export const CALL_ENDED: number = SIGNAL.SIGTRAP | 0x80;
+
+/** The result of `waitpid`. */
+export type Status = number;
+export const hasEnded = (status: Status): boolean => (status & 0xff) !== 0x7f;
+export const eventOf = (status: Status): number => status >> 16;
+export const signalOf = (status: Status): number => status >> 8 & 0xff;
+
+/** These are allocated once, as their addresses take long to find. */
+const status = new Int32Array(new ArrayBuffer(4));
+const scratch = new Uint8Array(1 << 16);
+const scratchView = viewOf(scratch);
+const SCRATCH_ADDRESS = addressOf(scratch);
+const local = new Uint8Array(new ArrayBuffer(16));
+const remote = new Uint8Array(new ArrayBuffer(16));
+const [localView, remoteView] = [viewOf(local), viewOf(remote)];
+
+/** A thread that is stopped, except between {@linkcode Tracee.resume} and its next status. */
+export class Tracee {
+  /** Its id in the kernel. */
+  readonly tid: number;
+  readonly #registers = new Uint8Array(new ArrayBuffer(REGISTERS.size));
+  /** Its registers, as last loaded. */
+  readonly registers: DataView = viewOf(this.#registers);
+
+  constructor(tid: number) {
+    this.tid = tid;
+  }
+
+  loadRegisters(): void {
+    libc.ptraceInto(PTRACE.GETREGS, this.tid, 0n, this.#registers);
+  }
+
+  storeRegisters(): void {
+    libc.ptraceInto(PTRACE.SETREGS, this.tid, 0n, this.#registers);
+  }
+
+  get(register: number): number {
+    return getLong(this.registers, register);
+  }
+
+  set(register: number, value: number): void {
+    setLong(this.registers, register, value);
+  }
+
+  /** Returns a 32-bit argument of its system call. */
+  int(position: number): number {
+    return this.registers.getInt32(REGISTERS.arguments[position]!, true);
+  }
+
+  /** Returns an address or a size among the arguments of its system call. */
+  long(position: number): number {
+    return this.get(REGISTERS.arguments[position]!);
+  }
+
+  /** Returns up to 64 KiB of its memory, which is valid until the next access. Bytes that can't be read are 0. */
+  peek(address: number, length: number): DataView {
+    aim(SCRATCH_ADDRESS, address, length);
+    const count = libc.process_vm_readv(this.tid, local, 1n, remote, 1n, 0n);
+    if (count < length) scratch.fill(0, Math.max(0, count), length);
+    return scratchView;
+  }
+
+  /** Returns a copy of its memory. Bytes that can't be read are 0. */
+  read(address: number, length: number): Uint8Array {
+    const bytes = new Uint8Array(length);
+    for (let at = 0; at < length; at += scratch.length) {
+      const size = Math.min(scratch.length, length - at);
+      this.peek(address + at, size);
+      bytes.set(scratch.subarray(0, size), at);
+    }
+    return bytes;
+  }
+
+  /** Writes up to 64 KiB to its memory, unless the address is 0. */
+  write(address: number, bytes: Uint8Array): void {
+    if (address === 0) return;
+    scratch.set(bytes);
+    aim(SCRATCH_ADDRESS, address, bytes.length);
+    libc.process_vm_writev(this.tid, local, 1n, remote, 1n, 0n);
+  }
+
+  /** Replaces up to 8 bytes of its code, which is read-only. */
+  patch(address: number, code: Uint8Array): void {
+    const word = this.read(address, 8);
+    word.set(code);
+    const value = viewOf(word).getBigInt64(0, true);
+    libc.ptrace(PTRACE.POKETEXT, this.tid, BigInt(address), value);
+  }
+
+  /** Lets it run to its next stop, which may be the end of its system call. */
+  resume(signal = 0, stopsAtEnd = false): void {
+    const request = stopsAtEnd ? PTRACE.SYSCALL : PTRACE.CONT;
+    libc.ptrace(request, this.tid, 0n, BigInt(signal));
+  }
+
+  /** Waits until it stops or ends. Returns `undefined` if a signal to this process came first. */
+  tryWait(): Status | undefined {
+    if (libc.waitpid(this.tid, status, ALL_TASKS) > 0) return status[0]!;
+    if (errno() === ERRNO.EINTR) return undefined;
+    throw new Error(`can't wait for thread ${this.tid}: error ${errno()}`);
+  }
+
+  /** Waits for a stop or an end that is certain to come. */
+  waitFully(): Status {
+    for (;;) {
+      const found = this.tryWait();
+      if (found !== undefined) return found;
+    }
+  }
+
+  /** Collects it if it has ended, without waiting. */
+  tryCollect(): boolean {
+    return libc.waitpid(this.tid, status, ALL_TASKS | NO_HANG) > 0 &&
+      hasEnded(status[0]!);
+  }
+}
+
+function aim(ours: number, theirs: number, length: number): void {
+  setLong(localView, 0, ours);
+  setLong(localView, 8, length);
+  setLong(remoteView, 0, theirs);
+  setLong(remoteView, 8, length);
+}

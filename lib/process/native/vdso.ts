@@ -1,0 +1,115 @@
+/**
+ * A replacement for the vDSO, the library from which programs read the time without a
+ * system call. It reads the node's clock from a page that it shares with Gyre.
+ */
+import process from "node:process";
+import { type NodeClock, READING_NS } from "../node_clock.ts";
+import { cString, libc, memoryAt } from "./libc.ts";
+import { getLong, ints, longs, MAP_SHARED, PROT, setLong } from "./linux.ts";
+import { clockCode, ELF_MACHINE, PAGE_SIZE } from "./x86_64.ts";
+
+/** The library's page, and then that of the variables. */
+export const VDSO_SIZE: number = 2 * PAGE_SIZE;
+/** The offsets of the variables in their page. */
+const [NS, WALL_OFFSET_NS, READINGS_LEFT] = [0, 8, 16];
+/** After this many readings, a thread stops, so that a loop that polls the clock lets time pass. */
+const READINGS_PER_STOP = 200;
+const MFD_CLOEXEC = 1;
+
+/** The offsets of the library's parts. */
+// deno-fmt-ignore
+const AT = {
+  segments: 64, dynamic: 256, hash: 400, symbols: 448, symbolVersions: 496,
+  version: 512, names: 576, code: 640,
+};
+const FUNCTION = "__vdso_clock_gettime";
+/** The version that programs ask for, and its ELF hash. */
+const [VERSION, VERSION_HASH] = ["LINUX_2.6", 0x3ae75f6];
+
+/** Returns the smallest ELF library that exports the function. */
+function library(): Uint8Array {
+  const names = cString(`\0${FUNCTION}\0${VERSION}`);
+  const shorts = (...all: number[]) =>
+    new Uint8Array(Uint16Array.from(all).buffer);
+  const segment = (type: number, flags: number, from: number, size: number) => [
+    ...ints(type, flags),
+    ...longs(from, from, from, size, size, 8),
+  ];
+  // deno-fmt-ignore
+  const dynamic = longs(
+    4, AT.hash, 5, AT.names, 6, AT.symbols,          // DT_HASH, DT_STRTAB, DT_SYMTAB
+    10, names.length, 11, 24,                        // DT_STRSZ, DT_SYMENT
+    0x6ffffff0, AT.symbolVersions,                   // DT_VERSYM
+    0x6ffffffc, AT.version, 0, 0,                    // DT_VERDEF, the end
+  );
+  const image = new Uint8Array(VDSO_SIZE);
+  // deno-fmt-ignore
+  image.set([
+    ...cString("\x7fELF\x02\x01\x01"), ...longs(0),  // 64 bits, little-endian
+    ...shorts(3, ELF_MACHINE), ...ints(1),           // a shared library
+    ...longs(0, AT.segments, 0), ...ints(0),
+    ...shorts(64, 56, 2, 64, 0, 0),                  // sizes and numbers of headers
+    ...segment(1, 5, 0, PAGE_SIZE),                  // PT_LOAD, readable and executable
+    ...segment(2, 4, AT.dynamic, dynamic.length),    // PT_DYNAMIC, read-only
+  ]);
+  image.set(dynamic, AT.dynamic);
+  image.set(ints(1, 2, 1, 0, 0), AT.hash); // one bucket, with symbol 1
+  // Symbol 1 is a global function in section 1, and has version 2.
+  image.set([...ints(1), 0x12, 0, 1, 0, ...longs(AT.code, 1)], AT.symbols + 24);
+  image.set(shorts(0, 2), AT.symbolVersions);
+  const versionName = ints(FUNCTION.length + 2, 0);
+  image.set(
+    [...shorts(1, 0, 2, 1), ...ints(VERSION_HASH, 20, 0), ...versionName],
+    AT.version,
+  );
+  image.set(names, AT.names);
+  const variables = PAGE_SIZE - AT.code;
+  const code = clockCode({
+    ns: variables + NS,
+    wallOffsetNs: variables + WALL_OFFSET_NS,
+    readingsLeft: variables + READINGS_LEFT,
+  }, READING_NS);
+  image.set(code, AT.code);
+  return image;
+}
+
+const LIBRARY = library();
+
+/** The vDSO of one node. All of its processes map the same memory. */
+export class Vdso {
+  /** The file that they map. */
+  readonly path: string;
+  readonly #fd = libc.memfd_create(cString("vdso"), MFD_CLOEXEC);
+  readonly #address: bigint;
+  readonly #variables: DataView;
+  readonly #clock: NodeClock;
+
+  constructor(clock: NodeClock) {
+    const size = BigInt(VDSO_SIZE);
+    const access = PROT.READ | PROT.WRITE;
+    this.path = `/proc/${process.pid}/fd/${this.#fd}`;
+    libc.write(this.#fd, LIBRARY, size);
+    this.#address = libc.mmap(0n, size, access, MAP_SHARED, this.#fd, 0n);
+    const memory = memoryAt(this.#address, VDSO_SIZE);
+    this.#variables = new DataView(memory, PAGE_SIZE);
+    this.#clock = clock;
+  }
+
+  /** Shows the clock to a thread that is about to run. */
+  publish(): void {
+    const { ns, wallOffsetNs } = this.#clock;
+    setLong(this.#variables, NS, ns);
+    this.#variables.setBigInt64(WALL_OFFSET_NS, wallOffsetNs, true);
+    this.#variables.setInt32(READINGS_LEFT, READINGS_PER_STOP, true);
+  }
+
+  /** Moves the clock by that thread's readings. */
+  collect(): void {
+    this.#clock.ns = getLong(this.#variables, NS);
+  }
+
+  close(): void {
+    libc.munmap(this.#address, BigInt(VDSO_SIZE));
+    libc.close(this.#fd);
+  }
+}

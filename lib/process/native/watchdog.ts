@@ -1,0 +1,73 @@
+/** Notices a thread that doesn't come to its next stop. */
+import { MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
+import { cString, libc, readProc, syscall } from "./libc.ts";
+import { ints, longs, SIGNAL, viewOf } from "./linux.ts";
+
+/** The interval at which waiting for a thread is interrupted, in ms. */
+const TICK_MS = 10;
+/** A thread that sleeps in the kernel for this many ticks is blocked. */
+const MAX_SLEEPING_TICKS = 200;
+/** A real-time signal that Deno doesn't use. */
+const TICK_SIGNAL = 50;
+const [CLOCK_MONOTONIC, SIGEV_THREAD_ID, SA_NOCLDSTOP] = [1, 4, 1];
+/** The size of `struct sigaction`, and the offset of its flags. */
+const [ACTION_SIZE, ACTION_FLAGS] = [152, 136];
+/** The unit of CPU time in `/proc`, in ms. */
+const CPU_UNIT_MS = 10;
+
+/** Interrupts the system calls of this thread at each tick. Returns a function that stops that. */
+export function startTicks(): () => void {
+  const action = new Uint8Array(ACTION_SIZE);
+  // The signal needs a handler, and `getpid` does no harm.
+  viewOf(action).setBigInt64(0, libc.dlsym(0n, cString("getpid")), true);
+  libc.sigaction(TICK_SIGNAL, action, null);
+  // Each stop would call Deno's handler of SIGCHLD.
+  libc.sigaction(SIGNAL.SIGCHLD, null, action);
+  action[ACTION_FLAGS]! |= SA_NOCLDSTOP;
+  libc.sigaction(SIGNAL.SIGCHLD, action, null);
+  const event = new Uint8Array(64);
+  event.set(ints(0, 0, TICK_SIGNAL, SIGEV_THREAD_ID, syscall("gettid")));
+  const timer = new BigInt64Array(1);
+  libc.timer_create(CLOCK_MONOTONIC, event, timer);
+  const interval = [0, TICK_MS * 1e6];
+  libc.timer_settime(timer[0]!, 0, longs(...interval, ...interval), null);
+  return () => void libc.timer_delete(timer[0]!);
+}
+
+/** Watches one thread until its next stop. CPU time counts, so a busy machine makes no difference. */
+export class Watchdog {
+  readonly #tid: number;
+  #firstCpuMs: number | undefined;
+  #sleepingTicks = 0;
+
+  constructor(tid: number) {
+    this.#tid = tid;
+  }
+
+  /**
+   * Looks at the thread.
+   *
+   * @param hasLogged Whether it has written to stderr, for which it may have had to wait.
+   * @throws {Unsupported} It computes or blocks for too long.
+   */
+  tick(hasLogged: boolean): void {
+    const stat = readProc(`${this.#tid}/task/${this.#tid}/stat`);
+    const [state, ...fields] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    const cpuMs = (Number(fields[10]) + Number(fields[11])) * CPU_UNIT_MS;
+    this.#firstCpuMs ??= cpuMs;
+    if (cpuMs - this.#firstCpuMs > MAX_COMPUTE_MS) {
+      throw new Unsupported(
+        `computes for ${
+          MAX_COMPUTE_MS / 1000
+        } s without waiting or reading the clock, as in a loop that polls a variable`,
+      );
+    }
+    const isAsleep = state !== "R" && state !== "D" && !hasLogged;
+    this.#sleepingTicks = isAsleep ? this.#sleepingTicks + 1 : 0;
+    if (this.#sleepingTicks < MAX_SLEEPING_TICKS) return;
+    const [call] = readProc(`${this.#tid}/syscall`).split(" ");
+    throw new Unsupported(
+      `waits for something outside the node, such as a file lock, in system call ${call}`,
+    );
+  }
+}

@@ -1,0 +1,159 @@
+/** All that is specific to x86-64: numbers of system calls, registers, and machine code. */
+import { Buffer } from "node:buffer";
+
+/** The system calls that Gyre makes, injects, refuses or handles. */
+// deno-fmt-ignore
+export const SYSCALL = {
+  read: 0, write: 1, close: 3, stat: 4, fstat: 5, lstat: 6, poll: 7, mmap: 9,
+  readv: 19, writev: 20, select: 23, sched_yield: 24, pause: 34, nanosleep: 35,
+  getitimer: 36, alarm: 37, setitimer: 38, getpid: 39, connect: 42, sendto: 44,
+  recvfrom: 45, sendmsg: 46, recvmsg: 47, bind: 49, listen: 50, exit: 60,
+  wait4: 61, kill: 62, gettimeofday: 96, getrusage: 98, sysinfo: 99, times: 100,
+  ptrace: 101, setpgid: 109, getppid: 110, getpgrp: 111, setsid: 112,
+  getpgid: 121, getsid: 124, rt_sigtimedwait: 128, rt_sigsuspend: 130,
+  prctl: 157, gettid: 186, tkill: 200, time: 201, futex: 202,
+  sched_setaffinity: 203, sched_getaffinity: 204, set_tid_address: 218,
+  timer_create: 222, timer_settime: 223, timer_gettime: 224,
+  timer_getoverrun: 225, timer_delete: 226, clock_gettime: 228,
+  clock_nanosleep: 230, exit_group: 231, epoll_wait: 232, tgkill: 234,
+  waitid: 247, openat: 257, newfstatat: 262, pselect6: 270, ppoll: 271,
+  epoll_pwait: 281, timerfd_create: 283, timerfd_settime: 286,
+  timerfd_gettime: 287, signalfd4: 289, eventfd2: 290, rt_tgsigqueueinfo: 297,
+  prlimit64: 302, getcpu: 309, seccomp: 317, getrandom: 318, statx: 332,
+  rseq: 334, io_uring_setup: 425, pidfd_open: 434, clone3: 435,
+  pidfd_getfd: 438, epoll_pwait2: 441, futex_waitv: 449,
+} as const;
+
+/** The name of a system call. */
+export type CallName = keyof typeof SYSCALL;
+
+/** Byte offsets in `user_regs_struct`. */
+export const REGISTERS = {
+  size: 216,
+  /** The number of the system call that has begun. */
+  call: 120,
+  /** The number of a system call before it begins, and its result afterwards. */
+  result: 80,
+  arguments: [112, 104, 96, 56, 72, 64],
+  instruction: 128,
+  stack: 152,
+} as const;
+/** The offsets of the registers in the order of their numbers in machine code. */
+// deno-fmt-ignore
+const NUMBERED = [80, 88, 96, 40, 152, 32, 104, 112, 72, 64, 56, 48, 24, 16, 8, 0];
+const [RAX, RCX, RDX] = NUMBERED as [number, number, number];
+const [CODE_SEGMENT, FLAGS] = [136, 144];
+const SEGMENT_OF_64_BIT_CODE = 0x33;
+const [CARRY_FLAG, ARITHMETIC_FLAGS] = [0x1, 0x8d5];
+
+/** Byte offsets in `struct stat`. */
+export const STAT = {
+  mode: 24,
+  device: 40,
+  accessed: 72,
+  modified: 88,
+  changed: 104,
+} as const;
+/** The number of `clone`, and the positions of its arguments. */
+export const CLONE = { call: 56, flags: 0, parentTid: 2, childTid: 3 } as const;
+export const ELF_MACHINE = 62;
+export const PAGE_SIZE = 4096;
+
+/** The instructions `syscall` and `int3`. */
+export const CALL_AND_TRAP: Uint8Array = Uint8Array.of(0x0f, 0x05, 0xcc);
+/** The arguments of `prctl` that make reading the time stamp counter fault. */
+export const TRAP_COUNTER: readonly number[] = [26, 2];
+
+export function is64Bit(registers: DataView): boolean {
+  return registers.getUint16(CODE_SEGMENT, true) === SEGMENT_OF_64_BIT_CODE;
+}
+
+/**
+ * Returns the machine code of a `clock_gettime` that reads shared memory.
+ *
+ * @param at The offsets of its variables from the start of the code.
+ * @param readingNs How much each reading moves the clock.
+ */
+export function clockCode(
+  at: { ns: number; wallOffsetNs: number; readingsLeft: number },
+  readingNs: number,
+): number[] {
+  const int = (n: number) => [...new Uint8Array(Int32Array.of(n).buffer)];
+  // An address counts from the end of its instruction, which is the second term.
+  // deno-fmt-ignore
+  return [
+    0xff, 0x0d, ...int(at.readingsLeft - 6),              // dec dword [readingsLeft]
+    0x79, 8,                                              // jns fast
+    0xb8, ...int(SYSCALL.clock_gettime),                  // mov eax, clock_gettime
+    0x0f, 0x05, 0xc3,                                     // syscall; ret
+    0x48, 0x83, 0x05, ...int(at.ns - 24), readingNs,      // fast: add qword [ns], readingNs
+    0x48, 0x8b, 0x05, ...int(at.ns - 31),                 // mov rax, [ns]
+    0x85, 0xff, 0x74, 5,                                  // if CLOCK_REALTIME: jump to wall
+    0x83, 0xff, 5, 0x75, 7,                               // unless CLOCK_REALTIME_COARSE: to split
+    0x48, 0x03, 0x05, ...int(at.wallOffsetNs - 47),       // wall: add rax, [wallOffsetNs]
+    0x31, 0xd2, 0xb9, ...int(1e9), 0x48, 0xf7, 0xf1,      // split: rax = seconds, rdx = ns
+    0x48, 0x89, 0x06, 0x48, 0x89, 0x56, 8,                // store both at rsi
+    0x31, 0xc0, 0xc3,                                     // return 0
+  ];
+}
+
+/** The opcode of `rdrand` and `rdseed`, and that of `ud2`, which replaces it and faults. */
+export const RANDOM_OPCODE: Uint8Array = Uint8Array.of(0x0f, 0xc7);
+export const FAULT_OPCODE: Uint8Array = Uint8Array.of(0x0f, 0x0b);
+/** The operands from here on make the opcode a random instruction. */
+const FIRST_RANDOM_OPERAND = 0xf0;
+/** A test of the carry flag (`jc`, `setc`, `cmovc` or their opposites), perhaps after one `mov`. */
+const TEST_OF_CARRY =
+  /^((66|4.)?89([0c-f].|0424|[4-7][^4c]..|[4-7][4c]....))?(7[23]|(66|4.)?0f[489][23])/;
+
+/**
+ * Returns the offsets of `rdrand` and `rdseed` in machine code. Their bytes may also
+ * be part of other instructions, but a real one is followed by a test of its success.
+ */
+export function findRandomInstructions(code: Uint8Array): number[] {
+  const bytes = Buffer.from(code.buffer, code.byteOffset, code.length);
+  const found: number[] = [];
+  for (let at = 0; (at = bytes.indexOf(RANDOM_OPCODE, at)) !== -1; at++) {
+    if (
+      bytes[at + 2]! >= FIRST_RANDOM_OPERAND &&
+      TEST_OF_CARRY.test(bytes.toString("hex", at + 3, at + 12))
+    ) found.push(at);
+  }
+  return found;
+}
+
+/** The most bytes that {@linkcode emulateInstruction} reads. */
+export const MAX_EMULATED_LENGTH = 5;
+
+/**
+ * Performs a faulting instruction that reads the time stamp counter or random bits.
+ *
+ * @returns Whether it is such an instruction.
+ */
+export function emulateInstruction(
+  code: Uint8Array,
+  registers: DataView,
+  sources: { ticks(): bigint; random(): bigint },
+): boolean {
+  const set = (at: number, n: bigint) => registers.setBigUint64(at, n, true);
+  const get = (at: number) => registers.getBigUint64(at, true);
+  const hex = Buffer.from(code).toString("hex");
+  const [counter] = /^0f31|^0f01f9/.exec(hex) ?? []; // rdtsc, rdtscp
+  const [random, short, rex = "0", operand] = /^(66)?(?:4(.))?0f0bf(.)/
+    .exec(hex) ?? [];
+  if (counter !== undefined) {
+    const ticks = sources.ticks();
+    set(RAX, BigInt.asUintN(32, ticks));
+    set(RDX, ticks >> 32n);
+    if (counter !== "0f31") set(RCX, 0n);
+  } else if (random !== undefined) {
+    const prefix = parseInt(rex, 16);
+    const target = NUMBERED[parseInt(operand!, 16) % 8 + 8 * (prefix & 1)]!;
+    const bits = prefix & 8 ? 64 : short ? 16 : 32;
+    set(target, BigInt.asUintN(bits, sources.random()));
+    set(FLAGS, get(FLAGS) & ~BigInt(ARITHMETIC_FLAGS) | BigInt(CARRY_FLAG));
+  } else return false;
+  const length = (counter ?? random)!.length / 2;
+  set(REGISTERS.instruction, get(REGISTERS.instruction) + BigInt(length));
+  return true;
+}
