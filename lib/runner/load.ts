@@ -13,6 +13,10 @@ const TIMEOUT_MS = 5000;
 const FINAL_MS = 10_000;
 /** Timers have whole ms, so a request may leave this early, in µs. */
 const EARLY_US = 500;
+/** Timers fire up to this late even on an idle machine, in µs. */
+const LATE_US = 2000;
+/** The workloads in which Maelstrom picks clients at random. In the others, they take turns. */
+const WITHOUT_TURNS = ["echo", "lin-kv"];
 /** The mean pause before a repeated final request, in ms. */
 const FINAL_PAUSE_MS = 200;
 
@@ -68,6 +72,10 @@ export class Load {
   #dueUs: number | undefined;
   /** Whether a timer is set for that time. */
   #isTimerSet = false;
+  /** Whether the request that is due waits for an idle client. */
+  #lacksClient = false;
+  /** The index of the worker whose turn is next. */
+  #turn = 0;
   readonly #waiting = new Set<() => void>();
 
   constructor(options: TestOptions, context: LoadContext) {
@@ -159,7 +167,7 @@ export class Load {
   }
 
   #sendDue(): void {
-    const { time, random, workload, isReady } = this.#context;
+    const { time, random, workload } = this.#context;
     const { rate, nodeIds } = this.#options;
     while (this.#dueUs !== undefined) {
       const now = time.nowUs();
@@ -172,11 +180,16 @@ export class Load {
         });
         return;
       }
-      const idle = this.#workers.filter(({ client, node }) =>
-        !client.busy && isReady(node)
+      const worker = this.#nextWorker();
+      // As in Maelstrom, a late request delays all further ones. The usual
+      // delay of a timer doesn't count, because Maelstrom's timers have almost none.
+      const fromUs = Math.max(
+        this.#dueUs,
+        now - (this.#lacksClient ? 0 : LATE_US),
       );
-      if (idle.length === 0) return; // the first one that is idle goes on
-      const { client, node } = random.pick(idle);
+      this.#lacksClient = worker === undefined;
+      if (worker === undefined) return; // the first one that is idle goes on
+      const { client, node } = worker;
       const index = this.#operations++;
       client.ask({
         index,
@@ -184,10 +197,24 @@ export class Load {
         node,
         final: false,
       });
-      // As in Maelstrom, a late request delays all further ones.
-      this.#dueUs = Math.max(this.#dueUs, now) +
-        Math.round(random.fraction() * 2e6 / rate);
+      this.#dueUs = fromUs + Math.round(random.fraction() * 2e6 / rate);
     }
+  }
+
+  /** Picks the idle worker for the next request. The order shapes stable latencies. */
+  #nextWorker(): Worker | undefined {
+    const { random, isReady } = this.#context;
+    const workers = this.#workers;
+    const isIdle = ({ client, node }: Worker) => !client.busy && isReady(node);
+    if (WITHOUT_TURNS.includes(this.#options.workload)) {
+      const idle = workers.filter(isIdle);
+      return idle.length === 0 ? undefined : random.pick(idle);
+    }
+    const worker = workers.find((one, i) => i >= this.#turn && isIdle(one)) ??
+      workers.find(isIdle);
+    // Maelstrom's nemesis has a turn too, which goes to the first idle client.
+    if (worker) this.#turn = (this.#turn + 1) % (workers.length + 1);
+    return worker;
   }
 
   #connect(): Client {

@@ -24,9 +24,8 @@ const FIELDS: Record<string, object> = {
 };
 
 /** Starts clients, by default those of a counter. Node n1 answers for all nodes, after 5 ms. */
-function startLoad(args: string) {
+function startLoad(args: string, time = new VirtualTime()) {
   const options = optionsOf(`-w g-counter --node-count 2 ${args}`);
-  const time = new VirtualTime();
   const random = new Random(1, "test");
   const network = new TestNetwork(options.nodeIds, {
     ...{ time, random, latency: options.latency, services: {} },
@@ -64,6 +63,51 @@ Deno.test("load: the rate holds, timers don't pile up, and any node may reply", 
   assertEquals(
     load.history.filter(({ status }) => status !== "ok").length,
     load.busy,
+  );
+});
+
+/** Time whose timers fire late. */
+class LateTime extends VirtualTime {
+  readonly #lateUs: number;
+
+  constructor(lateUs: number) {
+    super();
+    this.#lateUs = lateUs;
+  }
+
+  override schedule(us: number, fn: () => void): () => void {
+    return super.schedule(us + this.#lateUs, fn);
+  }
+}
+
+/** Returns the number of requests in 10 s. */
+async function countRequests(args: string, lateUs: number) {
+  const { time, load } = startLoad(args, new LateTime(lateUs));
+  await time.runUntil(() => time.nowUs() >= 10e6);
+  return load.history.length;
+}
+
+Deno.test("load: imprecise timers don't lower the rate, but a slow machine does", async () => {
+  const args = "--rate 100 --concurrency 25";
+  const exact = await countRequests(args, 0);
+  const imprecise = await countRequests(args, 2000);
+  assert(Math.abs(imprecise - exact) <= 2, `${imprecise} of ${exact}`);
+  const slow = await countRequests(args, 10_000);
+  assert(slow < 0.8 * exact, `${slow} of ${exact}`);
+});
+
+Deno.test("load: a wait for an idle client delays all further requests", async () => {
+  // Each gap is the longer of a reply's 5.5 ms and a pause of 0 to 10 ms: 6.5 ms on average.
+  const count = await countRequests("--rate 200 --concurrency 1", 500);
+  assert(count > 1450 && count < 1600, `${count}`);
+});
+
+Deno.test("load: clients take turns, and the first also gets that of the nemesis", async () => {
+  const { time, load } = startLoad("--node-count 3 --rate 0.1");
+  await time.runUntil(() => load.history.length >= 9);
+  assertEquals(
+    load.history.map(({ node }) => node).join(" "),
+    "n0 n1 n2 n0 n0 n1 n2 n0 n0",
   );
 });
 
