@@ -2,6 +2,9 @@
 import { EventQueue } from "../util/event_queue.ts";
 import type { TestTime } from "./machine.ts";
 
+/** The event loop gets a turn after this long, in µs, even if more calls are due. */
+const MAX_TURN_US = 10_000;
+
 /** Real time from now on. One timer serves all scheduled calls. */
 export class RealTime implements TestTime {
   readonly #queue = new EventQueue();
@@ -55,7 +58,10 @@ export class RealTime implements TestTime {
 
   #callDue(): void {
     this.#timerUs = -Infinity; // calls that are scheduled meanwhile set no timer
-    while (this.#queue.nextTime <= this.nowUs()) this.#queue.take()();
+    const lastUs = this.nowUs() + MAX_TURN_US;
+    while (this.#queue.nextTime <= Math.min(this.nowUs(), lastUs)) {
+      this.#queue.take()();
+    }
     this.#setTimer();
   }
 }
