@@ -5,6 +5,8 @@ import { EXPORTS } from "../lib/util/installation.ts";
 /** The modules that the commands load by computed names, as paths in `lib/` without extension. */
 export const ENTRIES: readonly string[] = [
   ...Object.keys(COMMANDS).map((name) => `commands/${name}`),
+  "commands/sim/programs/main",
+  "commands/sim/programs/worker",
   "commands/sim/translate",
   "commands/sim/worker",
   "process/wasi/worker",

@@ -44,6 +44,10 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     does: "gyre test -w callbacks with right and wrong solutions in Python",
     deno: `${TEST} tests/runner/callbacks.ts`,
   },
+  bugs: {
+    does: "whether gyre sim --bin finds and shrinks twelve learners' bugs",
+    deno: "run -A tests/virtual/find_bugs.ts",
+  },
   maelstrom: {
     does: "the workloads with a real Maelstrom",
     deno: "run -A tests/real_maelstrom/main.ts",

@@ -1,18 +1,11 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { type Machine, MachineError } from "../process/machine.ts";
 import { openMachine } from "../process/open_machine.ts";
 import { showProgress } from "../report/progress.ts";
-import { reportPage } from "../report/report.ts";
-import {
-  createStore,
-  lastLimits,
-  logsOf,
-  StoreError,
-  writeResults,
-} from "../report/store.ts";
+import { saveTest } from "../report/save.ts";
+import { createStore, lastLimits, StoreError } from "../report/store.ts";
 import { gradeOf, type Summary, summaryOf } from "../report/summary.ts";
 import { coloured } from "../report/terminal.ts";
 import { verdictLines } from "../report/verdict.ts";
@@ -96,16 +89,7 @@ async function testOnce(
       ? stringifyExact(stored)
       : [coloured(headline!, gradeOf(summary)), ...details].join("\n"),
   );
-  writeResults(directory, stored, result.history);
-  writeFileSync(
-    join(directory, "index.html"),
-    reportPage(result, {
-      summary,
-      nodeIds: options.nodeIds,
-      verdict,
-      logs: logsOf(directory),
-    }),
-  );
+  saveTest(directory, stored, result, options.nodeIds);
   (json ? console.error : console.log)(
     `Details: ${
       join(shown, "index.html")
@@ -123,6 +107,9 @@ async function runTest(
   const run = new TestRun(options, machine, {
     logDirectory: join(process.cwd(), directory, "node-logs"),
     print: (line) => console.error(line),
+    onLog: options.logStderr
+      ? (node, line) => console.error(`${node}: ${line}`)
+      : undefined,
   });
   const removeProgress = showProgress(options.timeLimitMs, () => run.progress);
   const interrupt = () => run.cancel("interrupted");

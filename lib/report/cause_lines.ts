@@ -171,14 +171,24 @@ function timeline(cause: AnyCause, timeOf: TimeFormat): string[] {
     ...crash ? [[crash.fromMs, `${crash.node} crashed`] as const] : [],
   ];
   const lines = steps.sort((a, b) => a[0] - b[0]).map(([atMs, text]) =>
-    `${timeOf(atMs).padStart(9)}  ${text}`
+    stepLine(atMs, text, timeOf)
   );
   return lines.length <= MAX_STEPS
     ? lines
     : [...lines.slice(0, MAX_STEPS - 2), `${" ".repeat(11)}…`, lines.at(-1)!];
 }
 
-function operationText(entry: HistoryEntry, timeOf: TimeFormat): string {
+/** Formats a line of a timeline. */
+export function stepLine(
+  atMs: number,
+  text: string,
+  timeOf: TimeFormat,
+): string {
+  return `${timeOf(atMs).padStart(9)}  ${text}`;
+}
+
+/** Describes a request and its result. */
+export function operationText(entry: HistoryEntry, timeOf: TimeFormat): string {
   const {
     index,
     node,

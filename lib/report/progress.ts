@@ -1,10 +1,9 @@
 /** Shows on a terminal how far a test is. */
 import process from "node:process";
-import type { NemesisFault } from "../runner/options.ts";
 import type { TestProgress } from "../runner/run.ts";
 import { plural } from "../util/plural.ts";
 
-const FAULTS: Readonly<Record<NemesisFault, string>> = {
+const FAULTS: Readonly<Record<string, string>> = {
   partition: "network partitioned",
   kill: "nodes killed",
   pause: "nodes paused",
@@ -37,7 +36,7 @@ export function showProgress(
 
 /** Describes the phase of a test, and its active faults. */
 export function progressText(
-  { nowMs, requests, faults, recoveryLeftMs }: TestProgress,
+  { nowMs, requests, faults, recoveryLeftMs }: Omit<TestProgress, "messages">,
   limitMs: number,
 ): string {
   if (nowMs === 0 && requests === 0) return "starting the nodes";
@@ -47,5 +46,5 @@ export function progressText(
     : nowMs > limitMs
     ? `${count}, waiting for the last replies`
     : `${Math.floor(nowMs / 1000)} of ${limitMs / 1000} s, ${count}`;
-  return [phase, ...faults.map((kind) => FAULTS[kind])].join(", ");
+  return [phase, ...faults.map((kind) => FAULTS[kind] ?? kind)].join(", ");
 }

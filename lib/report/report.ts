@@ -48,8 +48,7 @@ export function reportPage(result: TestResult, context: ReportContext): string {
     headline,
     `<h1 class="${gradeOf(summary)}">${escape(headline)}</h1>
 ${details.length > 0 ? `<pre>${escape(details.join("\n"))}</pre>` : ""}
-<p><code>${escape(summary.command)}</code><br>
-Seed ${summary.seed}: add <code>--seed ${summary.seed}</code> to repeat the requests and faults.</p>
+<p><code>${escape(summary.command)}</code>${seedPart(summary)}</p>
 ${conflictPart(result)}
 ${evidencePart(focus, result)}
 <h2>All messages</h2>
@@ -65,6 +64,12 @@ ${throughputChart(result)}
 <h2>Node logs</h2>
 ${logParts.join("\n")}`,
   );
+}
+
+/** Says how to repeat a test, unless its command already has the seed. */
+function seedPart({ command, seed }: Summary): string {
+  return `${command} `.includes(` --seed ${seed} `) ? "" : `<br>
+Seed ${seed}: add <code>--seed ${seed}</code> to repeat the requests and faults.`;
 }
 
 /** Draws the operations that are not linearizable. */

@@ -103,7 +103,7 @@ function challengeNotes({ challenge, verdict, limits }: Summary): string[] {
 }
 
 /** Returns the problems. Rejected output comes first: it loses replies. */
-function problemLines(result: TestResult): string[] {
+export function problemLines(result: TestResult): string[] {
   const { failure, faults, history, warnings } = result;
   const problems = problemsOf(result);
   const [first] = problems;

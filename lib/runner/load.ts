@@ -1,10 +1,11 @@
 /** The clients of a test, and the rate at which they send requests. */
 import type { Timeline } from "../util/timeline.ts";
-import type { Random } from "../util/random.ts";
+import { Random } from "../util/random.ts";
 import { Client, type ClientWorld } from "../sim/cluster/client.ts";
 import type { HistoryEntry, Operation } from "../checkers/history.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
+import type { ScriptedRequest } from "./script.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
 
 /** The time that clients wait for a reply by default, in ms, as in Maelstrom. */
@@ -19,6 +20,8 @@ const LATE_US = 2000;
 const WITHOUT_TURNS = ["echo", "lin-kv"];
 /** The mean pause before a repeated final request, in ms. */
 const FINAL_PAUSE_MS = 200;
+/** A scripted request is left out if its client or node is not ready within this time, in ms. */
+const MAX_WAIT_MS = 6000;
 
 /** The number of elements that are kept of all reads together, except for the last ones. */
 const MAX_ELEMENTS = 20_000_000;
@@ -76,6 +79,9 @@ export class Load {
   #lacksClient = false;
   /** The index of the worker whose turn is next. */
   #turn = 0;
+  /** The scripted requests that are due, each with the time at which it is left out. */
+  #queued: { request: ScriptedRequest; untilUs: number }[] = [];
+  #cancelScript: (() => void)[] = [];
   readonly #waiting = new Set<() => void>();
 
   constructor(options: TestOptions, context: LoadContext) {
@@ -92,11 +98,12 @@ export class Load {
 
   /** Connects the clients, and sends requests until {@linkcode Load.stop} is called. */
   start(): void {
-    const { concurrency, nodeIds, rate } = this.#options;
+    const { concurrency, nodeIds, rate, script } = this.#options;
     this.#workers = Array.from({ length: concurrency }, (_, i) => ({
       client: this.#connect(),
       node: nodeIds[i % nodeIds.length]!,
     }));
+    if (script) return this.#play(script.requests);
     if (rate === 0) return;
     this.#dueUs = this.#context.time.nowUs();
     this.#sendDue();
@@ -121,7 +128,8 @@ export class Load {
   /** Sends no more requests, and waits until all clients are idle. */
   async stop(): Promise<void> {
     this.#dueUs = undefined;
-    await this.#until(() => this.busy === 0);
+    for (const cancel of this.#cancelScript) cancel();
+    await this.#until(() => this.busy === 0 && this.#queued.length === 0);
   }
 
   /** Lets each client send the workload's final requests, and waits for the replies. */
@@ -129,8 +137,11 @@ export class Load {
     const { time, workload } = this.#context;
     const untilUs = time.nowUs() + FINAL_MS * 1000;
     const operations = workload.final?.(this.history) ?? [];
+    const { script, nodeIds } = this.#options;
+    // One client per node keeps a scripted run small.
+    const workers = this.#workers.slice(0, script && nodeIds.length);
     await Promise.all(
-      this.#workers.map((worker) => this.#finish(worker, operations, untilUs)),
+      workers.map((worker) => this.#finish(worker, operations, untilUs)),
     );
   }
 
@@ -166,9 +177,46 @@ export class Load {
     });
   }
 
+  #play(requests: readonly ScriptedRequest[]): void {
+    const { time } = this.#context;
+    const startUs = time.nowUs();
+    this.#cancelScript = requests.map((request) => {
+      const us = startUs + Math.round(request.atMs * 1000);
+      return time.schedule(us, () => {
+        this.#queued.push({ request, untilUs: us + MAX_WAIT_MS * 1000 });
+        this.#sendQueued();
+      });
+    });
+  }
+
+  #sendQueued(): void {
+    const { time, isReady } = this.#context;
+    this.#queued = this.#queued.filter(({ request, untilUs }) => {
+      const worker = this.#workers[request.client]!;
+      if (time.nowUs() > untilUs) return false;
+      if (worker.client.busy || !isReady(worker.node)) return true;
+      this.#send(worker, new Random(request.seed, "operation"));
+      return false;
+    });
+    for (const check of this.#waiting) check();
+  }
+
+  #send({ client, node }: Worker, random: Random): void {
+    const { workload } = this.#context;
+    const { nodeIds } = this.#options;
+    const index = this.#operations++;
+    client.ask({
+      index,
+      operation: (view) => workload.generate(random, index, nodeIds, view),
+      node,
+      final: false,
+    });
+  }
+
   #sendDue(): void {
-    const { time, random, workload } = this.#context;
-    const { rate, nodeIds } = this.#options;
+    const { time, random } = this.#context;
+    const { rate, script } = this.#options;
+    if (script) return this.#sendQueued();
     while (this.#dueUs !== undefined) {
       const now = time.nowUs();
       if (this.#dueUs - EARLY_US > now) {
@@ -189,14 +237,7 @@ export class Load {
       );
       this.#lacksClient = worker === undefined;
       if (worker === undefined) return; // the first one that is idle goes on
-      const { client, node } = worker;
-      const index = this.#operations++;
-      client.ask({
-        index,
-        operation: (view) => workload.generate(random, index, nodeIds, view),
-        node,
-        final: false,
-      });
+      this.#send(worker, random);
       this.#dueUs = fromUs + Math.round(random.fraction() * 2e6 / rate);
     }
   }

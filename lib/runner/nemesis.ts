@@ -2,20 +2,23 @@
 import type { Timeline } from "../util/timeline.ts";
 import type { Random } from "../util/random.ts";
 import { partitionDrops } from "../sim/cluster/fault_plan.ts";
+import type { Fault } from "../sim/trace/fault.ts";
 import type { NemesisFault, TestOptions } from "./options.ts";
 
 /** A fault that a test caused. */
 export interface CausedFault {
   /** Its kind. */
-  kind: NemesisFault;
+  kind: NemesisFault | Fault["kind"];
   /** When it began, in µs. */
   fromUs: number;
   /** When it ended, in µs; `Infinity` before that. */
   untilUs: number;
-  /** The nodes that were killed or paused. */
+  /** The nodes that were killed or paused, or whose clocks were wrong. */
   nodes: readonly string[];
   /** Of a partition, by receiving node: the nodes whose messages got lost. */
   drops: Readonly<Record<string, readonly string[]>>;
+  /** The fault of a script that caused it. */
+  scripted?: Fault;
 }
 
 /** What the nemesis does to the cluster. */
@@ -36,13 +39,13 @@ export interface NemesisTarget {
  * The longest pause of a node, in ms. After 5 s, clients are gone. A correct
  * node would then answer too late, and its further output would be ignored.
  */
-const MAX_PAUSE_MS = 4000;
+export const MAX_PAUSE_MS = 4000;
 
 /** Returns one of Maelstrom's partitions of the nodes, among those that cut something. */
-function drawPartition(
+export function drawPartition(
   nodes: readonly string[],
   random: Random,
-): CausedFault["drops"] {
+): Record<string, string[]> {
   const third = nodes.slice(0, Math.floor((nodes.length - 1) / 3));
   const others = nodes.slice(third.length);
   const minorityThird = Object.fromEntries(
@@ -79,11 +82,6 @@ export class Nemesis {
     this.#time = time;
     this.#random = random;
     this.#target = target;
-  }
-
-  /** The kinds of the faults that have begun and not ended. */
-  get active(): NemesisFault[] {
-    return [...this.#active].map(({ kind }) => kind);
   }
 
   /** Causes faults until {@linkcode Nemesis.stop} is called. The first partition begins at once, as in Maelstrom. */

@@ -19,8 +19,10 @@ export interface SentMessage {
   sentUs: number;
   /** When it arrived, in µs; `undefined` if it did not. */
   arrivedUs?: number;
+  /** When a duplicate arrived, in µs. */
+  againUs?: number;
   /** Why it got lost. */
-  lost?: "partition" | "down";
+  lost?: "partition" | "down" | "loss";
   /** The sender's id. */
   src: string;
   /** The receiver's id. */
@@ -35,6 +37,8 @@ export interface Fault extends Facts {
   text: string;
   /** The line that the node printed. */
   line: string;
+  /** Whether the line was rejected because its client had timed out. */
+  isOverdue?: boolean;
 }
 
 /** Options of {@linkcode TestNetwork}. */
@@ -47,6 +51,8 @@ export interface TestNetworkOptions {
   latency: Latency;
   /** The services, by id. */
   services: Readonly<Record<string, Service>>;
+  /** Returns the extra delay of each copy of a message between nodes and services, in µs. */
+  delaysUs?: ((src: string, dest: string) => number[]) | undefined;
   /** A message was sent. */
   onSend(message: SentMessage): void;
   /** A message has arrived. */
@@ -136,7 +142,10 @@ export class TestNetwork {
     if ("problem" in parsed) return this.#reject(node, line, parsed.problem);
     const { message, rest } = parsed;
     const problem = this.#wrongAddress(message, node);
-    if (problem !== undefined) return this.#reject(node, line, problem);
+    if (problem !== undefined) {
+      const isOverdue = this.#goneClients.has(message.dest);
+      return this.#reject(node, line, problem, isOverdue ? { isOverdue } : {});
+    }
     const warning = warningOn(message, rest);
     if (warning !== undefined) {
       this.#fault("misread-output", node, line, warning);
@@ -156,37 +165,68 @@ export class TestNetwork {
 
   /** Sends a message. It gets the next `id`, as in Maelstrom. */
   send({ src, dest, body }: Message): void {
-    const { time, latency, random } = this.#options;
+    const { time, latency, random, delaysUs } = this.#options;
     const message = { id: this.#nextId++, src, dest, body };
     const sentUs = time.nowUs();
-    const sent = { sentUs, src, dest, line: stringifyExact(message) };
+    const sent: SentMessage = {
+      sentUs,
+      src,
+      dest,
+      line: stringifyExact(message),
+    };
     this.#options.onSend(sent);
     const mailbox = this.#mailboxes.get(dest);
     if (mailbox === undefined) return this.#arrive({ sent, message });
     const latencyMs = isClient(src)
       ? 0
       : Math.floor(drawLatencyUs(latency, random) / 1000);
-    mailbox.put({ sent, message }, sentUs + latencyMs * 1000);
+    const put = () =>
+      mailbox.put({ sent, message }, time.nowUs() + latencyMs * 1000);
+    if (delaysUs === undefined || isClient(src)) {
+      return mailbox.put({ sent, message }, sentUs + latencyMs * 1000);
+    }
+    const delays = delaysUs(src, dest);
+    if (delays.length === 0) sent.lost = "loss";
+    // A delayed message waits outside the mailbox, where it would hold up all others.
+    for (const us of delays) us === 0 ? put() : time.schedule(sentUs + us, put);
   }
 
-  #reject(node: string, line: string, problem: string): void {
+  #reject(
+    node: string,
+    line: string,
+    problem: string,
+    facts: Partial<Fault> = {},
+  ): void {
     this.#ignore(
       node,
       line,
       `${problem}. Maelstrom ignores all later output of ${node}`,
+      facts,
     );
   }
 
-  #ignore(node: string, line: string, problem: string): void {
+  #ignore(
+    node: string,
+    line: string,
+    problem: string,
+    facts: Partial<Fault> = {},
+  ): void {
     this.#ignored.add(node);
-    this.#fault("invalid-output", node, line, problem);
+    this.#fault("invalid-output", node, line, problem, facts);
     this.whenIgnored(node);
     this.#whenIgnored.get(node)!.resolve();
   }
 
-  #fault(kind: FindingKind, node: string, line: string, problem: string): void {
+  #fault(
+    kind: FindingKind,
+    node: string,
+    line: string,
+    problem: string,
+    facts: Partial<Fault> = {},
+  ): void {
     const text = `${node} printed ${problem}`;
     this.#options.onFault({
+      ...facts,
       kind,
       nodes: [node],
       text,
@@ -223,7 +263,8 @@ export class TestNetwork {
       sent.lost = "down";
       return;
     }
-    sent.arrivedUs = time.nowUs();
+    if (sent.arrivedUs === undefined) sent.arrivedUs = time.nowUs();
+    else sent.againUs = time.nowUs();
     this.#options.onArrive(sent);
     if (write) return write(sent.line);
     if (receive) {

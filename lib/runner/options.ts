@@ -3,6 +3,7 @@ import type { TopologyShape } from "../maelstrom/topology.ts";
 import type { Latency } from "../maelstrom/latency.ts";
 import type { WorkloadOptions } from "../maelstrom/test_workload.ts";
 import type { Pace } from "../process/machine.ts";
+import type { Script } from "./script.ts";
 
 /** A kind of fault that a test causes. */
 export type NemesisFault = "partition" | "kill" | "pause";
@@ -24,6 +25,8 @@ export interface TestOptions extends WorkloadOptions {
   args: readonly string[];
   /** The timing of the program in virtual time. Without it, time is real. */
   pace?: Pace | undefined;
+  /** The requests and faults. Without it, `rate` and `nemesis` choose them. */
+  script?: Script | undefined;
   /** How long clients send requests, in ms. */
   timeLimitMs: number;
   /** The wait before the final requests, in ms. */

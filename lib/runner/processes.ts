@@ -1,6 +1,11 @@
 /** The nodes of a test as processes: their starts, signals, crashes and logs. */
 import { join } from "node:path";
-import type { Machine, NodeProcess, ProcessExit } from "../process/machine.ts";
+import type {
+  ClockFault,
+  Machine,
+  NodeProcess,
+  ProcessExit,
+} from "../process/machine.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
 import { findError, firstError } from "./first_error.ts";
 import type { TestNetwork } from "./network.ts";
@@ -19,10 +24,10 @@ const WARNING = /\b(warn|warning|error|no reply)\b/i;
 export interface ProcessesContext {
   machine: Machine;
   network: TestNetwork;
-  /** The directory of the nodes' logs. */
-  logDirectory: string;
-  /** Prints a line while the test runs. */
-  print(line: string): void;
+  /** The directory of the nodes' logs, if they are written to files. */
+  logDirectory?: string | undefined;
+  /** Gets each line of the nodes' logs. */
+  onLog?: ((node: string, line: string) => void) | undefined;
   /** Called when a process has crashed, or can't be started. */
   failed(text: string): void;
   /** Called when a node does something that can't be simulated. */
@@ -53,8 +58,8 @@ export class Processes {
 
   /** Starts a node, once its previous process has ended. */
   async start(node: string): Promise<void> {
-    const { bin, args, logStderr } = this.#options;
-    const { machine, network, logDirectory, print, failed, unsupported } =
+    const { bin, args } = this.#options;
+    const { machine, network, logDirectory, onLog, failed, unsupported } =
       this.#context;
     await this.#processes.get(node)?.exited;
     if (this.#isOver) return;
@@ -62,12 +67,12 @@ export class Processes {
     const process = await machine.start({
       file: bin,
       args,
-      logFile: join(logDirectory, `${node}.log`),
+      ...logDirectory && { logFile: join(logDirectory, `${node}.log`) },
       onLine: (line) => this.#isOver || network.fromNode(node, line),
       onLongLine: (start) => network.lineTooLong(node, start),
       onExit: (exit) => this.#exited(node, exit),
       onUnsupported: (action) => unsupported(`${node} ${action}`),
-      ...logStderr ? { onLog: (line) => print(`${node}: ${line}`) } : {},
+      ...onLog && { onLog: (line) => onLog(node, line) },
     }).catch((error) => failed(`${bin} can't be started: ${error.message}`));
     if (!process) return;
     this.#processes.set(node, process);
@@ -87,6 +92,10 @@ export class Processes {
 
   signal(node: string, name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
     this.#processes.get(node)!.signal(name);
+  }
+
+  setClock(node: string, fault: ClockFault): void {
+    this.#processes.get(node)!.setClock?.(fault);
   }
 
   /** Ends all processes. */

@@ -10,12 +10,13 @@ import { Random } from "../util/random.ts";
 import { checkHistory, findHints, outcomeOf } from "./conclusion.ts";
 import { Load } from "./load.ts";
 import { MessageLog } from "./message_log.ts";
-import { Nemesis } from "./nemesis.ts";
+import { type CausedFault, Nemesis } from "./nemesis.ts";
 import { type Fault, TestNetwork } from "./network.ts";
-import type { NemesisFault, TestOptions } from "./options.ts";
+import type { TestOptions } from "./options.ts";
 import { Processes } from "./processes.ts";
 import type { TestResult } from "./result.ts";
 import { checkSamples } from "./samples.ts";
+import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure } from "./set_up.ts";
 
 /** A test can't go on; the message says why. */
@@ -30,16 +31,20 @@ export interface TestProgress {
   nowMs: number;
   /** The number of requests so far. */
   requests: number;
+  /** The number of messages between nodes, and with services, so far. */
+  messages: number;
   /** The kinds of the faults that are active. */
-  faults: readonly NemesisFault[];
+  faults: readonly CausedFault["kind"][];
   /** The time left until the final requests, in ms, while the nodes recover. */
   recoveryLeftMs: number | undefined;
 }
 
 /** The destinations of a test's logs and lines. */
 export interface TestOutput {
-  /** The directory of the nodes' logs. */
-  logDirectory: string;
+  /** The directory of the nodes' logs, if they are written to files. */
+  logDirectory?: string;
+  /** Gets each line of the nodes' logs. */
+  onLog?: ((node: string, line: string) => void) | undefined;
   /** Prints a line while the test runs. */
   print(line: string): void;
 }
@@ -54,7 +59,7 @@ export class TestRun {
   readonly #network: TestNetwork;
   readonly #processes: Processes;
   readonly #load: Load;
-  readonly #nemesis: Nemesis;
+  readonly #nemesis: Nemesis | ScriptedNemesis;
   readonly #messages = new MessageLog();
   readonly #faults: Fault[] = [];
   /** The nodes that run, and have answered the set-up. Only they get requests. */
@@ -74,13 +79,14 @@ export class TestRun {
     this.#output = output;
     this.#failure.promise.catch(() => {}); // it may reject while nothing awaits it
     this.#workload = createWorkload(options.workload, options);
+    this.#nemesis = this.#createNemesis();
     this.#network = this.#createNetwork();
     this.#processes = new Processes(options, {
       ...output,
       machine,
       network: this.#network,
       failed: (text) => this.cancel(text),
-      unsupported: (text) => this.#failure.reject(new NoVerdict(text)),
+      unsupported: (text) => this.abandon(text),
     });
     this.#load = new Load(options, {
       time: this.#time,
@@ -94,17 +100,20 @@ export class TestRun {
       },
       isReady: (node) => this.#ready.has(node),
     });
-    this.#nemesis = this.#createNemesis();
   }
 
   #createNetwork(): TestNetwork {
     const { seed, nodeIds, latency, logNetSend, logNetRecv } = this.#options;
     const { print } = this.#output;
+    const nemesis = this.#nemesis;
     const network = new TestNetwork(nodeIds, {
       time: this.#time,
       random: new Random(seed, "latency"),
       latency,
       services: maelstromServices(new Random(seed, "services")),
+      delaysUs: nemesis instanceof ScriptedNemesis
+        ? (src, dest) => nemesis.delaysUs(src, dest)
+        : undefined,
       onSend: (message) => {
         this.#messages.add(message);
         if (logNetSend) print(`sent ${message.line}`);
@@ -123,9 +132,9 @@ export class TestRun {
     return network;
   }
 
-  #createNemesis(): Nemesis {
+  #createNemesis(): Nemesis | ScriptedNemesis {
     const random = new Random(this.#options.seed, "nemesis");
-    return new Nemesis(this.#options, this.#time, random, {
+    const target: ScriptTarget = {
       partition: (drops) => this.#network.drops = drops,
       pause: (node) => this.#processes.signal(node, "SIGSTOP"),
       resume: (node) => this.#processes.signal(node, "SIGCONT"),
@@ -135,7 +144,10 @@ export class TestRun {
         this.#load.killed(node);
       },
       restart: (node) => this.#restart(node).catch(this.#failure.reject),
-    });
+      setClock: (node, fault) => this.#processes.setClock(node, fault),
+    };
+    const Kind = this.#options.script ? ScriptedNemesis : Nemesis;
+    return new Kind(this.#options, this.#time, random, target);
   }
 
   get progress(): TestProgress {
@@ -144,7 +156,9 @@ export class TestRun {
     return {
       nowMs: this.#startUs && (nowUs - this.#startUs) / 1000,
       requests: this.#load.history.length,
-      faults: this.#nemesis.active,
+      messages: this.#messages.betweenNodes,
+      faults: this.#nemesis.faults.filter(({ untilUs }) => untilUs === Infinity)
+        .map(({ kind }) => kind),
       recoveryLeftMs: leftUs > 0 ? leftUs / 1000 : undefined,
     };
   }
@@ -152,6 +166,11 @@ export class TestRun {
   /** Ends the test early. */
   cancel(reason: string): void {
     this.#failure.reject(new TestFailure(reason));
+  }
+
+  /** Ends the test early, without a verdict. */
+  abandon(reason: string): void {
+    this.#failure.reject(new NoVerdict(reason));
   }
 
   /** Runs the test. No process outlives it. */
@@ -305,6 +324,7 @@ export class TestRun {
     for (const message of this.#messages.kept) {
       message.sentUs -= startUs;
       if (message.arrivedUs !== undefined) message.arrivedUs -= startUs;
+      if (message.againUs !== undefined) message.againUs -= startUs;
     }
     for (const fault of this.#nemesis.faults) {
       fault.fromUs -= startUs;

@@ -22,11 +22,11 @@ export async function checkSamples(
   samples: readonly Sample[],
   program: Program,
   machine: Machine,
-  logDirectory: string,
+  logDirectory: string | undefined,
 ): Promise<Finding[]> {
   if (samples.length === 0) return [];
   const problems = await Promise.all(samples.map(async (sample, i) => {
-    const logFile = join(logDirectory, `sample-${i + 1}.log`);
+    const logFile = logDirectory && join(logDirectory, `sample-${i + 1}.log`);
     const lines = await outputOf(sample, program, machine, logFile);
     return firstDifference(`sample case ${i + 1}`, sample, lines) ?? [];
   }));
@@ -38,14 +38,14 @@ async function outputOf(
   { input, output }: Sample,
   { bin, args }: Program,
   machine: Machine,
-  logFile: string,
+  logFile: string | undefined,
 ): Promise<string[]> {
   const lines: string[] = [];
   const { promise: isOver, resolve } = deferred<void>();
   const process = await machine.start({
     file: bin,
     args,
-    logFile,
+    ...logFile && { logFile },
     onLine(line) {
       if (lines.length < output.length) lines.push(line);
       if (lines.length === output.length) resolve();

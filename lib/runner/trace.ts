@@ -3,35 +3,33 @@ import type { TraceEvent } from "../sim/trace/event.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { SentMessage } from "./network.ts";
 
-const KINDS = {
-  partition: "partition",
-  kill: "crash",
-  pause: "pause",
-} as const;
-
 /** Returns the events of a trace, in order. It ends with the last message. */
 export function eventsOf(
   messages: readonly SentMessage[],
   faults: readonly CausedFault[],
 ): TraceEvent[] {
   const events: TraceEvent[] = [];
-  messages.forEach(({ sentUs, arrivedUs, lost, src, dest, line }, m) => {
+  messages.forEach((message, m) => {
+    const { sentUs, arrivedUs, againUs, lost, src, dest, line } = message;
     const t = sentUs / 1000;
     events.push({ t, e: "send", m, src, dest, body: JSON.parse(line).body });
     if (lost !== undefined) events.push({ t, e: "lost", m, why: lost });
-    if (arrivedUs !== undefined) {
-      events.push({ t: arrivedUs / 1000, e: "recv", m });
+    for (const us of [arrivedUs, againUs]) {
+      if (us !== undefined) events.push({ t: us / 1000, e: "recv", m });
     }
   });
   const last = events.reduce((last, { t }) => Math.max(last, t), 0);
   let fault = 0;
-  for (const { kind, fromUs, untilUs, nodes, drops } of faults) {
+  for (const { kind, fromUs, untilUs, nodes, drops, scripted } of faults) {
     if (fromUs / 1000 > last) continue;
+    const { at: _, until: __, ...details } = scripted ?? {};
     const each = kind === "partition"
       ? [{ shape: "links", drops }]
+      : scripted
+      ? [details]
       : nodes.map((node) => ({ node }));
     for (const fields of each) {
-      const what = { fault, kind: KINDS[kind], ...fields };
+      const what = { fault, kind: kind === "kill" ? "crash" : kind, ...fields };
       events.push({ t: fromUs / 1000, e: "fault", ...what });
       events.push({ t: untilUs / 1000, e: "heal", fault });
       fault++;

@@ -85,6 +85,26 @@ export function byImportance(
   return violations.toSorted((a, b) => rank(a) - rank(b));
 }
 
+/** Removes ever smaller parts of a list, as long as the rest fails. Returns whether it could. */
+export async function fewer(
+  list: readonly number[],
+  fails: (list: readonly number[]) => Promise<boolean>,
+  isOver: () => boolean,
+): Promise<boolean> {
+  const { length } = list;
+  let size = list.length;
+  while (size >= 1 && list.length > 0) {
+    for (let end = list.length; end > 0; end -= size) {
+      const start = Math.max(0, end - size);
+      const rest = [...list.slice(0, start), ...list.slice(end)];
+      if (isOver()) return list.length < length;
+      if (await fails(rest)) list = rest;
+    }
+    size = size === 1 ? 0 : Math.ceil(size / 2);
+  }
+  return list.length < length;
+}
+
 function checkLimits({ maxRuns = 1, maxMs = 0 }: ShrinkOptions): void {
   if (!Number.isSafeInteger(maxRuns) || maxRuns < 1) {
     throw new RangeError(
@@ -129,8 +149,8 @@ class Shrinker {
       this.best.options;
     // With fewer nodes, faults and operations have other numbers.
     if (onlyFaults?.length || onlyOperations) return;
-    for (let fewer = needs; fewer < nodes; fewer++) {
-      if (await this.#fails({ nodes: fewer })) return;
+    for (let count = needs; count < nodes; count++) {
+      if (await this.#fails({ nodes: count })) return;
     }
   }
 
@@ -156,24 +176,13 @@ class Shrinker {
     );
   }
 
-  /** Removes ever smaller parts of a list, as long as the rest fails. Returns whether it could. */
+  /** Reduces a list, if the simulation fails with all of it. Returns whether it could. */
   async #fewer(
     list: readonly number[],
     fails: (list: readonly number[]) => Promise<boolean>,
   ): Promise<boolean> {
     if (list.length === 0 || !await fails(list)) return false;
-    const { length } = list;
-    let size = list.length;
-    while (size >= 1 && list.length > 0) {
-      for (let end = list.length; end > 0; end -= size) {
-        const start = Math.max(0, end - size);
-        const rest = [...list.slice(0, start), ...list.slice(end)];
-        if (this.#isOver()) return list.length < length;
-        if (await fails(rest)) list = rest;
-      }
-      size = size === 1 ? 0 : Math.ceil(size / 2);
-    }
-    return list.length < length;
+    return await fewer(list, fails, () => this.#isOver());
   }
 
   /** Runs the simulation with changed options, and keeps them if it still fails. */

@@ -150,7 +150,9 @@ Deno.test("nemesis: the first partition begins at once, cuts something, and outl
       seed,
     );
     await nemesis.stop();
-    assertEquals([calls, nemesis.active], [["cut"], ["partition"]]);
+    assertEquals([calls, nemesis.faults.map(({ kind }) => kind)], [["cut"], [
+      "partition",
+    ]]);
     nemesis.heal();
     assertEquals(calls, ["cut", "heal"]);
   }

@@ -27,7 +27,7 @@ const TIME = numberIn({ min: 0, whole: false });
 const FAULTS = [...FAULT_KINDS, "wipe"] as const;
 
 /** Accepts a comma-separated list, or "none" for the empty one. */
-function listOrNone<T>(parse: Parser<T | T[]>): Parser<T[]> {
+export function listOrNone<T>(parse: Parser<T | T[]>): Parser<T[]> {
   return (text, name) =>
     text === "none"
       ? []
@@ -41,6 +41,9 @@ function range(text: string, name: string): number[] {
   if (length > 0) return Array.from({ length }, (_, i) => Number(from) + i);
   throw new UsageError(`--${name} must be like 1,4-7 or none, not '${text}'`);
 }
+
+/** Accepts a list of numbers and ranges, or "none". */
+export const NUMBERS: Parser<number[]> = listOrNone<number>(range);
 
 const FLAGS = {
   node: {
@@ -114,12 +117,12 @@ const FLAGS = {
     section: "To reproduce a failure, with one seed",
     value: "I,…",
     help: "only the faults with these numbers, like 1,4-7, or none",
-    parse: listOrNone<number>(range),
+    parse: NUMBERS,
   },
   "only-ops": {
     value: "I,…",
     help: "only the operations with these numbers",
-    parse: listOrNone<number>(range),
+    parse: NUMBERS,
   },
   "log-level": {
     value: "LEVEL",
@@ -189,6 +192,7 @@ export const SIM: CommandLine<typeof FLAGS> = {
   does: COMMANDS.sim,
   flags: FLAGS,
   notes: [
+    "For a program in any language, use gyre sim CHALLENGE --bin PROGRAM. Its options: gyre sim --bin --help.",
     "Exit code: 0 if everything passed, 1 if something failed or could not be decided, 2 for a wrong option.",
   ],
   positionals: true, // for better errors

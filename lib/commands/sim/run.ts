@@ -8,13 +8,7 @@ import { plural } from "../../util/plural.ts";
 import { errorText, urlOf } from "./load.ts";
 import type { Settings } from "./options.ts";
 import { type Choices, linkOf, plan, type SeedResult } from "./plan.ts";
-import {
-  runAll,
-  runSeed,
-  type Stalled,
-  WatchedWorker,
-  type WorkerError,
-} from "./pool.ts";
+import { type Ask, runAll, runSeed, simWorker, type Stalled } from "./pool.ts";
 import {
   command,
   faultText,
@@ -24,10 +18,11 @@ import {
   usageText,
 } from "./report.ts";
 import { StatusLine } from "./status_line.ts";
+import type { WatchedWorker, WorkerError } from "./watched_worker.ts";
 
 /** The settings, and the worker that runs single seeds. */
 interface Run extends Settings {
-  worker: WatchedWorker;
+  worker: WatchedWorker<Ask>;
 }
 
 /**
@@ -36,7 +31,7 @@ interface Run extends Settings {
  * @throws {UsageError} A flag names a fault, an operation or a node that the run doesn't have.
  */
 export async function simulate(settings: Settings): Promise<number> {
-  const worker = new WatchedWorker(settings.stallSeconds);
+  const worker = simWorker(settings.stallSeconds);
   const cleanUps = [() => worker.end()];
   try {
     const run = { ...settings, worker };

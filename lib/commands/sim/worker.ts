@@ -11,10 +11,11 @@ import { byImportance } from "../../sim/shrink.ts";
 import { nextTurn } from "../../testing/macrotask.ts";
 import { beating, followed } from "./followed_node.ts";
 import { errorText, forbidProcess } from "./load.ts";
-import type { Answer, Ask, Ran } from "./pool.ts";
+import type { Ask, Ran } from "./pool.ts";
 import { NodesLog, shrunkText, sizeText, usageText } from "./report.ts";
 import { linkOf, plan, type Planned, runPlanned, seedResult } from "./plan.ts";
 import { joinParent } from "./threads.ts";
+import type { Answer } from "./watched_worker.ts";
 
 /** The maximum number of trace lines that are kept to explain a failure. */
 const MAX_EXPLAINED = 500_000;

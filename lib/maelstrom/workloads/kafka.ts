@@ -180,6 +180,7 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
 class Consumers {
   readonly #keys: Keys;
   readonly #crashMs: number;
+  readonly #assignShare: number;
   /** By client: the offset at which it continues in each of its logs. */
   readonly #positions = new Map<string, Offsets>();
   /** The highest offset of each log, and of those logs that nobody has polled to their end. */
@@ -190,15 +191,17 @@ class Consumers {
   constructor(options: WorkloadOptions) {
     this.#keys = new Keys(options);
     this.#crashMs = CRASH_MS / options.concurrency;
+    this.#assignShare = options.assignShare ?? ASSIGNS;
   }
 
   generate(random: Random, { id, history }: WorkloadClient): Operation {
     const nowMs = history.at(-1)?.invokedAt;
+    const share = random.fraction(); // always drawn, so that the past doesn't change the operation
     if (nowMs !== undefined && nowMs >= (this.#nextCrashMs ?? nowMs)) {
       this.#positions.delete(id);
-      this.#nextCrashMs = nowMs + 2 * random.fraction() * this.#crashMs;
+      this.#nextCrashMs = nowMs + 2 * share * this.#crashMs;
     }
-    if (random.chance(ASSIGNS)) {
+    if (random.chance(this.#assignShare)) {
       const more = random.chance(1 / 3) ? Object.keys(this.#unseen) : [];
       const key = String(this.#keys.pick(random));
       return { f: "committed", value: [...new Set([...more, key])] };

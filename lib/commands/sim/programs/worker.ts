@@ -1,0 +1,30 @@
+/** The worker of `gyre sim --bin`: plays runs, one after the other. */
+import { MachineError } from "../../../process/machine.ts";
+import { openMachine } from "../../../process/open_machine.ts";
+import { playRun } from "../../../runner/play_run.ts";
+import type { Answer } from "../watched_worker.ts";
+import { joinParent } from "../threads.ts";
+import { packed, type Task } from "./workers.ts";
+
+/** The shortest time between two signs of life, in ms. */
+const ALIVE_MS = 50;
+
+let aliveAt = 0;
+
+const say = joinParent<Task, Answer>(async ({ run, demands, core }) => {
+  try {
+    const machine = await openMachine(run, core);
+    say({ done: packed(await playRun(run, demands, machine, showLife)) });
+  } catch (error) {
+    const { message, stack = message } = error as Error;
+    say({ error: error instanceof MachineError ? message : stack });
+  }
+});
+
+function showLife(): void {
+  if (performance.now() - aliveAt < ALIVE_MS) return;
+  aliveAt = performance.now();
+  say({ alive: undefined });
+}
+
+say({ alive: undefined });

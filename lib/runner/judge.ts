@@ -1,0 +1,66 @@
+/** Judges short runs. Some of Maelstrom's checks need a long one, and some bugs need a long one to fail them. */
+import { problem } from "../checkers/finding.ts";
+import type { Finding, HistoryEntry } from "../checkers/history.ts";
+import type { TestResult } from "./result.ts";
+
+/** The demands on a short run, besides the workload's checks. */
+export interface Demands {
+  /** Whether the checks that are stricter than Maelstrom's count. */
+  strict: boolean;
+  /** A type of request that must succeed at least once. */
+  mustSucceed?: string | undefined;
+}
+
+/**
+ * Returns the result with the findings that hold for a run of any length. It is no
+ * failure if there was nothing to check, or no request of some type succeeded. It is
+ * one if a node is stuck at the end, or prints a line that Maelstrom rejects.
+ */
+export function judged(result: TestResult, demands: Demands): TestResult {
+  if (result.failure !== undefined) return result;
+  const counts = ({ outcome, kind, type }: Finding) =>
+    kind === "none-succeeded"
+      ? type === demands.mustSucceed
+      : outcome !== "unknown";
+  const findings = [
+    ...stuckNodes(result.history),
+    ...result.findings,
+    ...demands.strict ? result.hints : [],
+  ].filter(counts);
+  const fails = findings.some(({ outcome }) => outcome === "fail") ||
+    result.faults.some(({ kind }) => kind === "invalid-output");
+  return {
+    ...result,
+    outcome: fails ? "invalid" : "valid",
+    findings,
+    hints: result.hints.filter(counts),
+  };
+}
+
+/** Finds the first final request without a reply. All faults had ended by then. */
+function stuckNodes(history: readonly HistoryEntry[]): Finding[] {
+  const stuck = history.find(({ final, unanswered }) => final && unanswered);
+  if (stuck === undefined) return [];
+  const { node, request } = stuck;
+  const text = `${node} is stuck: it did not answer its final "${
+    request!.type
+  }"`;
+  // The node's first unanswered request shows where it got stuck.
+  const first = history.find((one) => one.node === node && one.unanswered)!;
+  return [{
+    check: "progress",
+    outcome: "fail",
+    ...problem("no-progress", [...new Set([first, stuck])], text),
+  }];
+}
+
+/** Returns a key that failures of the same kind share; `undefined` if a judged run has none. */
+export function failureKind(result: TestResult): string | undefined {
+  const { outcome, findings, faults, history } = result;
+  if (outcome === "valid" || outcome === "unknown") return undefined;
+  const rejected = faults.find(({ kind }) => kind === "invalid-output");
+  if (rejected) return rejected.isOverdue ? "overdue-reply" : "invalid-output";
+  const finding = findings.find(({ outcome }) => outcome === "fail");
+  if (finding) return `${finding.check}/${finding.kind}`;
+  return history.length === 0 ? "set-up" : "crash";
+}

@@ -1,0 +1,59 @@
+/** Plays one short run, and keeps what a search needs of it. */
+import type { Machine } from "../process/machine.ts";
+import type { ScriptedRun } from "./draw_run.ts";
+import { type Demands, judged } from "./judge.ts";
+import type { TestResult } from "./result.ts";
+import { TestRun } from "./run.ts";
+
+/** A run ends without a verdict if each node sends more messages than this, plus the second number per second. */
+const MAX_MESSAGES = 5000;
+const MAX_MESSAGES_PER_SECOND = 2000;
+/** The interval of that check, in µs. */
+const CHECK_US = 50_000;
+/** The number of lines that are kept of each node's log, at least. */
+const KEPT_LINES = 10_000;
+
+/** The result of a short run, and its logs. */
+export interface PlayedRun {
+  result: TestResult;
+  /** By node: the last lines of its log. */
+  logs: Record<string, string[]>;
+}
+
+/**
+ * Plays and judges a run. It writes no files.
+ *
+ * @param onProgress Called as long as virtual time passes.
+ */
+export async function playRun(
+  run: ScriptedRun,
+  demands: Demands,
+  machine: Machine,
+  onProgress: () => void = () => {},
+): Promise<PlayedRun> {
+  const { time } = machine;
+  const logs: PlayedRun["logs"] = {};
+  const test = new TestRun(run, machine, {
+    print() {},
+    onLog(node, line) {
+      const lines = logs[node] ??= [];
+      if (lines.push(line) > 2 * KEPT_LINES) lines.splice(0, KEPT_LINES);
+    },
+  });
+  const check = () => {
+    const { messages } = test.progress;
+    const seconds = time.nowUs() / 1e6;
+    const perNode = MAX_MESSAGES + MAX_MESSAGES_PER_SECOND * seconds;
+    if (messages > perNode * run.nodeIds.length) {
+      return test.abandon(
+        `the nodes sent ${messages} messages in ${
+          seconds.toFixed(2)
+        } s, too many to simulate`,
+      );
+    }
+    onProgress();
+    time.schedule(time.nowUs() + CHECK_US, check);
+  };
+  time.schedule(CHECK_US, check);
+  return { result: judged(await test.run(), demands), logs };
+}

@@ -1,0 +1,135 @@
+/** `deno task verify bugs`: `gyre sim --bin` finds and shrinks each bug, and passes its corrected version. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { HistoryEntry } from "../../lib/checkers/history.ts";
+import type { StoredResults } from "../../lib/report/store.ts";
+import { listOf, numberIn, oneOf } from "../../lib/util/command_line.ts";
+import { plural } from "../../lib/util/plural.ts";
+import { readTask } from "../../scripts/options.ts";
+import { type Bug, BUGS, programOf } from "./bugs/bugs.ts";
+
+const MAX_SECONDS = 60;
+const MAX_REQUESTS = 10;
+/** The sample has a bug in each language: one needs a partition, and two are races. */
+const SAMPLE = ["retry-gives-up", "lock-per-operation", "poll-skips-gap"];
+const SAMPLE_SEEDS = 10;
+const ALL_SEEDS = 500;
+const MAIN = fileURLToPath(new URL("../../main.ts", import.meta.url));
+
+const { values } = readTask({
+  name: "deno task verify bugs",
+  does: "checks gyre sim --bin with twelve bugs; needs Go, Rust and Python",
+  about:
+    `Each bug must be found and shrunk to at most ${MAX_REQUESTS} requests within ${MAX_SECONDS} s. Its corrected version must pass.`,
+  flags: {
+    only: {
+      value: "A,B,…",
+      help: `the bugs: ${BUGS.map(({ name }) => name).join(", ")}`,
+      parse: listOf(oneOf(BUGS.map(({ name }) => name))),
+    },
+    sample: { help: `only ${SAMPLE.join(", ")}, with ${SAMPLE_SEEDS} seeds` },
+    seeds: {
+      value: "N",
+      help:
+        `seeds that each corrected version must pass (default ${ALL_SEEDS})`,
+      parse: numberIn({ min: 0 }),
+    },
+    "real-time": {
+      value: "N",
+      help: "instead, count how many of N runs of gyre test find each bug",
+      parse: numberIn({ min: 1 }),
+    },
+    verbose: { help: "print the output of gyre sim" },
+  },
+});
+
+/** The end of a command. */
+interface Ended {
+  code: number;
+  output: string;
+  seconds: number;
+}
+
+const directory = mkdtempSync(join(tmpdir(), "gyre-bugs-"));
+
+async function gyre(
+  command: "sim" | "test",
+  bug: Bug,
+  version: "buggy" | "fixed",
+  flags: readonly string[] = [],
+): Promise<Ended> {
+  const { bin, args } = programOf(bug, version);
+  const all = [...bug.options, "--bin", bin, ...flags, "--", ...args];
+  const startMs = performance.now();
+  const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
+    args: ["run", "-A", MAIN, command, ...all],
+    cwd: directory,
+  }).output();
+  const [out, err] = [stdout, stderr].map((one) =>
+    new TextDecoder().decode(one)
+  );
+  const seconds = (performance.now() - startMs) / 1000;
+  return { code, output: out! + err!, seconds };
+}
+
+function readStored(file: string): string {
+  return Deno.readTextFileSync(join(directory, "store", "latest", file));
+}
+
+/** Prints a row, and the command's output if it failed. Returns `isOk`. */
+function report(bug: Bug, isOk: boolean, text: string, ended: Ended): boolean {
+  const seconds = `${ended.seconds.toFixed(1)} s`.padStart(8);
+  console.log(
+    `${isOk ? "ok  " : "FAIL"} ${bug.name.padEnd(25)}${seconds}  ${text}`,
+  );
+  if (!isOk || values.verbose) console.log(ended.output);
+  return isOk;
+}
+
+async function isFound(bug: Bug): Promise<boolean> {
+  const ended = await gyre("sim", bug, "buggy");
+  if (ended.code !== 1) return report(bug, false, "not found", ended);
+  const { seed }: StoredResults = JSON.parse(readStored("results.json"));
+  const { length } = readStored("history.jsonl").split("\n")
+    .flatMap((line): HistoryEntry[] => line === "" ? [] : [JSON.parse(line)])
+    .filter(({ final }) => !final);
+  const isOk = length <= MAX_REQUESTS && ended.seconds <= MAX_SECONDS &&
+    !ended.output.includes("not repeatable");
+  const text = `seed ${seed}, shrunk to ${plural(length, "request")}`;
+  return report(bug, isOk, text, ended);
+}
+
+async function passesWhenFixed(bug: Bug, seeds: number): Promise<boolean> {
+  const ended = await gyre("sim", bug, "fixed", ["--seeds", String(seeds)]);
+  const text = `corrected version, ${plural(seeds, "seed")}`;
+  return report(bug, ended.code === 0, text, ended);
+}
+
+async function countInRealTime(bug: Bug, runs: number): Promise<void> {
+  let found = 0;
+  for (let i = 0; i < runs; i++) {
+    const { code, output } = await gyre("test", bug, "buggy");
+    if (code !== 0) found++;
+    if (values.verbose) console.log(output);
+  }
+  console.log(`${bug.name.padEnd(25)} ${found} of ${plural(runs, "run")}`);
+}
+
+const names = values.only ?? (values.sample ? SAMPLE : undefined);
+const { seeds = values.sample ? SAMPLE_SEEDS : ALL_SEEDS } = values;
+const results: boolean[] = [];
+try {
+  for (const bug of BUGS.filter(({ name }) => names?.includes(name) ?? true)) {
+    if (values["real-time"] !== undefined) {
+      await countInRealTime(bug, values["real-time"]);
+      continue;
+    }
+    results.push(await isFound(bug));
+    if (seeds > 0) results.push(await passesWhenFixed(bug, seeds));
+  }
+} finally {
+  rmSync(directory, { recursive: true });
+}
+Deno.exit(results.includes(false) ? 1 : 0);
