@@ -57,7 +57,8 @@ function stored(path: string): string {
 
 Deno.test("a Go node with goroutines and timers passes 3c, and a seed repeats its history", async () => {
   const history = async (seed: number) => {
-    const args = `3c --virtual-time --seed ${seed} -- retry-gives-up fixed`;
+    const args =
+      `3c --virtual-time --time-limit 5 --seed ${seed} -- retry-gives-up fixed`;
     await gyreTest(bugs, args, EXIT.valid);
     return stored("history.jsonl");
   };
@@ -73,7 +74,7 @@ Deno.test("a Go node passes in real time", async () => {
 
 Deno.test("a Go node can use files, and a seed repeats its random bytes and times", async () => {
   const log = async () => {
-    await gyreTest(echo, "1 --virtual-time --seed 1", EXIT.valid);
+    await gyreTest(echo, "1 --virtual-time --seed 1 -- files", EXIT.valid);
     return stored("node-logs/n0.log");
   };
   const first = await log();
@@ -83,8 +84,15 @@ Deno.test("a Go node can use files, and a seed repeats its random bytes and time
 
 Deno.test("a panic is a crash with its message and place", async () => {
   match(
-    await gyreTest(echo, "1 --virtual-time -- boom", EXIT.failed),
+    await gyreTest(echo, "1 --virtual-time -- panic", EXIT.failed),
     /n0 crashed: it exited with code 2: panic: boom \(.*main\.go:\d+\)/,
+  );
+});
+
+Deno.test("signal.Notify ends the test without a verdict", async () => {
+  match(
+    await gyreTest(echo, "1 --virtual-time -- signals", EXIT.unknown),
+    /n0 yields forever .* signal\.Notify/,
   );
 });
 

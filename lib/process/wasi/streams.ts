@@ -1,7 +1,11 @@
 /** The descriptors of stdin, stdout and stderr. */
+import { Unsupported } from "../guest.ts";
 import type { Pipe } from "./pipe.ts";
 import type { Scheduler } from "./scheduler.ts";
 import { Fd, wasi } from "./shim.ts";
+
+/** A program may yield this often while it ignores its input. */
+const MAX_YIELDS = 1000;
 
 /** One end of a pipe. WASI has no file type for pipes. */
 abstract class Stream extends Fd {
@@ -26,6 +30,7 @@ abstract class Stream extends Fd {
 /** Stdin. */
 export class Input extends Stream {
   readonly #scheduler: Scheduler;
+  #yields = 0;
 
   constructor(scheduler: Scheduler) {
     super();
@@ -41,8 +46,24 @@ export class Input extends Stream {
     return true;
   }
 
+  /**
+   * Counts a `sched_yield`. After `signal.Notify`, Go yields forever and never
+   * polls, although the same program is correct as a native one.
+   *
+   * @throws {Unsupported} The program is in that state.
+   */
+  countYield(): void {
+    const mustPoll = this.flags & wasi.FDFLAGS_NONBLOCK;
+    if (mustPoll && this.#scheduler.hasInput && ++this.#yields > MAX_YIELDS) {
+      throw new Unsupported(
+        "yields forever instead of reading its input. In WebAssembly, Go does so after signal.Notify: remove that call",
+      );
+    }
+  }
+
   /** Fills one of the buffers of a read. It never blocks, as an earlier buffer may hold input already. */
   override fd_read(size: number): ReturnType<Fd["fd_read"]> {
+    this.#yields = 0;
     const data = this.#scheduler.channel.stdin.read(size);
     return { ret: wasi.ERRNO_SUCCESS, data };
   }

@@ -117,6 +117,10 @@ function descriptorCalls(system: WASI, disk: Disk): Calls {
       fds[fd] = disk.adopt(fds[fd]!, args[OPEN_ARGUMENT.flags]!);
       return OK;
     },
+    sched_yield(): number {
+      if (fds[0] instanceof Input) fds[0].countYield();
+      return OK;
+    },
     sock_accept: refuseSocket,
     sock_recv: refuseSocket,
     sock_send: refuseSocket,

@@ -119,6 +119,25 @@ Deno.test("wasi: a read doesn't block after the program sets NONBLOCK", async ()
   assertEquals(exit?.code, AGAIN);
 });
 
+Deno.test("wasi: a program may yield for long, unless it ignores input that it must poll for", async () => {
+  const nonblock = call("fd_fdstat_set_flags", STDIN, NONBLOCK);
+  const yields = call("sched_yield");
+  const run = (code: Code, input: Uint8Array) =>
+    withGuests(code, (start) => {
+      const { guest } = start();
+      guest.write(input);
+      if (input.length > 0) guest.endInput();
+      guest.run(10 * CALLS);
+    });
+  await run(forever(yields), Buffer.of(1));
+  await run([nonblock, forever(yields)], Buffer.of());
+  await run([nonblock, forever(yields, read(STDIN))], Buffer.of(1));
+  await assertRejects(
+    () => run([nonblock, forever(yields)], Buffer.of(1)),
+    Unsupported,
+  );
+});
+
 Deno.test("wasi: input and output may be larger than a pipe", async () => {
   const input = Buffer.from("0123456789".repeat(100_000));
   await withGuests(CAT, (start) => {

@@ -1,4 +1,4 @@
-// An echo node that first uses the system as solutions do. It panics if something is wrong.
+// An echo node that uses the system as solutions do. Usage: node files|signals|panic
 package main
 
 import (
@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"os/signal"
 	"strings"
 	"time"
 )
@@ -41,7 +42,13 @@ func useFiles() {
 }
 
 func main() {
-	useFiles()
+	mode := os.Args[1]
+	switch mode {
+	case "files":
+		useFiles()
+	case "signals":
+		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+	}
 	random := make([]byte, 8)
 	must(rand.Read(random))
 	log.Printf("%x %d", random, time.Now().UnixNano())
@@ -52,8 +59,8 @@ func main() {
 		}
 		must(0, input.Decode(&request))
 		body := request.Body
-		if body["type"] == "echo" && len(os.Args) > 1 {
-			panic(os.Args[1])
+		if body["type"] == "echo" && mode == "panic" {
+			panic("boom")
 		}
 		reply := map[string]any{"type": fmt.Sprint(body["type"], "_ok"), "in_reply_to": body["msg_id"]}
 		if body["type"] == "echo" {
