@@ -42,7 +42,7 @@ export interface GuestHost {
 export interface Guests {
   /** Prepares a program, without running any of its code. */
   create(
-    program: Pick<ProcessOptions, "file" | "args" | "logFile">,
+    program: Pick<ProcessOptions, "file" | "args" | "node">,
     host: GuestHost,
   ): Guest;
   /** Frees its resources, after all guests were killed. */

@@ -19,6 +19,8 @@ export interface ProcessOptions {
    * @default {[]}
    */
   args?: readonly string[];
+  /** The id of its node. A WebAssembly program gets the files of the node's previous process. */
+  node?: string;
   /** The file that gets its stderr. An existing file is continued. */
   logFile?: string;
   /** Gets each line of its stdout, without the line break. */

@@ -15,13 +15,13 @@ const SEEDS = 2 ** 32;
 export async function openWasiGuests(path: string): Promise<Guests> {
   const module = loadModule(path);
   await Thread.prepare();
-  /** The thread of each node, which holds its files. A restarted node has the same log file. */
+  /** The thread of each node, which holds its files. */
   const threads = new Map<string | number, Thread>();
   return {
-    create({ args = [], logFile }, host) {
-      const node = logFile ?? host.index;
-      const thread = threads.get(node) ?? Thread.take();
-      threads.set(node, thread);
+    create({ args = [], node }, host) {
+      const key = node ?? host.index;
+      const thread = threads.get(key) ?? Thread.take();
+      threads.set(key, thread);
       const seed = host.random("bytes").int(SEEDS);
       return new WasiGuest(thread, { module, args, seed }, host);
     },

@@ -54,7 +54,7 @@ interface Observed {
   exit?: ProcessExit;
 }
 type Start = (
-  options?: { logFile?: string; seed?: number; args?: string[] },
+  options?: { node?: string; seed?: number; args?: string[] },
 ) => Observed;
 
 /** Runs one test of a program. `use` may start it several times. */
@@ -235,10 +235,10 @@ Deno.test("wasi: a program gets its arguments", async () => {
 
 Deno.test("wasi: files survive a restart, and other nodes and tests don't see them", async () => {
   const code = [open("tmp/log"), copy(FILE), print(FILE, "ab"), read(STDIN)];
-  const contents = (...logFiles: string[]) =>
+  const contents = (...ids: string[]) =>
     withGuests(code, (start) =>
-      logFiles.map((logFile) => {
-        const node = start({ logFile });
+      ids.map((id) => {
+        const node = start({ node: id });
         node.guest.run(CALLS);
         node.guest.kill();
         return String(node.stdout);
