@@ -209,7 +209,8 @@ export function operationText(entry: HistoryEntry, timeOf: TimeFormat): string {
   } to ${node}, result${end}: ${reply}`;
 }
 
-function bodyText({ type, ...fields }: { type: string }): string {
+/** Formats a message's type and fields. */
+export function bodyText({ type, ...fields }: { type: string }): string {
   return Object.keys(fields).length === 0
     ? type
     : `${type} ${shown(fields, MAX_BODY)}`;

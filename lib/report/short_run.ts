@@ -1,16 +1,23 @@
 /** A short run of `gyre sim --bin` in words. */
 import type { HistoryEntry } from "../checkers/history.ts";
+import { isInternal, type TracedMessage, Traffic } from "../explain/traffic.ts";
 import type { Difference } from "../runner/difference.ts";
 import type { ScriptedRun } from "../runner/draw_run.ts";
 import type { TestResult } from "../runner/result.ts";
-import { describeFault } from "../sim/trace/fault.ts";
+import { eventsOf } from "../runner/trace.ts";
+import { describeFault, type Fault } from "../sim/trace/fault.ts";
 import { plural } from "../util/plural.ts";
-import { causeLines, operationText, stepLine } from "./cause_lines.ts";
+import {
+  bodyText,
+  causeLines,
+  operationText,
+  stepLine,
+} from "./cause_lines.ts";
 import { MAX_LINE } from "./hints.ts";
 import { causesOfTest } from "./test_causes.ts";
 import { problemLines } from "./verdict.ts";
 
-/** The maximum number of requests and faults that are listed. */
+/** The maximum number of lines in the timeline of a run. */
 const MAX_STEPS = 16;
 
 /** Formats a time in seconds, with whole ms. */
@@ -44,24 +51,26 @@ export function sizeText(
   ].join(", ");
 }
 
+/** A line of a timeline. */
+type Step = [atMs: number, text: string];
+
 /** Lists the requests and faults of a run that failed, and then its problems and their causes. */
 export function runLines(
   { script }: ScriptedRun,
   result: TestResult,
 ): string[] {
+  const causes = causesOfTest(result);
   const steps = [
-    ...script.faults.map((fault): [number, string] => [
-      fault.at,
-      `until ${timeOf(fault.until)}, ${
-        describeFault(fault).replace("partition: links", "partition")
-      }`,
-    ]),
+    ...script.faults.map((fault): Step => [fault.at, faultText(fault)]),
     ...result.history.filter(({ final }) => !final)
-      .map((
-        one,
-      ): [number, string] => [one.invokedAt, operationText(one, timeOf)]),
-  ].sort(([a], [b]) => a - b).map(([ms, text]) => stepLine(ms, text, timeOf));
-  const listed = steps.slice(0, MAX_STEPS);
+      .map((entry): Step => [entry.invokedAt, operationText(entry, timeOf)]),
+  ];
+  const isExplained = causes.some(({ messages }) => messages.some(isInternal));
+  if (!isExplained) {
+    steps.push(...messageSteps(result, MAX_STEPS - steps.length));
+  }
+  const listed = steps.sort(([a], [b]) => a - b).slice(0, MAX_STEPS)
+    .map(([ms, text]) => stepLine(ms, text, timeOf));
   const [first, ...others] = problemLines(result);
   return [
     ...listed,
@@ -70,21 +79,41 @@ export function runLines(
       : [],
     `Result: ${first}.`,
     ...others.map((line) => `  ${line}`),
-    ...explanationLines(result, listed),
+    ...causeLines(causes, timeOf).filter((line) => !listed.includes(line)),
   ];
 }
 
-/**
- * Returns the causes of a run's first problem.
- *
- * @param shown Lines that need not be repeated.
- */
-export function explanationLines(
-  result: TestResult,
-  shown: readonly string[] = [],
-): string[] {
-  return causeLines(causesOfTest(result), timeOf)
-    .filter((line) => !shown.includes(line));
+function faultText(fault: Fault): string {
+  const text = describeFault(fault).replace("partition: links", "partition");
+  return `until ${timeOf(fault.until)}, ${text}`;
+}
+
+/** Lists what nodes sent to each other and to services before the final requests, unless that is too much. */
+function messageSteps({ messages, history }: TestResult, most: number): Step[] {
+  const endMs = history.find(({ final }) => final)?.invokedAt ?? Infinity;
+  const traffic = new Traffic(eventsOf(messages, []));
+  const sent = traffic.messages.filter((one) =>
+    isInternal(one) && one.request === undefined && one.sentMs < endMs
+  );
+  const textOf = (
+    { body: { msg_id: _, in_reply_to: __, ...body } }: TracedMessage,
+  ) => bodyText(body);
+  return sent.length > most ? [] : sent.map((one) => {
+    const reply = traffic.at(one.reply);
+    const fate = one.lost
+      ? ", lost"
+      : reply
+      ? `, ${reply.lost ? "lost reply" : "reply"}: ${textOf(reply)}`
+      : "";
+    return [one.sentMs, `${one.src} sent ${textOf(one)} to ${one.dest}${fate}`];
+  });
+}
+
+/** Explains why the nodes of a run sent too many messages, if they did. */
+export function stormLines(result: TestResult): string[] {
+  const causes = causesOfTest(result)
+    .filter(({ kind }) => kind === "circle" || kind === "storm");
+  return causeLines(causes, timeOf);
 }
 
 /** Says that a run is not repeatable, and shows the first message that differs. */

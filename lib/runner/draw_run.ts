@@ -24,23 +24,54 @@ export interface ScriptedRun extends TestOptions {
   script: Script;
 }
 
-// A seed picks one value of each list.
+/** A kind of run. The seed picks one value of each list. */
+interface Style {
+  clientsPerNode: readonly number[];
+  keyCounts: readonly number[];
+  requestCounts: readonly number[];
+  /** The period in which the requests are due. */
+  periodsMs: readonly number[];
+  /** The largest number of requests that are due together. */
+  bursts: readonly number[];
+  /** The longest partition, as a share of the longest one in a whole test. 0 is none. */
+  partitionShares: readonly number[];
+  interleaves: readonly boolean[];
+}
+
+/** Seeds take turns, because a bug often needs several extremes at once. */
+const STYLES: readonly Style[] = [{ // anything
+  clientsPerNode: [1, 2, 4],
+  keyCounts: [2, 3, 10],
+  requestCounts: [20, 40, 120],
+  periodsMs: [500, 3000, 10_000],
+  bursts: [1, 3, 6],
+  partitionShares: [0, 0.05, 0.4, 1],
+  interleaves: [false, true],
+}, { // a few requests during long partitions
+  clientsPerNode: [1, 2],
+  keyCounts: [2, 10],
+  requestCounts: [10, 20],
+  periodsMs: [500, 3000, 10_000],
+  bursts: [1, 3],
+  partitionShares: [1],
+  interleaves: [false],
+}, { // many requests at once, for few keys
+  clientsPerNode: [4, 8],
+  keyCounts: [1, 1, 2],
+  requestCounts: [40, 80, 120],
+  periodsMs: [50, 500],
+  bursts: [8, 16],
+  partitionShares: [0, 0, 0.05],
+  interleaves: [true],
+}];
+
 const BUSY_MS = [0.05, 0.2, 1, 3];
-const CLIENTS_PER_NODE = [1, 2, 2, 4];
-const KEY_COUNTS = [1, 2, 3, 10];
-const REQUEST_COUNTS = [10, 10, 20, 20, 40, 40, 40, 120];
-/** The period in which the requests are due. */
-const PERIODS_MS = [50, 500, 3000, 10_000];
-/** The largest number of requests that are due together. */
-const BURSTS = [1, 3, 6, 12];
 /** The period in which the requests of a burst are due, as a multiple of `busyMs`. */
 const SPREADS = [0, 1, 4];
-/** The longest partition, as a share of the longest one in a whole test. */
-const PARTITION_SHARES = [0.05, 0.4, 1, 1];
-
 /** The probability that a run has a certain kind of fault. */
 const FAULT_CHANCE = 0.5;
-const PARTITION_CHANCE = 0.75;
+/** The probability that a partition begins before the first request. */
+const AT_ONCE_CHANCE = 0.25;
 const MAX_PARTITIONS = 3;
 /** The share of kafka's requests that assign logs. With Maelstrom's, short runs would hardly poll. */
 const ASSIGN_SHARE = 0.2;
@@ -49,29 +80,39 @@ const ASSIGN_SHARE = 0.2;
 export function drawRun(space: RunSpace, seed: number): ScriptedRun {
   const { test, fixed, faults } = space;
   const random = new Random(seed, "run");
-  const perNode = random.pick(CLIENTS_PER_NODE);
-  const keyCount = random.pick(KEY_COUNTS);
-  const count = random.pick(REQUEST_COUNTS);
-  const periodMs = Math.min(random.pick(PERIODS_MS), test.timeLimitMs);
+  const style = STYLES[seed % STYLES.length]!;
+  const perNode = random.pick(style.clientsPerNode);
+  const keyCount = random.pick(style.keyCounts);
+  const count = random.pick(style.requestCounts);
+  const periodMs = Math.min(random.pick(style.periodsMs), test.timeLimitMs);
+  const maxBurst = random.pick(style.bursts);
+  const share = random.pick(style.partitionShares);
   const busyMs = random.pick(BUSY_MS);
   // A share of failures means little in a short run, and a crashed node can't reply.
   const isTotal = test.availability === 1 && !faults.includes("crash");
   const options: TestOptions = {
     ...test,
     seed,
-    pace: { busyMs, interleaves: random.chance(0.5) },
+    pace: { busyMs, interleaves: random.pick(style.interleaves) },
     concurrency: fixed.concurrency ?? perNode * test.nodeIds.length,
     keyCount: fixed.keyCount ?? keyCount,
     assignShare: ASSIGN_SHARE,
     availability: isTotal ? 1 : undefined,
   };
+  const requests = drawRequests(
+    options,
+    fixed.requests ?? count,
+    periodMs,
+    maxBurst,
+  );
+  const drawn = faults.flatMap((kind) =>
+    kind === "partition"
+      ? drawPartitions(options, requests, share)
+      : drawFaults(options, kind, periodMs)
+  );
   return {
     ...options,
-    script: {
-      requests: drawRequests(options, fixed.requests ?? count, periodMs),
-      faults: faults.flatMap((kind) => drawFaults(options, kind, periodMs))
-        .sort((a, b) => a.at - b.at),
-    },
+    script: { requests, faults: drawn.sort((a, b) => a.at - b.at) },
   };
 }
 
@@ -80,9 +121,9 @@ function drawRequests(
   { seed, concurrency, nodeIds, pace }: TestOptions,
   count: number,
   periodMs: number,
+  maxBurst: number,
 ): ScriptedRequest[] {
   const random = new Random(seed, "requests");
-  const maxBurst = random.pick(BURSTS);
   const all = Array.from({ length: concurrency }, (_, client) => client);
   const nodeOf = (client: number) => client % nodeIds.length;
   const requests: ScriptedRequest[] = [];
@@ -111,7 +152,6 @@ function drawFaults(
   periodMs: number,
 ): Fault[] {
   const random = new Random(options.seed, kind);
-  if (kind === "partition") return drawPartitions(random, options, periodMs);
   if (!random.chance(FAULT_CHANCE)) return [];
   const faults = planFaults(random, [kind], options.nodeIds, periodMs);
   if (kind !== "pause") return faults;
@@ -122,23 +162,31 @@ function drawFaults(
   }));
 }
 
-/** Draws partitions that Maelstrom could cause, too. */
+/** Draws partitions that Maelstrom could cause, too. Most begin while a request is in progress. */
 function drawPartitions(
-  random: Random,
-  { nodeIds, nemesisIntervalMs, timeLimitMs }: TestOptions,
-  periodMs: number,
+  options: TestOptions,
+  requests: readonly ScriptedRequest[],
+  share: number,
 ): Fault[] {
-  if (nodeIds.length === 1 || !random.chance(PARTITION_CHANCE)) return [];
-  const longestMs = 2 * nemesisIntervalMs * random.pick(PARTITION_SHARES);
-  const pauseMs = () => 1 + random.int(Math.ceil(periodMs / 2));
+  const { nodeIds, nemesisIntervalMs, timeLimitMs, pace, latency } = options;
+  if (nodeIds.length === 1 || share === 0) return [];
+  const random = new Random(options.seed, "partition");
+  const longestMs = 2 * nemesisIntervalMs * share;
+  const roundTripMs = 2 * (pace!.busyMs + latency.meanMs);
+  const startAfter = (ms: number) => {
+    const later = requests.filter(({ atMs }) => atMs > ms);
+    if (later.length === 0) return Infinity;
+    // An early start leaves more requests to disturb.
+    const { atMs } = random.pick(later.slice(0, Math.ceil(later.length / 2)));
+    return atMs + random.fraction() * roundTripMs;
+  };
   const faults: Fault[] = [];
-  let at = random.chance(0.5) ? 0 : pauseMs();
-  while (at < periodMs && faults.length < MAX_PARTITIONS) {
-    const lengthMs = 1 + random.int(Math.ceil(longestMs));
-    const until = Math.min(at + lengthMs, timeLimitMs);
+  let at = random.chance(AT_ONCE_CHANCE) ? 0 : startAfter(0);
+  while (at < timeLimitMs && faults.length < MAX_PARTITIONS) {
+    const until = Math.min(at + 1 + random.fraction() * longestMs, timeLimitMs);
     const drops = drawPartition(random.shuffle(nodeIds), random);
     faults.push({ kind: "partition", at, until, shape: "links", drops });
-    at = until + pauseMs();
+    at = startAfter(until);
   }
   return faults;
 }

@@ -1,7 +1,8 @@
 /** `deno task verify bugs`: `gyre sim --bin` finds and shrinks each bug, and passes its corrected version. */
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { HistoryEntry } from "../../lib/checkers/history.ts";
 import type { StoredResults } from "../../lib/report/store.ts";
@@ -54,6 +55,15 @@ interface Ended {
 
 const directory = mkdtempSync(join(tmpdir(), "gyre-bugs-"));
 
+/** The real Python comes first: the shim of a version manager takes longer to start than a whole run. */
+const PATH = [
+  dirname(
+    execFileSync("python3", ["-c", "import sys; print(sys.executable)"])
+      .toString().trim(),
+  ),
+  Deno.env.get("PATH"),
+].join(delimiter);
+
 async function gyre(
   command: "sim" | "test",
   bug: Bug,
@@ -66,6 +76,7 @@ async function gyre(
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "-A", MAIN, command, ...all],
     cwd: directory,
+    env: { PATH },
   }).output();
   const [out, err] = [stdout, stderr].map((one) =>
     new TextDecoder().decode(one)

@@ -62,7 +62,7 @@ export const BUGS: readonly Bug[] = [{
   name: "lock-per-operation",
   language: "rust",
   description: "locks each operation instead of the transaction",
-  options: ["6a"],
+  options: ["6a", "--consistency-models", "read-committed"],
 }, {
   name: "retry-counts-twice",
   language: "python",

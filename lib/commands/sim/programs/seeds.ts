@@ -1,9 +1,11 @@
 /** Tries seeds until one does not pass. */
+import type { Finding } from "../../../checkers/history.ts";
 import { createWorkload } from "../../../maelstrom/workloads.ts";
 import { cutRun } from "../../../runner/cut_run.ts";
 import { drawRun } from "../../../runner/draw_run.ts";
 import type { Demands } from "../../../runner/judge.ts";
 import type { PlayedRun } from "../../../runner/play_run.ts";
+import { WorkerError } from "../watched_worker.ts";
 import type { Search } from "./options.ts";
 import type { Player } from "./workers.ts";
 
@@ -30,6 +32,8 @@ export class Seeds {
   passed = 0;
   /** The requests of the seeds that passed, by type. */
   readonly tallies: Map<string, Tally> = new Map();
+  /** The first hint of the lowest seed that passed with one. */
+  hint: { seed: number; finding: Finding } | undefined;
   readonly #search: Search;
   readonly #player: Player;
 
@@ -67,11 +71,19 @@ export class Seeds {
   async #play(seed: number, demands: Demands): Promise<SeedRun> {
     const { space, cut = {} } = this.#search;
     const run = cutRun(drawRun(space, seed), cut);
-    return { seed, demands, played: await this.#player.play(run, demands) };
+    const played = await this.#player.play(run, demands).catch((error) => {
+      if (error.kind !== "stalled") throw error;
+      throw new WorkerError("stalled", `seed ${seed}: ${error.message}`);
+    });
+    return { seed, demands, played };
   }
 
   #count({ seed, played }: SeedRun): void {
     this.passed++;
+    const [finding] = played.result.hints;
+    if (finding && seed < (this.hint?.seed ?? Infinity)) {
+      this.hint = { seed, finding };
+    }
     for (const { request, status } of played.result.history) {
       const { type } = request!;
       const tally = this.tallies.get(type) ??
@@ -85,7 +97,8 @@ export class Seeds {
 
   /** Makes Maelstrom's check that each type of request succeeds, on all seeds together. */
   async #neverSucceeded(): Promise<SeedRun | undefined> {
-    const { space: { test }, demands, firstSeed: seed } = this.#search;
+    const { space: { test }, demands, firstSeed: seed, cut } = this.#search;
+    if (cut !== undefined) return undefined; // it may have only requests that must fail
     const { optional = [] } = createWorkload(test.workload, { ...test, seed });
     const isDead = [...this.tallies.values()].every(({ ok }) => ok === 0);
     const [first] = [...this.tallies]

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { saveTest } from "../../../report/save.ts";
 import {
   differenceLines,
-  explanationLines,
   problemText,
   runLines,
   sizeText,
+  stormLines,
 } from "../../../report/short_run.ts";
 import { createStore } from "../../../report/store.ts";
 import { summaryOf } from "../../../report/summary.ts";
@@ -20,6 +20,7 @@ import type { PlayedRun } from "../../../runner/play_run.ts";
 import { shrinkRun } from "../../../runner/shrink_run.ts";
 import { plural } from "../../../util/plural.ts";
 import { StatusLine } from "../status_line.ts";
+import type { WorkerError } from "../watched_worker.ts";
 import { repeatArguments, type Search } from "./options.ts";
 import { type SeedRun, Seeds } from "./seeds.ts";
 import type { Player } from "./workers.ts";
@@ -83,7 +84,7 @@ export class Session {
       : await this.#failed(found);
   }
 
-  #passed({ passed, tallies }: Seeds, last: CutSeed): number {
+  #passed({ passed, tallies, hint }: Seeds, last: CutSeed): number {
     const sum = (field: "ok" | "sent") =>
       [...tallies.values()].reduce((sum, tally) => sum + tally[field], 0);
     const seconds = (this.#elapsedMs() / 1000).toFixed(1);
@@ -91,8 +92,11 @@ export class Session {
     const line = `${who} passed in ${seconds} s. ${sum("ok")} of ${
       plural(sum("sent"), "request")
     } succeeded.`;
-    this.#context.print(coloured(line, "valid"));
-    if (passed === 1) this.#store(last, [line]);
+    const hints = hint === undefined ? [] : [
+      `Hint: in seed ${hint.seed}, ${hint.finding.text}. Maelstrom accepts that, but --strict doesn't.`,
+    ];
+    this.#context.print([coloured(line, "valid"), ...hints].join("\n"));
+    if (passed === 1) this.#store(last, [line, ...hints]);
     return EXIT_CODES.passed;
   }
 
@@ -101,9 +105,7 @@ export class Session {
     print(
       coloured(`No verdict for seed ${seed}: ${result.failure}.`, "unknown"),
     );
-    if (result.messageCount > 0) {
-      explanationLines(result).forEach((line) => print(line));
-    }
+    for (const line of stormLines(result)) print(line);
     return EXIT_CODES.noVerdict;
   }
 
@@ -164,7 +166,8 @@ export class Session {
       { cut: {}, failure: found.played },
       {
         run: async (cut) => {
-          const played = await this.#play({ ...found, cut });
+          // A smaller run that stalls is no reason to lose the failure.
+          const played = await this.#play({ ...found, cut }).catch(ignoreStall);
           const isSame = played && failureKind(played.result) === kind;
           return isSame ? played : undefined;
         },
@@ -224,6 +227,10 @@ export class Session {
   #elapsedMs(): number {
     return performance.now() - this.#startedAt;
   }
+}
+
+function ignoreStall(error: WorkerError): undefined {
+  if (error.kind !== "stalled") throw error;
 }
 
 /** Returns the same cut, without the numbers of requests and faults whose nodes are gone. */
