@@ -44,6 +44,10 @@ const SUITES: Record<string, [string, () => Promise<{ default: Suite }>]> = {
     "gyre test, beside Maelstrom if MAELSTROM names it",
     () => import("./gyre_test.ts"),
   ],
+  virtual: [
+    "virtual time, beside real time and Maelstrom; needs Go",
+    () => import("./virtual.ts"),
+  ],
   check: [
     "the steadiest figures, beside their limits",
     () => import("./check.ts"),

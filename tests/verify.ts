@@ -44,6 +44,11 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     does: "gyre test -w callbacks with right and wrong solutions in Python",
     deno: `${TEST} tests/runner/callbacks.ts`,
   },
+  virtual: {
+    does: "programs in many languages in virtual time; needs their compilers",
+    deno:
+      `${TEST} --parallel tests/virtual/wasi.ts tests/virtual/native/calls.ts tests/virtual/native/command.ts tests/virtual/native/languages.ts`,
+  },
   bugs: {
     does: "whether gyre sim --bin finds and shrinks twelve learners' bugs",
     deno: "run -A tests/virtual/find_bugs.ts",

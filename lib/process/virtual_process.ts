@@ -138,8 +138,11 @@ export class VirtualProcess implements NodeProcess {
     try {
       untilNs = this.#guest.run(calls);
     } catch (error) {
-      if (!(error instanceof Unsupported)) throw error;
-      this.#options.onUnsupported?.(error.message);
+      this.#options.onUnsupported?.(
+        error instanceof Unsupported
+          ? error.message
+          : `can't be simulated: ${error}`,
+      );
       return this.#end(KILLED);
     }
     if (this.#exit !== undefined) return this.#end(this.#exit);

@@ -17,6 +17,7 @@ export class Scheduler {
   readonly #pace: Pace;
   /** The time from which the holds so far no longer count. */
   #repaidNs = 0;
+  #turns = 0;
 
   constructor(node: TracedNode, pace: Pace) {
     this.#node = node;
@@ -39,7 +40,7 @@ export class Scheduler {
    * @param last The thread that has just stopped.
    */
   next(last: Thread | undefined): Thread | undefined {
-    const { tasks: { threads }, timers, clock: { ns }, order } = this.#node;
+    const { tasks: { threads }, timers, clock: { ns } } = this.#node;
     if (timers.size > 0) timers.fireDue(ns);
     if (last !== undefined && this.#goesOn(last)) return last;
     let ready = threads.filter((thread) => canRun(thread, ns));
@@ -48,7 +49,15 @@ export class Scheduler {
       for (const thread of ready) thread.hasYielded = false;
       if (others.length > 0) ready = others;
     }
-    return ready.length > 1 ? order.pick(ready) : ready[0];
+    return ready.length > 1 ? this.#pick(ready) : ready[0];
+  }
+
+  /** Without interleaving, threads take turns: that is closest to a machine on which all run at once. */
+  #pick(ready: readonly Thread[]): Thread {
+    if (this.#pace.interleaves) return this.#node.order.pick(ready);
+    const thread = ready.reduce((a, b) => b.lastTurn < a.lastTurn ? b : a);
+    thread.lastTurn = ++this.#turns;
+    return thread;
   }
 
   #goesOn(thread: Thread): boolean {

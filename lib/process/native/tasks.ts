@@ -79,6 +79,8 @@ export class Thread extends Tracee {
   signal = 0;
   /** Whether it lets all other threads go first. */
   hasYielded = false;
+  /** The number of the last choice among threads that it won. */
+  lastTurn = 0;
   /** It doesn't run before this time, as if it had lost its core. */
   heldUntilNs = 0;
   /** Whether it ends its whole process when it continues. */

@@ -25,6 +25,7 @@ import {
 import { Timers } from "./timers.ts";
 import {
   CALL_ENDED,
+  CONTINUED,
   eventOf,
   hasEnded,
   signalOf,
@@ -167,6 +168,7 @@ export class TracedProgram implements Guest {
     if (hasEnded(status)) return this.#ended(thread, status);
     const event = eventOf(status);
     const signal = signalOf(status);
+    if (event === CONTINUED) return;
     if (event === EVENT.SECCOMP) {
       thread.loadRegisters();
       thread.isAtCall = true;

@@ -7,6 +7,8 @@ import { REGISTERS } from "./x86_64.ts";
 const [ALL_TASKS, NO_HANG] = [0x40000000, 1];
 /** The signal of a stop at the end of a system call. */
 export const CALL_ENDED: number = SIGNAL.SIGTRAP | 0x80;
+/** The event of a stop that only reports SIGCONT. */
+export const CONTINUED = 128;
 
 /** The result of `waitpid`. */
 export type Status = number;

@@ -27,7 +27,10 @@ export function checkAddress(
   if (address === 0) return REAL;
   const [family, , ...path] = thread.read(address, MAX_ADDRESS);
   if (family === AF_NETLINK) return REAL;
-  if (family !== AF_UNIX) throw new Unsupported("uses a network socket");
+  if (family !== AF_UNIX) {
+    const port = path[0]! << 8 | path[1]!;
+    throw new Unsupported(`uses a network socket, with port ${port}`);
+  }
   if (NAME_SERVICES.test(String.fromCharCode(...path))) return -ERRNO.ENOENT;
   throw new Unsupported("uses a Unix socket with an address");
 }
@@ -42,7 +45,7 @@ export const HOST_CALLS: Handlers = {
   connect: (thread) => checkAddress(thread, thread.long(1)),
   bind: (thread) => checkAddress(thread, thread.long(1)),
   listen() {
-    throw new Unsupported("uses a network socket");
+    throw new Unsupported("listens on a network socket");
   },
   ptrace() {
     throw new Unsupported("traces a process, as debuggers and sanitizers do");

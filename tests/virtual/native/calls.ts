@@ -1,0 +1,205 @@
+/** System calls in virtual time, as Python and the shell make them. */
+import { assert, assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
+import { PYTHON, type Script, transcriptOf } from "./transcript.ts";
+
+const IMPORTS =
+  "import ctypes, os, select, signal, struct, sys, threading, time\nlibc = ctypes.CDLL(None)\n";
+const python = (code: string) => [PYTHON, "-S", "-u", "-c", IMPORTS + code];
+const shell = (code: string) => ["/bin/sh", "-c", code];
+
+/** Runs a command twice, expects equal runs, and returns its lines with their whole seconds. */
+async function timedLines(
+  command: string[],
+  script?: Script,
+): Promise<string[]> {
+  const first = await transcriptOf(command, script);
+  assertEquals(await transcriptOf(command, script), first);
+  assertEquals([first.unsupported, first.log], [undefined, []]);
+  assertEquals(first.exit, { code: 0, signal: null });
+  return first.lines.map((line, i) =>
+    `${Math.floor(first.timesUs[i]! / 1e6)} s: ${line}`
+  );
+}
+
+const PRINT_ON = (name: string) =>
+  `signal.signal(signal.${name}, lambda *_: print("signal"))\n`;
+
+/** Commands, and the lines that they must print. */
+const CASES: Record<string, [string[], string[]]> = {
+  "sleeps and timeouts take virtual time": [
+    python(`
+time.sleep(10); print("sleep")
+threading.Event().wait(10); print("futex")
+print(select.select([0], [], [], 10))
+p = select.poll(); p.register(0); print(p.poll(10000))
+e = select.epoll(); e.register(0); print(e.poll(10))
+print(signal.sigtimedwait([signal.SIGUSR1], 10))
+print(time.strftime("%F %T", time.gmtime()))`),
+    [
+      "10 s: sleep",
+      "20 s: futex",
+      "30 s: ([], [], [])",
+      "40 s: []",
+      "50 s: []",
+      "60 s: None",
+      "60 s: 2030-01-01 00:01:00",
+    ],
+  ],
+  "a loop that polls the clock lets time pass": [
+    python(`
+end = time.time() + 0.05
+while time.time() < end: pass
+print("over")`),
+    ["0 s: over"],
+  ],
+  "a signal from one thread wakes another": [
+    python(`
+done = threading.Event()
+signal.signal(signal.SIGUSR1, lambda *_: done.set())
+threading.Timer(5, os.kill, [os.getpid(), signal.SIGUSR1]).start()
+print(done.wait())`),
+    ["5 s: True"],
+  ],
+  "alarm interrupts pause, a sleep and a read": [
+    python(`${PRINT_ON("SIGALRM")}
+signal.alarm(9); print(signal.alarm(3)); signal.pause()
+signal.alarm(2); time.sleep(5); print("slept")
+signal.alarm(1); print(libc.read(0, ctypes.create_string_buffer(1), 1))`),
+    ["0 s: 9", "3 s: signal", "5 s: signal", "8 s: slept"]
+      .concat("9 s: signal", "9 s: -1"),
+  ],
+  "setitimer repeats": [
+    python(`${PRINT_ON("SIGALRM")}
+signal.setitimer(signal.ITIMER_REAL, 1, 2); time.sleep(6)`),
+    ["1 s: signal", "3 s: signal", "5 s: signal"],
+  ],
+  "a blocked signal waits for sigwait": [
+    python(`
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGALRM])
+signal.alarm(1); time.sleep(2); print(int(signal.sigwait([signal.SIGALRM])))
+signal.alarm(2); print(int(signal.sigwait([signal.SIGALRM])))`),
+    ["2 s: 14", "4 s: 14"],
+  ],
+  "a POSIX timer sends its signal": [
+    python(`${PRINT_ON("SIGALRM")}
+timer = ctypes.c_void_p(); libc.timer_create(1, None, ctypes.byref(timer))
+libc.timer_settime(timer, 0, struct.pack("4q", 0, 0, 7, 0), None); signal.pause()`),
+    ["7 s: signal"],
+  ],
+  "timerfd counts its expiries": [
+    python(`
+fd = libc.timerfd_create(1, 0)
+libc.timerfd_settime(os.dup(fd), 0, struct.pack("4q", 1, 0, 2, 0), None)
+print(struct.unpack("q", os.read(fd, 8))[0]); time.sleep(3.5)
+print(struct.unpack("q", os.read(fd, 8))[0])`),
+    ["2 s: 1", "5 s: 3"],
+  ],
+  "process ids are virtual, also those of children": [
+    python(`
+pid = os.fork()
+if pid == 0: print(os.getpid(), os.getppid()); time.sleep(100)
+time.sleep(1); os.kill(pid, signal.SIGTERM); print(os.waitpid(pid, 0))
+try: os.kill(1, 0)
+except ProcessLookupError: print("alone")`),
+    ["0 s: 5000002 5000001", "1 s: (5000002, 15)", "1 s: alone"],
+  ],
+  "a new file has the virtual time": [
+    python(`
+time.sleep(4); open("new", "w").close()
+print(int(os.stat("new").st_mtime), int(os.stat("new").st_ctime))`),
+    ["4 s: 1893456004 1893456004"],
+  ],
+  "scripts may have pipelines, background jobs and subshells": [
+    shell(`
+(sleep 2; echo late) &
+sleep 1 | cat; date -u +%T; wait
+head -c 300000 /dev/zero | (sleep 1; wc -c)
+timeout 2 sleep 100; echo $?`),
+    ["1 s: 00:00:01", "2 s: late", "3 s: 300000", "5 s: 124"],
+  ],
+};
+
+for (const [name, [command, expected]] of Object.entries(CASES)) {
+  Deno.test(`native: ${name}`, async () => {
+    assertEquals(await timedLines(command), expected);
+  });
+}
+
+Deno.test("native: the seed decides random bytes", async () => {
+  const command = python(`
+print(os.urandom(8).hex()); print(open("/dev/urandom", "rb").read(8).hex())
+libc.getauxval.restype = ctypes.c_void_p; print(ctypes.string_at(libc.getauxval(25), 16).hex())`);
+  const one = await timedLines(command);
+  const other = await timedLines(command, { seed: 2 });
+  assertEquals(new Set([...one, ...other]).size, 6);
+});
+
+Deno.test("native: large lines pass in both directions", async () => {
+  const line = "0123456789".repeat(300_000);
+  const { lines, log } = await transcriptOf(
+    python(`print(input()); print("x" * 3000000, "\\nend", file=sys.stderr)`),
+    { play: (process) => process.send(line) },
+  );
+  assert(lines[0] === line);
+  assertEquals(log.at(-1), "end");
+});
+
+Deno.test("native: a pause, a wrong clock and the end of input reach the program", async () => {
+  const command = python(`
+time.sleep(1); print("awake"); time.sleep(10); print(int(time.time()) % 100)
+print(len(sys.stdin.read()))`);
+  const lines = await timedLines(command, {
+    async play(process, time) {
+      await time.sleep(500);
+      process.signal("SIGSTOP");
+      await time.sleep(3000);
+      process.setClock!({ rate: 2, offsetMs: 20_000 });
+      process.signal("SIGCONT");
+      await time.sleep(6000);
+      process.endInput();
+    },
+  });
+  assertEquals(lines, ["3 s: awake", "8 s: 33", "9 s: 0"]);
+});
+
+Deno.test("native: with interleaving, seeds order threads differently", async () => {
+  const command = python(`
+def work(name):
+    for _ in range(3): os.write(1, name + b"\\n")
+for name in [b"a", b"b"]: threading.Thread(target=work, args=[name]).start()`);
+  const orders = new Set<string>();
+  for (const seed of [1, 2, 3, 4]) {
+    const pace = { busyMs: 1, interleaves: true };
+    orders.add((await timedLines(command, { seed, pace })).join());
+  }
+  assert(orders.size > 1);
+});
+
+Deno.test("native: a crash of any thread ends the program", async () => {
+  const exitOf = async (code: string) => {
+    const thread = `threading.Timer(1, lambda: ${code}).start(); time.sleep(9)`;
+    return (await transcriptOf(python(thread))).exit;
+  };
+  assertEquals(await exitOf("os._exit(3)"), { code: 3, signal: null });
+  assertEquals((await exitOf("os.abort()")).signal, "SIGABRT");
+  assertEquals((await exitOf("ctypes.string_at(0)")).signal, "SIGSEGV");
+});
+
+const UNSUPPORTED: [string, RegExp][] = [
+  [
+    `import socket; socket.socket().bind(("127.0.0.1", 4711))`,
+    /^uses a network socket, with port 4711$/,
+  ],
+  ["while True: pass", /^computes for 5 s /],
+  [
+    `import fcntl; files = [open("f", "w") for _ in "ab"]\nfor f in files: fcntl.flock(f, fcntl.LOCK_EX)`,
+    /^waits for something outside the node.* 73$/,
+  ],
+];
+
+Deno.test("native: what can't be simulated is named", async () => {
+  for (const [code, action] of UNSUPPORTED) {
+    match((await transcriptOf(python(code))).unsupported!, action);
+  }
+});
