@@ -65,6 +65,8 @@ export interface LoadContext {
 export class Load {
   /** All operations, in the order in which they were sent. */
   readonly history: HistoryEntry[] = [];
+  /** By the index of an operation: the request of the script that it stems from. */
+  readonly origins: Map<number, ScriptedRequest> = new Map();
   readonly #context: LoadContext;
   readonly #options: TestOptions;
   readonly #timeoutMs: number;
@@ -195,6 +197,7 @@ export class Load {
       const worker = this.#workers[request.client]!;
       if (time.nowUs() > untilUs) return false;
       if (worker.client.busy || !isReady(worker.node)) return true;
+      this.origins.set(this.#operations, request);
       this.#send(worker, new Random(request.seed, "operation"));
       return false;
     });

@@ -18,6 +18,8 @@ export interface PlayedRun {
   result: TestResult;
   /** By node: the last lines of its log. */
   logs: Record<string, string[]>;
+  /** The requests that the first problem names, by their place in the script. */
+  suspects: number[];
 }
 
 /**
@@ -55,5 +57,10 @@ export async function playRun(
     time.schedule(time.nowUs() + CHECK_US, check);
   };
   time.schedule(CHECK_US, check);
-  return { result: judged(await test.run(), demands), logs };
+  const result = judged(await test.run(), demands);
+  const problem = result.findings.find(({ outcome }) => outcome === "fail");
+  const suspects = (problem?.operations ?? [])
+    .flatMap((index) => test.originOf(index) ?? [])
+    .map((request) => run.script.requests.indexOf(request));
+  return { result, logs, suspects };
 }

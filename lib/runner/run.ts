@@ -16,6 +16,7 @@ import type { TestOptions } from "./options.ts";
 import { Processes } from "./processes.ts";
 import type { TestResult } from "./result.ts";
 import { checkSamples } from "./samples.ts";
+import type { ScriptedRequest } from "./script.ts";
 import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure } from "./set_up.ts";
 
@@ -161,6 +162,11 @@ export class TestRun {
         .map(({ kind }) => kind),
       recoveryLeftMs: leftUs > 0 ? leftUs / 1000 : undefined,
     };
+  }
+
+  /** Returns the request of the script that an operation stems from. */
+  originOf(index: number): ScriptedRequest | undefined {
+    return this.#load.origins.get(index);
   }
 
   /** Ends the test early. */

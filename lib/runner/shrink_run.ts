@@ -2,25 +2,30 @@
 import { fewer } from "../sim/shrink.ts";
 import { type Cut, cutRun, partsOf } from "./cut_run.ts";
 import type { ScriptedRun } from "./draw_run.ts";
+import type { PlayedRun } from "./play_run.ts";
 
 /** The limits for waits, in ms. The first one with which the run fails is kept. */
 const MAX_GAPS_MS = [0, 10, 1000];
 const MAX_FAULTS_MS = [100, 1000, 6000];
+/** The number of runs that are tried at once. It is fixed, so that all machines find the same cut. */
+const WIDTH = 2;
 /** A race may need many timings to show again. They are tried while more requests than this are left. */
 const FEW_REQUESTS = 3;
 /** The number of rounds in a row that may fail to remove a request then. */
-const MAX_IDLE_ROUNDS = 3;
+const MAX_IDLE_ROUNDS = 5;
+/** The number of timings with which the requests of a problem race on their own. */
+const RACE_TIMINGS = 200;
 
 /** A cut, and the failure that it leads to. */
-export interface Failing<T> {
+export interface Failing {
   cut: Cut;
-  failure: T;
+  failure: PlayedRun;
 }
 
 /** The environment of {@linkcode shrinkRun}. */
-export interface ShrinkContext<T> {
-  /** Runs a cut. Returns its failure if that is of the original kind. Two calls may overlap. */
-  run(cut: Cut): Promise<T | undefined>;
+export interface ShrinkContext {
+  /** Runs a cut. Returns its failure if that is of the original kind. Calls may overlap. */
+  run(cut: Cut): Promise<PlayedRun | undefined>;
   /** Whether the time for shrinking is over. */
   isOver(): boolean;
   /** Called after each attempt, with the smallest cut so far. */
@@ -28,35 +33,43 @@ export interface ShrinkContext<T> {
 }
 
 /** Finds a smaller cut of a run that fails in the same way. */
-export async function shrinkRun<T>(
+export async function shrinkRun(
   run: ScriptedRun,
-  first: Failing<T>,
-  context: ShrinkContext<T>,
-): Promise<Failing<T>> {
+  first: Failing,
+  context: ShrinkContext,
+): Promise<Failing> {
   const shrinker = new RunShrinker(run, first, context);
+  const isSmall = () => shrinker.left("requests").length <= FEW_REQUESTS;
   // Most bugs don't need faults, and a run without them is easiest to read.
-  if (shrinker.left("faults").length > 0) await shrinker.fails({ faults: [] });
+  await shrinker.first([{ faults: [] }]);
   await shrinker.fewer("nodes"); // first, because it makes runs faster
   for (let idle = 0; idle < MAX_IDLE_ROUNDS && !context.isOver();) {
     idle = await shrinker.fewer("requests") ? 0 : idle + 1;
     await shrinker.fewer("faults");
-    await shrinker.shorter("maxGapMs", MAX_GAPS_MS);
     await shrinker.fewer("nodes");
-    if (shrinker.left("requests").length <= FEW_REQUESTS) break;
+    await shrinker.first(MAX_GAPS_MS.map((maxGapMs) => ({ maxGapMs })));
+    if (!isSmall()) await shrinker.onlySuspects();
+    if (isSmall()) break;
+    shrinker.variesTiming = true;
   }
-  await shrinker.shorter("maxFaultMs", MAX_FAULTS_MS);
+  await shrinker.first(MAX_FAULTS_MS.map((maxFaultMs) => ({ maxFaultMs })));
   return shrinker.best;
 }
 
 type Part = "nodes" | "requests" | "faults";
 
-class RunShrinker<T> {
-  best: Failing<T>;
+class RunShrinker {
+  best: Failing;
+  /** Whether each run gets a new timing. Any change upsets a race, so only luck shrinks it. */
+  variesTiming = false;
   readonly #run: ScriptedRun;
-  readonly #context: ShrinkContext<T>;
+  readonly #context: ShrinkContext;
+  /** The runs so far, as JSON. */
+  readonly #tried = new Set<string>();
   #timings = 0;
+  #hasRaced = false;
 
-  constructor(run: ScriptedRun, first: Failing<T>, context: ShrinkContext<T>) {
+  constructor(run: ScriptedRun, first: Failing, context: ShrinkContext) {
     this.best = first;
     this.#run = run;
     this.#context = context;
@@ -70,35 +83,59 @@ class RunShrinker<T> {
   fewer(part: Part): Promise<boolean> {
     return fewer(
       this.left(part),
-      async (rest) =>
-        (rest.length > 0 || part !== "nodes") &&
-        await this.fails({ [part]: rest }),
+      (rests) => this.first(rests.map((rest) => ({ [part]: rest }))),
       this.#context.isOver,
+      WIDTH,
     );
   }
 
-  /** Lowers a limit for waits, as far as that shortens the run. */
-  async shorter(
-    limit: "maxGapMs" | "maxFaultMs",
-    choices: readonly number[],
-  ): Promise<void> {
-    const endOf = (cut: Cut) => cutRun(this.#run, cut).timeLimitMs;
-    for (const ms of choices) {
-      const { cut } = this.best;
-      if (endOf({ ...cut, [limit]: ms }) >= endOf(cut)) return;
-      if (await this.fails({ [limit]: ms })) return;
-    }
+  /** Sends only the requests that the problem names, all at once, with many timings. */
+  async onlySuspects(): Promise<void> {
+    const { suspects } = this.best.failure;
+    const requests = this.left("requests").filter((_, i) =>
+      suspects.includes(i)
+    );
+    const isRace = requests.length > 1 && this.left("faults").length === 0;
+    if (!isRace || this.#hasRaced) return;
+    this.#hasRaced = true;
+    await this.first(Array.from(
+      { length: RACE_TIMINGS },
+      () => ({ requests, maxGapMs: 0, timing: ++this.#timings }),
+    ));
   }
 
-  /** Keeps a change if the run still fails. Any change upsets a race, so it also tries a new timing. */
-  async fails(change: Cut): Promise<boolean> {
-    if (this.#context.isOver()) return false;
-    const same = { ...this.best.cut, ...change };
-    const cuts = [same, { ...same, timing: ++this.#timings }];
-    const failures = await Promise.all(cuts.map(this.#context.run));
-    const i = failures.findIndex((failure) => failure !== undefined);
-    if (i >= 0) this.best = { cut: cuts[i]!, failure: failures[i]! };
-    this.#context.onAttempt(this.best.cut);
-    return i >= 0;
+  /** Keeps the first change with which the run still fails. Returns its index, or -1. */
+  async first(changes: readonly Cut[]): Promise<number> {
+    const { isOver, onAttempt } = this.#context;
+    for (let start = 0; start < changes.length && !isOver(); start += WIDTH) {
+      const failing = await Promise.all(
+        changes.slice(start, start + WIDTH).map((change) => this.#try(change)),
+      );
+      const i = failing.findIndex((one) => one !== undefined);
+      this.best = failing[i] ?? this.best;
+      onAttempt(this.best.cut);
+      if (i >= 0) return start + i;
+    }
+    return -1;
   }
+
+  async #try(change: Cut): Promise<Failing | undefined> {
+    const before = cutRun(this.#run, this.best.cut);
+    const timing = this.variesTiming ? { timing: ++this.#timings } : {};
+    const cut = { ...this.best.cut, ...timing, ...change };
+    const run = cutRun(this.#run, cut);
+    const key = JSON.stringify(run);
+    const isWorthIt = run.script.requests.length > 0 &&
+      sizeOf(run) < sizeOf(before) && !this.#tried.has(key);
+    if (!isWorthIt) return undefined;
+    this.#tried.add(key);
+    const failure = await this.#context.run(cut);
+    return failure && { cut, failure };
+  }
+}
+
+/** Returns a number that falls with each node, request or fault that is cut, and else with the duration. */
+function sizeOf({ nodeIds, script, timeLimitMs }: ScriptedRun): number {
+  const parts = nodeIds.length + script.requests.length + script.faults.length;
+  return parts + timeLimitMs / (timeLimitMs + 1);
 }

@@ -85,20 +85,30 @@ export function byImportance(
   return violations.toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** Removes ever smaller parts of a list, as long as the rest fails. Returns whether it could. */
+/**
+ * Removes ever smaller parts of a list, as long as the rest fails. Returns whether it could.
+ *
+ * @param firstFailing Returns the index of the first list that fails, or -1.
+ * @param width The number of lists that it gets at once, at most.
+ */
 export async function fewer(
   list: readonly number[],
-  fails: (list: readonly number[]) => Promise<boolean>,
+  firstFailing: (lists: readonly number[][]) => Promise<number>,
   isOver: () => boolean,
+  width = 1,
 ): Promise<boolean> {
   const { length } = list;
   let size = list.length;
   while (size >= 1 && list.length > 0) {
-    for (let end = list.length; end > 0; end -= size) {
-      const start = Math.max(0, end - size);
-      const rest = [...list.slice(0, start), ...list.slice(end)];
-      if (isOver()) return list.length < length;
-      if (await fails(rest)) list = rest;
+    for (let end = list.length; end > 0 && !isOver();) {
+      const count = Math.min(width, Math.ceil(end / size));
+      const rests = Array.from({ length: count }, (_, i) => [
+        ...list.slice(0, Math.max(0, end - (i + 1) * size)),
+        ...list.slice(end - i * size),
+      ]);
+      const i = await firstFailing(rests);
+      if (i >= 0) list = rests[i]!;
+      end -= size * (i >= 0 ? i + 1 : count);
     }
     size = size === 1 ? 0 : Math.ceil(size / 2);
   }
@@ -182,7 +192,11 @@ class Shrinker {
     fails: (list: readonly number[]) => Promise<boolean>,
   ): Promise<boolean> {
     if (list.length === 0 || !await fails(list)) return false;
-    return await fewer(list, fails, () => this.#isOver());
+    return await fewer(
+      list,
+      async ([rest]) => await fails(rest!) ? 0 : -1,
+      () => this.#isOver(),
+    );
   }
 
   /** Runs the simulation with changed options, and keeps them if it still fails. */

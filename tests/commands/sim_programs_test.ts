@@ -1,0 +1,230 @@
+/** `gyre sim --bin`, with nodes that are functions. */
+import {
+  assert,
+  assertEquals,
+  assertStringIncludes,
+  assertThrows,
+} from "@std/assert";
+import { existsSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { searchOf, SIM_BIN } from "../../lib/commands/sim/programs/options.ts";
+import { Session } from "../../lib/commands/sim/programs/session.ts";
+import type { Player } from "../../lib/commands/sim/programs/workers.ts";
+import { playRun } from "../../lib/runner/play_run.ts";
+import { parseFlags, UsageError } from "../../lib/util/command_line.ts";
+import { outcome } from "../command.ts";
+import { root } from "../process.ts";
+import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
+
+function assertMatch(text: string, pattern: RegExp): void {
+  assert(pattern.test(text), `${pattern} does not match:\n${text}`);
+}
+
+function read(line: string) {
+  const args = line.split(" ").map((arg) =>
+    arg === "BIN" ? Deno.execPath() : arg
+  );
+  const parsed = parseFlags(SIM_BIN, args);
+  assert(parsed !== "help");
+  return { args, search: searchOf(parsed, args) };
+}
+
+/** Runs the command. It is interrupted before the run with the number `interruptAt`. */
+async function sim(line: string, program: FakeProgram, interruptAt = Infinity) {
+  const { args, search } = read(line);
+  const controller = new AbortController();
+  const { signal } = controller;
+  let runs = 0;
+  const player: Player = {
+    size: 2,
+    async play(run, demands) {
+      if (++runs === interruptAt) controller.abort();
+      signal.throwIfAborted();
+      return await playRun(run, demands, fakeMachine(program));
+    },
+  };
+  const lines: string[] = [];
+  const print = (line: string) =>
+    lines.push(line.replace(/\p{Cc}\[\d+m/gu, ""));
+  const directory = Deno.makeTempDirSync();
+  try {
+    const context = { player, program: "sim", args, signal, print, directory };
+    const code = await new Session(search, context).run();
+    const files = [
+      "index.html",
+      "history.jsonl",
+      "results.json",
+      "node-logs/n0.log",
+    ]
+      .map((name) => `${directory}/store/latest/${name}`)
+      .filter(existsSync).map((path) => Deno.readTextFileSync(path));
+    const text = lines.join("\n").replace(Deno.execPath(), "BIN");
+    return { code, text, files };
+  } finally {
+    Deno.removeSync(directory, { recursive: true });
+  }
+}
+
+/** A counter in lin-kv. Without `cas`, it loses additions. */
+const counter =
+  (type: "write" | "cas"): FakeProgram => (node) => async (body) => {
+    node.options.onLog?.(`got ${body.type}`);
+    for (;;) {
+      const { value = 0 } = await node.call("lin-kv", {
+        type: "read",
+        key: "sum",
+      });
+      if (body.type === "read") return { value };
+      const to = value + body.delta;
+      const fields = type === "cas"
+        ? { from: value, to, create_if_not_exists: true }
+        : { value: to };
+      const reply = await node.call("lin-kv", { type, key: "sum", ...fields });
+      if (reply.type !== "error") return {};
+    }
+  };
+
+/** A broadcast node that replies once all peers have the message, however late that is. */
+const patient: FakeProgram = (node) => {
+  const messages = new Set();
+  return async ({ type, message }) => {
+    if (type === "read") return { messages: [...messages] };
+    messages.add(message);
+    for (const peer of type === "broadcast" ? node.peers : []) {
+      const tell = () => node.call(peer, { type: "gossip", message });
+      while (!await Promise.race([tell(), node.sleep(500)]));
+    }
+    return {};
+  };
+};
+
+Deno.test("sim --bin: a lost update shrinks to two requests, and the printed command repeats it", async () => {
+  const { code, text, files } = await sim(
+    "4 --bin BIN --seeds=50 -- x",
+    counter("write"),
+  );
+  assertEquals(code, 1);
+  assertMatch(text, /^Seed \d of 50 fails: n\d's final read returned/);
+  assertMatch(
+    text,
+    /\nSmallest failing run: \d nodes?, 2 requests, no faults\n {2}0\.000 s/,
+  );
+  assertMatch(text, /sent write .* to lin-kv/);
+  assertEquals(files.length, 4);
+  assertStringIncludes(files[3]!, "got add\n");
+  const repeat = text.split("Repeat: sim ")[1]!;
+  assertMatch(repeat, /^4 --bin BIN --seed \d .* -- x$/);
+  const again = await sim(repeat, counter("write"));
+  assertEquals([again.code, again.files[1]], [1, files[1]]);
+  assertEquals((await sim(repeat, counter("cas"))).code, 0);
+});
+
+Deno.test("sim --bin: a correct node passes, even in runs that are too short for Maelstrom's checks", async () => {
+  const { code, text, files } = await sim(
+    "4 --bin BIN --seeds 6",
+    counter("cas"),
+  );
+  assertMatch(text, /^All 6 seeds passed/);
+  assertEquals([code, files], [0, []]);
+  assertEquals((await sim("3b --bin BIN --seeds 6 --ops 1", patient)).code, 0);
+  let count = 0;
+  const flaky: FakeProgram = () => () =>
+    count++ % 2 ? { id: count } : { type: "error", code: 11 };
+  const line = "2 --bin BIN --seeds 6 --ops 1 --availability 0.4";
+  assertEquals((await sim(line, flaky)).code, 0);
+});
+
+Deno.test("sim --bin: a reply after the client has gone needs one request and one partition", async () => {
+  const { text } = await sim("3c --bin BIN", patient);
+  assertStringIncludes(text, "run: 2 nodes, 1 request, 1 fault");
+  assertMatch(text, /\nResult: n\d printed a message to c\d+, which is gone/);
+});
+
+Deno.test("sim --bin: shrinking keeps the kind of failure", async () => {
+  const needsAll: FakeProgram = (node) => {
+    const handle = counter("write")(node);
+    return (body) =>
+      node.peers.length === 2 ? handle(body) : new Promise(() => {});
+  };
+  const { text } = await sim("4 --bin BIN", needsAll);
+  assertStringIncludes(text, "run: 3 nodes, 2 requests");
+});
+
+Deno.test("sim --bin: a node fails if it is stuck, or if a type of request never succeeds", async () => {
+  const stuck = await sim("4 --bin BIN", () => () => new Promise(() => {}));
+  assertMatch(stuck.text, /^Seed 1 of 100 fails: n0 is stuck/);
+  const refusing: FakeProgram = () => ({ type }) =>
+    type === "add" ? { type: "error", code: 10 } : { value: 0 };
+  const { code, text } = await sim("4 --bin BIN --seeds 4 --ops 100", refusing);
+  assertEquals(code, 1);
+  assertMatch(text, /Result: none of 1 "add" succeeded.*--must-succeed add$/s);
+});
+
+Deno.test("sim --bin: a failure that does not repeat is shown with the first difference, and is not shrunk", async () => {
+  let starts = 0;
+  const { code, text } = await sim("1 --bin BIN --seed 1", () => {
+    const isFirst = starts++ === 0;
+    return ({ echo }) => ({ echo: isFirst ? "wrong" : echo });
+  });
+  assertEquals(code, 1);
+  assertMatch(
+    text,
+    /not repeatable: a second run differed, and passed\.\nMessage \d+ is/,
+  );
+  assertMatch(text, /first run: .*"wrong".*\n.*second run: /);
+  assertEquals(starts, 2);
+});
+
+Deno.test("sim --bin: there is no verdict on a node that can't be simulated, or that sends without end", async () => {
+  const { code, text } = await sim("1 --bin BIN", (node) => () => {
+    node.options.onUnsupported!("opens a network socket");
+    return {};
+  });
+  assertEquals(text, "No verdict for seed 1: n0 opens a network socket.");
+  assertEquals(code, 3);
+  const storm = await sim(
+    "3b --node-count 2 --bin BIN --seed 2",
+    (node) => () => {
+      node.call(node.peers[0]!, { type: "gossip" });
+      return { messages: [] };
+    },
+  );
+  assertMatch(storm.text, /^No verdict.*too many to simulate\.\nCause: /);
+});
+
+Deno.test("sim --bin: an interruption ends the search, or reports the smallest run so far", async () => {
+  const early = await sim("4 --bin BIN", counter("cas"), 3);
+  assertMatch(early.text, /^Interrupted after \d passed seeds?\.$/);
+  const late = await sim("4 --bin BIN --seed 2", counter("write"), 4);
+  assertStringIncludes(late.text, "Repeat: ");
+  assertEquals([early.code, late.code], [130, 130]);
+});
+
+Deno.test("sim --bin: wrong arguments are named", () => {
+  for (
+    const [line, message] of [
+      ["4", "--bin is missing"],
+      ["--bin BIN", "name a challenge or a workload"],
+      ["4 --bin BIN --node a.ts", "--bin or --node"],
+      ["4 --bin BIN --json", "--json is only for gyre test"],
+      ["4 --bin BIN --faults throw", "--faults must be"],
+      ["4 --bin BIN --only-ops 1", "needs one seed"],
+      ["4 --bin BIN --seed 1 --only-nodes 3", "the run has 3 nodes"],
+      ["4 --bin BIN --seed 1 --only-nodes none", "at least one node"],
+      ["-w callbacks --bin BIN --faults all", "can't be checked with --faults"],
+    ]
+  ) assertThrows(() => read(line!), UsageError, message);
+});
+
+Deno.test("sim --bin: a worker's error is one line", async () => {
+  const cwd = Deno.makeTempDirSync();
+  Deno.writeTextFileSync(`${cwd}/node.wasm`, "\0asm broken");
+  const main = fileURLToPath(new URL("main.ts", root));
+  const { code, stderr } = await outcome(
+    [Deno.execPath(), "run", "-A", main, "sim", "1", "--bin", "node.wasm"],
+    { cwd },
+  );
+  Deno.removeSync(cwd, { recursive: true });
+  assertMatch(stderr, /^gyre sim: .*node\.wasm.*\n$/);
+  assertEquals(code, 3);
+});
