@@ -7,7 +7,7 @@ type Instruction = readonly [number, number, number, number];
 
 const [LOAD, IF_EQUAL, IF_GREATER, IF_ANY_BIT, RETURN] = [32, 21, 37, 69, 6];
 const [ALLOW, STOP, FAIL] = [0x7fff0000, 0x7ff00000, 0x50000];
-const STDERR = 2;
+const [STDOUT, STDERR] = [1, 2];
 
 /** Programs are told that these calls don't exist, and use older ones. */
 const HIDDEN: readonly CallName[] = [
@@ -34,9 +34,10 @@ const NARROWED: Partial<Record<CallName, Instruction[]>> = {
   ],
 };
 
-/** Lets short writes to stderr pass. */
-const UNLESS_LOG: Instruction[] = [
+/** Lets short writes to stdout and stderr pass. They are most of a node's system calls. */
+const UNLESS_OUTPUT: Instruction[] = [
   loadArgument(0),
+  [IF_EQUAL, 1, 0, STDOUT],
   [IF_EQUAL, 0, 3, STDERR],
   loadArgument(2),
   [IF_GREATER, 1, 0, PIPE_BUF],
@@ -48,13 +49,15 @@ const UNLESS_LOG: Instruction[] = [
  * Returns the filter's instructions.
  *
  * @param calls The system calls that stop a thread.
- * @param stopsAtLog Whether each write to stderr is a chance to switch threads.
+ * @param stopsAtOutput Whether each write is a chance to switch threads.
  */
 export function filterFor(
   calls: readonly CallName[],
-  stopsAtLog: boolean,
+  stopsAtOutput: boolean,
 ): Uint8Array {
-  const narrowed = stopsAtLog ? NARROWED : { ...NARROWED, write: UNLESS_LOG };
+  const narrowed = stopsAtOutput
+    ? NARROWED
+    : { ...NARROWED, write: UNLESS_OUTPUT };
   const when = (call: CallName, body: Instruction[]): Instruction[] => [
     [IF_EQUAL, 0, body.length, SYSCALL[call]],
     ...body,

@@ -3,6 +3,7 @@
 // deno-fmt-ignore
 export const ERRNO = {
   ENOENT: 2, ESRCH: 3, EINTR: 4, EAGAIN: 11, EINVAL: 22, ENOSYS: 38, ETIMEDOUT: 110,
+  ERESTARTSYS: 512,
 } as const;
 
 // deno-fmt-ignore
@@ -26,7 +27,7 @@ export const SIGINFO = {
 // deno-fmt-ignore
 export const PTRACE = {
   POKETEXT: 4, CONT: 7, GETREGS: 12, SETREGS: 13, SYSCALL: 24, GETEVENTMSG: 0x4201,
-  GETSIGINFO: 0x4202, SETSIGINFO: 0x4203, SEIZE: 0x4206,
+  GETSIGINFO: 0x4202, SETSIGINFO: 0x4203, SEIZE: 0x4206, INTERRUPT: 0x4207,
 } as const;
 
 /** The reasons for a stop, besides signals. */

@@ -3,8 +3,8 @@ import type { GuestHost } from "../guest.ts";
 import { errno, libc } from "./libc.ts";
 import { ERRNO, FCNTL, OPEN } from "./linux.ts";
 
-/** The capacity that stderr asks for, in bytes. Small writes to it don't stop a thread. */
-const LOG_CAPACITY = 1 << 18;
+/** The capacity of stdout and stderr, in bytes. It takes a tick to notice that one is full. */
+const CAPACITY = 1 << 18;
 const NEWLINE = Uint8Array.of(10);
 const buffer = new Uint8Array(1 << 16);
 const BUFFER_SIZE = BigInt(buffer.length);
@@ -28,7 +28,8 @@ export class Streams {
     this.#stdout = stdout.read;
     this.#stderr = stderr.read;
     this.#host = host;
-    libc.fcntl(this.#stderr, FCNTL.SETPIPE_SZ, LOG_CAPACITY);
+    libc.fcntl(this.#stdout, FCNTL.SETPIPE_SZ, CAPACITY);
+    libc.fcntl(this.#stderr, FCNTL.SETPIPE_SZ, CAPACITY);
   }
 
   /** Closes the program's ends here, and waits for the line of the shell that starts it. */

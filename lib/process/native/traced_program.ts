@@ -7,6 +7,7 @@ import type { Pace } from "../machine.ts";
 import { HANDLERS } from "./calls/handlers.ts";
 import { wakeJoiners } from "./calls/futex.ts";
 import { started } from "./calls/processes.ts";
+import { awaitRoom } from "./calls/transfers.ts";
 import { prepare } from "./exec.ts";
 import { emulateFaulting } from "./instructions.ts";
 import { libc } from "./libc.ts";
@@ -25,9 +26,9 @@ import {
 import { Timers } from "./timers.ts";
 import {
   CALL_ENDED,
-  CONTINUED,
   eventOf,
   hasEnded,
+  INTERRUPTED,
   signalOf,
   type Status,
 } from "./tracee.ts";
@@ -146,7 +147,7 @@ export class TracedProgram implements Guest {
     this.#stopped(thread, status);
   }
 
-  /** Real time decides when a tick comes, so nothing here may affect the course of the test. */
+  /** Real time decides when a tick comes, so a tick may act only on a thread that can't go on. */
   #awaitStop(thread: Thread): Status {
     const { tasks } = this.#node;
     for (let watchdog: Watchdog | undefined;;) {
@@ -160,7 +161,7 @@ export class TracedProgram implements Guest {
       for (const other of tasks.threadsOf(thread.process).slice(1)) {
         if (other !== thread && other.tryCollect()) tasks.remove(other);
       }
-      watchdog.tick(this.#streams.drainLog());
+      if (watchdog.tick()) thread.interrupt();
     }
   }
 
@@ -168,8 +169,8 @@ export class TracedProgram implements Guest {
     if (hasEnded(status)) return this.#ended(thread, status);
     const event = eventOf(status);
     const signal = signalOf(status);
-    if (event === CONTINUED) return;
-    if (event === EVENT.SECCOMP) {
+    if (event === INTERRUPTED) thread.wait = awaitRoom(thread);
+    else if (event === EVENT.SECCOMP) {
       thread.loadRegisters();
       thread.isAtCall = true;
     } else if (event === EVENT.EXEC) {

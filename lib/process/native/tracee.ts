@@ -7,8 +7,8 @@ import { REGISTERS } from "./x86_64.ts";
 const [ALL_TASKS, NO_HANG] = [0x40000000, 1];
 /** The signal of a stop at the end of a system call. */
 export const CALL_ENDED: number = SIGNAL.SIGTRAP | 0x80;
-/** The event of a stop that only reports SIGCONT. */
-export const CONTINUED = 128;
+/** The event of a stop by {@linkcode Tracee.interrupt}, or by SIGCONT. */
+export const INTERRUPTED = 128;
 
 /** The result of `waitpid`. */
 export type Status = number;
@@ -102,6 +102,11 @@ export class Tracee {
   resume(signal = 0, stopsAtEnd = false): void {
     const request = stopsAtEnd ? PTRACE.SYSCALL : PTRACE.CONT;
     libc.ptrace(request, this.tid, 0n, BigInt(signal));
+  }
+
+  /** Stops it in a system call that blocks. The call starts again when it continues. */
+  interrupt(): void {
+    libc.ptrace(PTRACE.INTERRUPT, this.tid, 0n, 0n);
   }
 
   /** Waits until it stops or ends. Returns `undefined` if a signal to this process came first. */

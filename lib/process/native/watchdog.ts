@@ -2,6 +2,7 @@
 import { MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
 import { cString, libc, readProc, syscall } from "./libc.ts";
 import { ints, longs, SIGNAL, viewOf } from "./linux.ts";
+import { SYSCALL } from "./x86_64.ts";
 
 /** The interval at which waiting for a thread is interrupted, in ms. */
 const TICK_MS = 10;
@@ -47,10 +48,10 @@ export class Watchdog {
   /**
    * Looks at the thread.
    *
-   * @param hasLogged Whether it has written to stderr, for which it may have had to wait.
+   * @returns Whether it waits in `write`, which the filter may let pass.
    * @throws {Unsupported} It computes or blocks for too long.
    */
-  tick(hasLogged: boolean): void {
+  tick(): boolean {
     const stat = readProc(`${this.#tid}/task/${this.#tid}/stat`);
     const [state, ...fields] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     const cpuMs = (Number(fields[10]) + Number(fields[11])) * CPU_UNIT_MS;
@@ -62,10 +63,11 @@ export class Watchdog {
         } s without waiting or reading the clock, as in a loop that polls a variable`,
       );
     }
-    const isAsleep = state !== "R" && state !== "D" && !hasLogged;
+    const isAsleep = state !== "R" && state !== "D";
     this.#sleepingTicks = isAsleep ? this.#sleepingTicks + 1 : 0;
-    if (this.#sleepingTicks < MAX_SLEEPING_TICKS) return;
-    const [call] = readProc(`${this.#tid}/syscall`).split(" ");
+    if (!isAsleep) return false;
+    const call = parseInt(readProc(`${this.#tid}/syscall`));
+    if (this.#sleepingTicks < MAX_SLEEPING_TICKS) return call === SYSCALL.write;
     throw new Unsupported(
       `waits for something outside the node, such as a file lock, in system call ${call}`,
     );

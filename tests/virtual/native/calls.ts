@@ -115,8 +115,9 @@ print(int(os.stat("new").st_mtime), int(os.stat("new").st_ctime))`),
 (sleep 2; echo late) &
 sleep 1 | cat; date -u +%T; wait
 head -c 300000 /dev/zero | (sleep 1; wc -c)
-timeout 2 sleep 100; echo $?`),
-    ["1 s: 00:00:01", "2 s: late", "3 s: 300000", "5 s: 124"],
+timeout 2 sleep 100; echo $?
+seq 100000 | (sleep 1; tail -1)`),
+    ["1 s: 00:00:01", "2 s: late", "3 s: 300000", "5 s: 124", "6 s: 100000"],
   ],
 };
 
@@ -143,6 +144,11 @@ Deno.test("native: large lines pass in both directions", async () => {
   );
   assert(lines[0] === line);
   assertEquals(log.at(-1), "end");
+});
+
+Deno.test("native: many short lines may fill stdout", async () => {
+  const lines = await timedLines(shell("seq 100000"));
+  assertEquals([lines.length, lines.at(-1)], [100_000, "0 s: 100000"]);
 });
 
 Deno.test("native: a pause, a wrong clock and the end of input reach the program", async () => {

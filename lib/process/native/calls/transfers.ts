@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { Unsupported } from "../../guest.ts";
 import { libc } from "../libc.ts";
-import { getLong, PIPE_BUF, POLL } from "../linux.ts";
+import { ERRNO, getLong, PIPE_BUF, POLL } from "../linux.ts";
 import {
   type Handlers,
   type Outcome,
@@ -11,6 +11,7 @@ import {
   type Thread,
   type Wait,
 } from "../tasks.ts";
+import { REGISTERS, SYSCALL } from "../x86_64.ts";
 import { copyOf, isAnyReady, isBlocking, kindOf } from "./descriptors.ts";
 import { checkAddress } from "./host.ts";
 
@@ -19,6 +20,8 @@ const MSG_DONTWAIT = 0x40;
 const MAX_RANDOM = 1 << 16;
 /** The most bytes that one call may write to a pipe. */
 const MAX_WRITE = 1 << 28;
+/** Filling a pipe with short writes takes this long, in ns, so that time passes in a loop that only prints. */
+const FULL_PIPE_NS = 20e6;
 
 /** A range of a thread's memory. */
 type Span = readonly [address: number, length: number];
@@ -40,7 +43,20 @@ function whenReady(copy: number, event: number): Outcome {
   };
 }
 
-/** The same for a socket, whose call has flags. */
+/** Returns the wait of an interrupted thread, if it was blocked in a write that had not stopped it. */
+export function awaitRoom(thread: Thread): Wait | undefined {
+  thread.loadRegisters();
+  if (
+    thread.get(REGISTERS.call) !== SYSCALL.write ||
+    thread.get(REGISTERS.result) !== -ERRNO.ERESTARTSYS
+  ) return undefined;
+  return {
+    untilNs: thread.node.clock.ns + FULL_PIPE_NS,
+    finish: () => whenReady(copyOf(thread, thread.int(0)), POLL.OUT),
+  };
+}
+
+/** Lets a call on a socket run once that is ready, unless its flags say not to wait. */
 function whenSocketReady(
   thread: Thread,
   flags: number,
