@@ -66,6 +66,7 @@ export class Processes {
     this.#ended.delete(node);
     const process = await machine.start({
       file: bin,
+      node,
       args,
       ...logDirectory && { logFile: join(logDirectory, `${node}.log`) },
       onLine: (line) => this.#isOver || network.fromNode(node, line),
