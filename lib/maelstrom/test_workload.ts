@@ -20,8 +20,8 @@ export interface WorkloadOptions {
   maxTxnLength: number;
   /** The largest number of writes to a key. Then a new key replaces it. */
   maxWritesPerKey: number;
-  /** The share of kafka's operations that assign other logs to their client. By default, Maelstrom's. */
-  assignShare?: number;
+  /** Whether the test has too few requests to wait for Maelstrom's rare ones, such as kafka's assignments. */
+  isShort?: boolean;
 }
 
 /** The messages that a new process gets, and exactly those that it must send. */

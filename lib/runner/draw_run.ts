@@ -1,4 +1,5 @@
 /** Draws a short run from a seed: its pace, clients, requests and faults. */
+import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { planFaults } from "../sim/cluster/fault_plan.ts";
 import type { Fault } from "../sim/trace/fault.ts";
 import { Random } from "../util/random.ts";
@@ -36,6 +37,8 @@ interface Style {
   /** The longest partition, as a share of the longest one in a whole test. 0 is none. */
   partitionShares: readonly number[];
   interleaves: readonly boolean[];
+  /** The share of the requests during which their node stalls briefly. */
+  stallShare: number;
 }
 
 /** Seeds take turns, because a bug often needs several extremes at once. */
@@ -47,6 +50,7 @@ const STYLES: readonly Style[] = [{ // anything
   bursts: [1, 3, 6],
   partitionShares: [0, 0.05, 0.4, 1],
   interleaves: [false, true],
+  stallShare: 0,
 }, { // a few requests during long partitions
   clientsPerNode: [1, 2],
   keyCounts: [2, 10],
@@ -55,6 +59,7 @@ const STYLES: readonly Style[] = [{ // anything
   bursts: [1, 3],
   partitionShares: [1],
   interleaves: [false],
+  stallShare: 0,
 }, { // many requests at once, for few keys
   clientsPerNode: [4, 8],
   keyCounts: [1, 1, 2],
@@ -63,18 +68,20 @@ const STYLES: readonly Style[] = [{ // anything
   bursts: [8, 16],
   partitionShares: [0, 0, 0.05],
   interleaves: [true],
+  stallShare: 0.15,
 }];
 
 const BUSY_MS = [0.05, 0.2, 1, 3];
 /** The period in which the requests of a burst are due, as a multiple of `busyMs`. */
-const SPREADS = [0, 1, 4];
+const SPREADS = [0, 1, 4, 16];
+/** A stall begins within the first number after its request, and lasts up to the second, as multiples of `busyMs`. */
+const STALL_START = 4;
+const STALL_LENGTH = 30;
 /** The probability that a run has a certain kind of fault. */
 const FAULT_CHANCE = 0.5;
 /** The probability that a partition begins before the first request. */
 const AT_ONCE_CHANCE = 0.25;
 const MAX_PARTITIONS = 3;
-/** The share of kafka's requests that assign logs. With Maelstrom's, short runs would hardly poll. */
-const ASSIGN_SHARE = 0.2;
 
 /** Returns the run of a seed. `cutRun` sets its time limit. */
 export function drawRun(space: RunSpace, seed: number): ScriptedRun {
@@ -96,7 +103,7 @@ export function drawRun(space: RunSpace, seed: number): ScriptedRun {
     pace: { busyMs, interleaves: random.pick(style.interleaves) },
     concurrency: fixed.concurrency ?? perNode * test.nodeIds.length,
     keyCount: fixed.keyCount ?? keyCount,
-    assignShare: ASSIGN_SHARE,
+    isShort: true,
     availability: isTotal ? 1 : undefined,
   };
   const requests = drawRequests(
@@ -110,6 +117,10 @@ export function drawRun(space: RunSpace, seed: number): ScriptedRun {
       ? drawPartitions(options, requests, share)
       : drawFaults(options, kind, periodMs)
   );
+  // A workload that refuses faults measures time.
+  if (!WORKLOADS[test.workload]!.refused?.includes("nemesis")) {
+    drawn.push(...drawStalls(options, requests, style.stallShare));
+  }
   return {
     ...options,
     script: { requests, faults: drawn.sort((a, b) => a.at - b.at) },
@@ -144,6 +155,23 @@ function drawRequests(
     }
   }
   return requests.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Draws pauses as short as those that a garbage collector or a busy machine causes. */
+function drawStalls(
+  { seed, nodeIds, pace }: TestOptions,
+  requests: readonly ScriptedRequest[],
+  share: number,
+): Fault[] {
+  const random = new Random(seed, "stalls");
+  const upTo = (factor: number) => random.fraction() * factor * pace!.busyMs;
+  // A stall of the only node changes no order.
+  if (nodeIds.length === 1) return [];
+  return requests.filter(() => random.chance(share)).map(({ atMs, client }) => {
+    const at = atMs + upTo(STALL_START);
+    const node = nodeIds[client % nodeIds.length]!;
+    return { kind: "pause", at, until: at + upTo(STALL_LENGTH), node };
+  });
 }
 
 function drawFaults(

@@ -110,8 +110,12 @@ export class ScriptedNemesis {
     this.#active.delete(fault);
     caused.untilUs = this.#time.nowUs();
     if (fault.kind === "partition") this.#target.partition({});
-    else if (fault.kind === "pause") this.#target.resume(fault.node);
-    else if (fault.kind === "crash") {
+    else if (fault.kind === "pause") {
+      const isHeld = [...this.#active.values()].some(({ kind, nodes }) =>
+        kind === "pause" && nodes[0] === fault.node
+      );
+      if (!isHeld) this.#target.resume(fault.node);
+    } else if (fault.kind === "crash") {
       this.#restarts.push(this.#restart(fault.node));
     } else if ("node" in fault) this.#setClock(fault.node);
     else this.#network.end(fault);

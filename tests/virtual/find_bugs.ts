@@ -105,7 +105,7 @@ async function isFound(bug: Bug): Promise<boolean> {
   const { seed }: StoredResults = JSON.parse(readStored("results.json"));
   const { length } = readStored("history.jsonl").split("\n")
     .flatMap((line): HistoryEntry[] => line === "" ? [] : [JSON.parse(line)])
-    .filter(({ final }) => !final);
+    .filter(({ final, follows }) => !final && follows === undefined);
   const isOk = length <= MAX_REQUESTS && ended.seconds <= MAX_SECONDS &&
     !ended.output.includes("not repeatable");
   const text = `seed ${seed}, shrunk to ${plural(length, "request")}`;

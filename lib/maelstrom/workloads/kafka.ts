@@ -180,7 +180,7 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
 class Consumers {
   readonly #keys: Keys;
   readonly #crashMs: number;
-  readonly #assignShare: number;
+  readonly #isShort: boolean;
   /** By client: the offset at which it continues in each of its logs. */
   readonly #positions = new Map<string, Offsets>();
   /** The highest offset of each log, and of those logs that nobody has polled to their end. */
@@ -191,7 +191,7 @@ class Consumers {
   constructor(options: WorkloadOptions) {
     this.#keys = new Keys(options);
     this.#crashMs = CRASH_MS / options.concurrency;
-    this.#assignShare = options.assignShare ?? ASSIGNS;
+    this.#isShort = options.isShort ?? false;
   }
 
   generate(random: Random, { id, history }: WorkloadClient): Operation {
@@ -201,13 +201,14 @@ class Consumers {
       this.#positions.delete(id);
       this.#nextCrashMs = nowMs + 2 * share * this.#crashMs;
     }
-    if (random.chance(this.#assignShare)) {
+    if (random.chance(ASSIGNS)) {
       const more = random.chance(1 / 3) ? Object.keys(this.#unseen) : [];
       const key = String(this.#keys.pick(random));
       return { f: "committed", value: [...new Set([...more, key])] };
     }
     if (random.chance(0.5)) {
-      return { f: "poll", value: this.#positions.get(id) ?? {} };
+      const added = this.#isShort ? { [this.#keys.pick(random)]: 0 } : {};
+      return { f: "poll", value: { ...added, ...this.#positions.get(id) } };
     }
     const [key, value] = this.#keys.write(random);
     return { f: "send", key: String(key), value };
