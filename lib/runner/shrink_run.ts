@@ -13,8 +13,9 @@ const WIDTH = 2;
 const FEW_REQUESTS = 3;
 /** The number of rounds in a row that may fail to remove a request then. */
 const MAX_IDLE_ROUNDS = 5;
-/** The number of timings with which the requests of a problem race on their own. */
-const RACE_TIMINGS = 200;
+/** In each round, the requests that a problem names get this many timings, with these numbers of neighbours in turn. */
+const RACE_TIMINGS = 32;
+const NEIGHBOURS = [0, 6, 2, 4];
 
 /** A cut, and the failure that it leads to. */
 export interface Failing {
@@ -39,17 +40,16 @@ export async function shrinkRun(
   context: ShrinkContext,
 ): Promise<Failing> {
   const shrinker = new RunShrinker(run, first, context);
-  const isSmall = () => shrinker.left("requests").length <= FEW_REQUESTS;
   // Most bugs don't need faults, and a run without them is easiest to read.
   await shrinker.first([{ faults: [] }]);
   await shrinker.fewer("nodes"); // first, because it makes runs faster
   for (let idle = 0; idle < MAX_IDLE_ROUNDS && !context.isOver();) {
-    idle = await shrinker.fewer("requests") ? 0 : idle + 1;
+    const isNearer = await shrinker.nearSuspects();
+    idle = await shrinker.fewer("requests") || isNearer ? 0 : idle + 1;
     await shrinker.fewer("faults");
     await shrinker.fewer("nodes");
     await shrinker.first(MAX_GAPS_MS.map((maxGapMs) => ({ maxGapMs })));
-    if (!isSmall()) await shrinker.onlySuspects();
-    if (isSmall()) break;
+    if (shrinker.left("requests").length <= FEW_REQUESTS) break;
     shrinker.variesTiming = true;
   }
   await shrinker.first(MAX_FAULTS_MS.map((maxFaultMs) => ({ maxFaultMs })));
@@ -67,7 +67,6 @@ class RunShrinker {
   /** The runs so far, as JSON. */
   readonly #tried = new Set<string>();
   #timings = 0;
-  #hasRaced = false;
 
   constructor(run: ScriptedRun, first: Failing, context: ShrinkContext) {
     this.best = first;
@@ -89,19 +88,26 @@ class RunShrinker {
     );
   }
 
-  /** Sends only the requests that the problem names, all at once, with many timings. */
-  async onlySuspects(): Promise<void> {
-    const { suspects } = this.best.failure;
-    const requests = this.left("requests").filter((_, i) =>
-      suspects.includes(i)
+  /** Keeps only the requests that the problem names, and those closest to them in time. Returns whether it could. */
+  async nearSuspects(): Promise<boolean> {
+    const { cut, failure: { suspects } } = this.best;
+    if (suspects.length < 2) return false; // no race
+    const left = this.left("requests");
+    const times = cutRun(this.#run, cut).script.requests.map(({ atMs }) =>
+      atMs
     );
-    const isRace = requests.length > 1 && this.left("faults").length === 0;
-    if (!isRace || this.#hasRaced) return;
-    this.#hasRaced = true;
-    await this.first(Array.from(
-      { length: RACE_TIMINGS },
-      () => ({ requests, maxGapMs: 0, timing: ++this.#timings }),
-    ));
+    const distance = (i: number) =>
+      suspects.includes(i)
+        ? -1
+        : Math.min(...suspects.map((one) => Math.abs(times[one]! - times[i]!)));
+    const nearest = [...left.keys()].sort((a, b) => distance(a) - distance(b));
+    const changes = Array.from({ length: RACE_TIMINGS }, (_, i): Cut => {
+      const count = suspects.length + NEIGHBOURS[i % NEIGHBOURS.length]!;
+      const kept = nearest.slice(0, count);
+      const requests = left.filter((_, i) => kept.includes(i));
+      return { requests, timing: ++this.#timings };
+    });
+    return await this.first(changes) >= 0;
   }
 
   /** Keeps the first change with which the run still fails. Returns its index, or -1. */
