@@ -37,8 +37,12 @@ export class Stores {
       if (!request || !reply.src.endsWith("-kv")) continue;
       const { type, to, value: written } = request.body;
       const place = placeOf(request);
-      const isStored = type !== "read" && reply.body.type !== "error";
-      const value = !isStored
+      const isOk = reply.body.type !== "error";
+      // seq-kv may play a `cas` that changes nothing in an old state, like a read.
+      const isCheck = isOk && type === "cas" && reply.src === "seq-kv" &&
+        changes.has(place) && isSame(request.body["from"], to);
+      const isStored = isOk && type !== "read" && !isCheck;
+      const value = !isStored && !isCheck
         ? reply.body["value"]
         : type === "cas"
         ? to
@@ -165,8 +169,10 @@ export class Stores {
         reply.dest === entry.node && reply.arrivedMs <= entry.invokedAt
       );
     const stale = [...new Map(earlier.map((one) => [one.place, one])).values()]
-      .find(({ request, value, latest }) =>
-        request.body.type === "read" && latest &&
+      .find(({ request, reply, isStored, value, latest }) =>
+        (request.body.type === "read" ||
+          !isStored && reply.body.type === "cas_ok") &&
+        latest &&
         !isSame(value, latest.value) &&
         (entry.f !== "read" || entry.key === undefined ||
           isSame(entry.key, request.body["key"]))

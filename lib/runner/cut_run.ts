@@ -1,7 +1,7 @@
 /** Cuts a drawn run down to some of its nodes, requests, faults and time. */
 import type { Fault } from "../sim/trace/fault.ts";
 import { Random } from "../util/random.ts";
-import type { ScriptedRun } from "./draw_run.ts";
+import { MAX_BUSY_MS, type ScriptedRun } from "./draw_run.ts";
 import type { Script } from "./script.ts";
 
 /** The parts of a run that are left. Numbers count from 0, and a missing field leaves everything. */
@@ -20,6 +20,8 @@ export interface Cut {
 
 /** The load ends this long after the last request or fault, in ms. */
 const END_MS = 1;
+/** One of this many timings has the slowest nodes. */
+const SLOW_EVERY = 3;
 
 /** Returns the numbers of the nodes, requests and faults that a cut leaves. */
 export function partsOf(
@@ -45,6 +47,7 @@ export function partsOf(
 /** Applies a cut. The time limit of the result is the end of its script. */
 export function cutRun(run: ScriptedRun, cut: Cut): ScriptedRun {
   const { nodes, requests, faults } = partsOf(run, cut);
+  const { timing = 0 } = cut;
   const count = run.nodeIds.length;
   const names = namesOf(run.nodeIds, nodes);
   const script = squeezed({
@@ -59,9 +62,13 @@ export function cutRun(run: ScriptedRun, cut: Cut): ScriptedRun {
   const ends = script.faults.map(({ until }) => until);
   return {
     ...run,
-    seed: cut.timing
-      ? new Random(run.seed, `timing ${cut.timing}`).int(2 ** 32)
+    seed: timing > 0
+      ? new Random(run.seed, `timing ${timing}`).int(2 ** 32)
       : run.seed,
+    // Slow nodes widen the window of a race.
+    pace: timing % SLOW_EVERY === 1
+      ? { ...run.pace!, busyMs: MAX_BUSY_MS }
+      : run.pace,
     nodeIds: [...names.values()],
     concurrency: nodes.length === count
       ? run.concurrency

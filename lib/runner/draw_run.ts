@@ -71,7 +71,9 @@ const STYLES: readonly Style[] = [{ // anything
   stallShare: 0.15,
 }];
 
-const BUSY_MS = [0.05, 0.2, 1, 3];
+/** The highest `busyMs` of a run. */
+export const MAX_BUSY_MS = 3;
+const BUSY_MS = [0.05, 0.2, 1, MAX_BUSY_MS];
 /** The period in which the requests of a burst are due, as a multiple of `busyMs`. */
 const SPREADS = [0, 1, 4, 16];
 /** A stall begins within the first number after its request, and lasts up to the second, as multiples of `busyMs`. */

@@ -58,9 +58,18 @@ export async function playRun(
   };
   time.schedule(CHECK_US, check);
   const result = judged(await test.run(), demands);
-  const problem = result.findings.find(({ outcome }) => outcome === "fail");
-  const suspects = (problem?.operations ?? [])
+  const suspects = namedOperations(result)
     .flatMap((index) => test.originOf(index) ?? [])
     .map((request) => run.script.requests.indexOf(request));
   return { result, logs, suspects };
+}
+
+/** Returns the operations of the first problem, and the one that added a missing value. */
+function namedOperations({ findings, history }: TestResult): number[] {
+  const { kind, operations = [], values = [] } =
+    findings.find(({ outcome }) => outcome === "fail") ?? {};
+  const added = history.find(({ f, value }) =>
+    kind === "missing-values" && f === "add" && value === values[0]
+  );
+  return added ? [...operations, added.index] : [...operations];
 }

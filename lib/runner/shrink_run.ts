@@ -42,9 +42,11 @@ export async function shrinkRun(
   const shrinker = new RunShrinker(run, first, context);
   // Most bugs don't need faults, and a run without them is easiest to read.
   await shrinker.first([{ faults: [] }]);
-  await shrinker.fewer("nodes"); // first, because it makes runs faster
+  await shrinker.nearSuspects(NEIGHBOURS.length);
+  await shrinker.fewer("nodes"); // early, because it makes runs faster
   for (let idle = 0; idle < MAX_IDLE_ROUNDS && !context.isOver();) {
-    const isNearer = await shrinker.nearSuspects();
+    const isNearer = shrinker.isRace &&
+      await shrinker.nearSuspects(RACE_TIMINGS);
     idle = await shrinker.fewer("requests") || isNearer ? 0 : idle + 1;
     await shrinker.fewer("faults");
     await shrinker.fewer("nodes");
@@ -74,6 +76,11 @@ class RunShrinker {
     this.#context = context;
   }
 
+  /** Whether the failure seems to depend on the timing. */
+  get isRace(): boolean {
+    return this.variesTiming || this.best.failure.suspects.length > 1;
+  }
+
   left(part: Part): number[] {
     return partsOf(this.#run, this.best.cut)[part];
   }
@@ -89,9 +96,9 @@ class RunShrinker {
   }
 
   /** Keeps only the requests that the problem names, and those closest to them in time. Returns whether it could. */
-  async nearSuspects(): Promise<boolean> {
+  async nearSuspects(count: number): Promise<boolean> {
     const { cut, failure: { suspects } } = this.best;
-    if (suspects.length < 2) return false; // no race
+    if (suspects.length === 0) return false;
     const left = this.left("requests");
     const times = cutRun(this.#run, cut).script.requests.map(({ atMs }) =>
       atMs
@@ -101,11 +108,13 @@ class RunShrinker {
         ? -1
         : Math.min(...suspects.map((one) => Math.abs(times[one]! - times[i]!)));
     const nearest = [...left.keys()].sort((a, b) => distance(a) - distance(b));
-    const changes = Array.from({ length: RACE_TIMINGS }, (_, i): Cut => {
-      const count = suspects.length + NEIGHBOURS[i % NEIGHBOURS.length]!;
-      const kept = nearest.slice(0, count);
+    const changes = Array.from({ length: count }, (_, i): Cut => {
+      const size = suspects.length + NEIGHBOURS[i % NEIGHBOURS.length]!;
+      const kept = nearest.slice(0, size);
       const requests = left.filter((_, i) => kept.includes(i));
-      return { requests, timing: ++this.#timings };
+      return i < NEIGHBOURS.length
+        ? { requests }
+        : { requests, timing: ++this.#timings };
     });
     return await this.first(changes) >= 0;
   }

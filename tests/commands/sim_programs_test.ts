@@ -136,7 +136,7 @@ Deno.test("sim --bin: a correct node passes, even in runs that are too short for
 
 Deno.test("sim --bin: a reply after the client has gone needs one request and one partition", async () => {
   const { text } = await sim("3c --bin BIN", patient);
-  assertStringIncludes(text, "run: 2 nodes, 1 request, 1 fault");
+  assertMatch(text, /run: [23] nodes, 1 request, 1 fault/);
   assertMatch(text, /\nResult: n\d printed a message to c\d+, which is gone/);
 });
 

@@ -198,6 +198,26 @@ const CASES: Record<string, [Options, kinds: Cause["kind"][], words?: string]> =
       "stale-read",
       "operations",
     ], `from key "sum" of seq-kv`],
+    "a sum in seq-kv that is confirmed by a cas without a change": [{
+      workload: gCounterWorkload,
+      setUp(node) {
+        const kv = node.kv("seq-kv");
+        node.on(
+          "add",
+          async ({ body }) => (await update(kv, body.delta as number), {}),
+        );
+        node.on("read", async () => {
+          for (;;) {
+            const value = await kv.readOr("sum", 0);
+            const isSame = kv.cas("sum", value, value).then(
+              () => true,
+              () => false,
+            );
+            if (await isSame) return { value };
+          }
+        });
+      },
+    }, ["stale-read", "operations"]],
     "a sum whose cas is not repeated": [
       stored("lin-kv", async (kv, delta) => {
         await kv.createIfNotExists("sum", 0);
