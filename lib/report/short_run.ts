@@ -17,8 +17,8 @@ import { MAX_LINE } from "./hints.ts";
 import { causesOfTest } from "./test_causes.ts";
 import { problemLines } from "./verdict.ts";
 
-/** The maximum number of lines in the timeline of a run. */
-const MAX_STEPS = 16;
+/** A timeline with more lines is left to the report page. */
+const MAX_STEPS = 20;
 
 /** Formats a time in seconds, with whole ms. */
 function timeOf(ms: number): string {
@@ -69,14 +69,11 @@ export function runLines(
   if (!isExplained) {
     steps.push(...messageSteps(result, MAX_STEPS - steps.length));
   }
-  const listed = steps.sort(([a], [b]) => a - b).slice(0, MAX_STEPS)
+  const listed = steps.length > MAX_STEPS ? [] : steps.sort(([a], [b]) => a - b)
     .map(([ms, text]) => stepLine(ms, text, timeOf));
   const [first, ...others] = problemLines(result);
   return [
     ...listed,
-    ...steps.length > MAX_STEPS
-      ? [`  and ${steps.length - MAX_STEPS} more`]
-      : [],
     `Result: ${first}.`,
     ...others.map((line) => `  ${line}`),
     ...causeLines(causes, timeOf).filter((line) => !listed.includes(line)),

@@ -14,7 +14,7 @@ const FEW_REQUESTS = 3;
 /** The number of rounds in a row that may fail to remove a request then. */
 const MAX_IDLE_ROUNDS = 5;
 /** In each round, the requests that a problem names get this many timings, with these numbers of neighbours in turn. */
-const RACE_TIMINGS = 32;
+const RACE_TIMINGS = 20;
 const NEIGHBOURS = [0, 6, 2, 4];
 
 /** A cut, and the failure that it leads to. */
@@ -42,10 +42,11 @@ export async function shrinkRun(
   const shrinker = new RunShrinker(run, first, context);
   // Most bugs don't need faults, and a run without them is easiest to read.
   await shrinker.first([{ faults: [] }]);
-  await shrinker.nearSuspects(NEIGHBOURS.length);
+  const isRace = first.failure.suspects.length > 1;
+  await shrinker.nearSuspects(isRace ? RACE_TIMINGS : NEIGHBOURS.length);
   await shrinker.fewer("nodes"); // early, because it makes runs faster
   for (let idle = 0; idle < MAX_IDLE_ROUNDS && !context.isOver();) {
-    const isNearer = shrinker.isRace &&
+    const isNearer = shrinker.variesTiming &&
       await shrinker.nearSuspects(RACE_TIMINGS);
     idle = await shrinker.fewer("requests") || isNearer ? 0 : idle + 1;
     await shrinker.fewer("faults");
@@ -74,11 +75,6 @@ class RunShrinker {
     this.best = first;
     this.#run = run;
     this.#context = context;
-  }
-
-  /** Whether the failure seems to depend on the timing. */
-  get isRace(): boolean {
-    return this.variesTiming || this.best.failure.suspects.length > 1;
   }
 
   left(part: Part): number[] {

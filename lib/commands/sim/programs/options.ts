@@ -59,6 +59,7 @@ const FLAGS = {
   "shrink-seconds": {
     ...SIM.flags["shrink-seconds"],
     help: "how long to look for a smaller failing run; 0 to skip it",
+    default: 45,
   },
   "stall-seconds": SIM.flags["stall-seconds"],
   "only-nodes": {
