@@ -56,8 +56,12 @@ export class Processes {
     return this.#starts.get(node) ?? 0;
   }
 
-  /** Starts a node, once its previous process has ended. */
-  async start(node: string): Promise<void> {
+  /**
+   * Starts a node, once its previous process has ended.
+   *
+   * @param delayMs How long its first input waits, as if it were slow to start.
+   */
+  async start(node: string, delayMs = 0): Promise<void> {
     const { bin, args } = this.#options;
     const { machine, network, logDirectory, onLog, failed, unsupported } =
       this.#context;
@@ -79,9 +83,17 @@ export class Processes {
     this.#processes.set(node, process);
     if (this.#isOver) return void process.stop();
     this.#starts.set(node, this.starts(node) + 1);
-    network.started(node, (line) => {
+    let waiting: string[] | undefined = [];
+    const send = (line: string) => {
+      if (waiting !== undefined) return void waiting.push(line);
       this.#lastInputs.set(node, line);
       process.send(line);
+    };
+    network.started(node, send);
+    machine.time.sleep(delayMs).then(() => {
+      const lines = waiting!;
+      waiting = undefined;
+      lines.forEach(send);
     });
   }
 

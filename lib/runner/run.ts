@@ -20,6 +20,13 @@ import type { ScriptedRequest } from "./script.ts";
 import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure } from "./set_up.ts";
 
+/**
+ * Maelstrom takes about this long to start each node, in ms, so their tickers are out
+ * of step. In step, each message would just miss its receiver's tick.
+ */
+const START_MS = 10;
+const MAX_SPREAD_MS = 500;
+
 /** A test can't go on; the message says why. */
 class TestFailure extends Error {}
 
@@ -237,7 +244,11 @@ export class TestRun {
   async #setUp(): Promise<void> {
     const { nodeIds, topology: shape } = this.#options;
     const { prepare, replies } = this.#workload;
-    await Promise.all(nodeIds.map((node) => this.#processes.start(node)));
+    const random = new Random(this.#options.seed, "start");
+    const spreadMs = Math.min(START_MS * nodeIds.length, MAX_SPREAD_MS);
+    await Promise.all(
+      nodeIds.map((node) => this.#processes.start(node, random.int(spreadMs))),
+    );
     const clients = await Promise.all(nodeIds.map((node) => this.#init(node)));
     for (const client of clients) {
       this.#network.disconnect(client, 'it only sent "init"');

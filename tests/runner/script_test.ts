@@ -164,3 +164,21 @@ Deno.test("draw: seeds vary the pace, the clients and the faults, within the tes
   assertEquals(runs[0]!.availability, undefined); // crashes fail requests
   assertEquals(drawRun({ ...space, faults: [] }, 0).availability, 1);
 });
+
+Deno.test("nodes get init at different times, and before any message of a peer", async () => {
+  const inits: number[] = [];
+  const early: string[] = [];
+  const machine = fakeMachine((node) => {
+    const started = node.options.onLine;
+    node.options.onLine = (line) => {
+      started(line);
+      if (!line.includes("init_ok")) return;
+      inits.push(machine.time.nowUs());
+      for (const peer of node.peers) node.call(peer, { type: "hello" });
+    };
+    return () => (early.push(node.id), {});
+  });
+  await playRun(cutRun(runOf([], []), {}), { strict: false }, machine);
+  assertEquals(new Set(inits).size, 3);
+  assertEquals(early.sort(), ["n0", "n0", "n1", "n1", "n2", "n2"]);
+});
