@@ -13,8 +13,8 @@ import { type Bug, BUGS, programOf } from "./bugs/bugs.ts";
 
 const MAX_SECONDS = 60;
 const MAX_REQUESTS = 10;
-/** The sample has a bug in each language: one needs a partition, and two are races. */
-const SAMPLE = ["retry-gives-up", "lock-per-operation", "poll-skips-gap"];
+/** The sample has a bug in each language: two need a partition, and one is a race. */
+const SAMPLE = ["retry-gives-up", "first-write-races", "old-total-wins"];
 const SAMPLE_SEEDS = 10;
 const ALL_SEEDS = 500;
 const MAIN = fileURLToPath(new URL("../../main.ts", import.meta.url));
