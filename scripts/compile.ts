@@ -156,8 +156,9 @@ async function bundleCommands(lib: string): Promise<void> {
     `--outdir=${lib}`,
     ...ENTRIES.map((path) => join(root, `lib/${path}.ts`)),
   ]);
-  const name = "package.json.gz";
-  cpSync(await buildAsset(name), join(lib, "assets", name));
+  for (const name of ["package.json.gz", "player.txt"] as const) {
+    cpSync(await buildAsset(name), join(lib, "assets", name));
+  }
 }
 
 async function build(dir: string): Promise<void> {

@@ -26,10 +26,10 @@ export function assetPath(name: Asset): string {
  */
 export function readAsset(name: Asset): Buffer {
   if (IS_SOURCE) build(name);
-  if (IS_SOURCE || IS_PACKAGE || name === "package.json.gz") {
+  if (IS_SOURCE || IS_PACKAGE || name !== "playground.html") {
     return readFileSync(assetPath(name));
   }
-  // The binary has each file only once, because each of its nodes reads all of it.
+  // The binary has this large file only once, because each of its nodes reads all of it.
   const files = unpack(readAsset("package.json.gz"));
   return files.get(`dist/npm/lib/assets/${name}`)!;
 }

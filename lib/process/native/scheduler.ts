@@ -5,8 +5,8 @@ import type { Thread, TracedNode } from "./tasks.ts";
 
 /** At one of this many stops, another thread may be chosen although the present one could go on. */
 const SWITCH_ONE_IN = 4;
-/** With interleaving, a thread is held up at one of this many system calls. */
-const HOLD_ONE_IN = 8;
+/** With interleaving, a thread is held up at one of this many system calls. The seed picks a number for each node. */
+const HOLD_ONE_IN = [2, 4, 8];
 /** Holds take at most one part in this many of a node's time, so that it keeps up with its input. */
 const HOLD_SHARE = 4;
 /** The period over which that share counts, in ns. */
@@ -15,6 +15,7 @@ const HOLD_PERIOD_NS = 100e6;
 export class Scheduler {
   readonly #node: TracedNode;
   readonly #pace: Pace;
+  readonly #holdOneIn: number;
   /** The time from which the holds so far no longer count. */
   #repaidNs = 0;
   #turns = 0;
@@ -22,6 +23,7 @@ export class Scheduler {
   constructor(node: TracedNode, pace: Pace) {
     this.#node = node;
     this.#pace = pace;
+    this.#holdOneIn = node.order.pick(HOLD_ONE_IN);
   }
 
   /** The next time at which a thread or a timer is due. */
@@ -73,7 +75,7 @@ export class Scheduler {
   #holds(thread: Thread): boolean {
     const { clock: { ns }, order } = this.#node;
     if (this.#repaidNs > ns + HOLD_PERIOD_NS) return false;
-    if (order.int(HOLD_ONE_IN) > 0) return false;
+    if (order.int(this.#holdOneIn) > 0) return false;
     const holdNs = Math.ceil(this.#pace.busyMs * 1e6 * order.exponential());
     this.#repaidNs = Math.max(this.#repaidNs, ns) + HOLD_SHARE * holdNs;
     thread.heldUntilNs = ns + holdNs;

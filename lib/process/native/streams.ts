@@ -1,7 +1,7 @@
 /** The stdin, stdout and stderr of a traced program. They are real pipes. */
 import type { GuestHost } from "../guest.ts";
 import { errno, libc } from "./libc.ts";
-import { ERRNO, FCNTL, OPEN } from "./linux.ts";
+import { ERRNO, FCNTL, OPEN, PIPE_BUF } from "./linux.ts";
 
 /** The capacity of stdout and stderr, in bytes. It takes a tick to notice that one is full. */
 const CAPACITY = 1 << 18;
@@ -75,12 +75,12 @@ export class Streams {
     return true;
   }
 
-  /** Passes on its stdout. Returns whether there was any. */
+  /** Passes on its stdout. Returns whether the pipe may have been full. */
   drainOutput(): boolean {
     return drain(this.#stdout, this.#host.output);
   }
 
-  /** Passes on its stderr. Returns whether there was any. */
+  /** Passes on its stderr. Returns whether the pipe may have been full. */
   drainLog(): boolean {
     return drain(this.#stderr, this.#host.log);
   }
@@ -93,12 +93,12 @@ export class Streams {
 }
 
 function drain(fd: number, take: (bytes: Uint8Array) => void): boolean {
-  for (let hasMoved = false;; hasMoved = true) {
-    const count = libc.read(fd, buffer, BUFFER_SIZE);
-    if (count <= 0) return hasMoved;
-    take(buffer.subarray(0, count));
-    if (count < buffer.length) return true;
+  let total = 0;
+  for (let count = buffer.length; count === buffer.length; total += count) {
+    count = Math.max(0, libc.read(fd, buffer, BUFFER_SIZE));
+    if (count > 0) take(buffer.subarray(0, count));
   }
+  return total >= PIPE_BUF;
 }
 
 function pipe(): { read: number; write: number } {

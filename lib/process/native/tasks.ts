@@ -186,5 +186,7 @@ export function randomBytes(
   { entropy }: TracedNode,
   count: number,
 ): Uint8Array {
-  return Uint8Array.from({ length: count }, () => entropy.int(256));
+  const bytes = new Uint8Array(count);
+  for (let i = 0; i < count; i++) bytes[i] = entropy.int(256);
+  return bytes;
 }

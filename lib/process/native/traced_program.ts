@@ -22,6 +22,7 @@ import {
   Tasks,
   type Thread,
   type TracedNode,
+  type Wait,
 } from "./tasks.ts";
 import { Timers } from "./timers.ts";
 import {
@@ -200,18 +201,23 @@ export class TracedProgram implements Guest {
 
 /** Returns the course of the system call that a thread stands at or waits in, if any. */
 function decide(thread: Thread): Outcome {
-  const { wait, isAtCall, node } = thread;
+  const { wait, isAtCall } = thread;
   thread.isAtCall = false;
   thread.wait = undefined;
   if (isAtCall) return HANDLERS.get(thread.get(REGISTERS.call))!(thread);
   if (wait === undefined) return undefined;
-  const outcome = wait.finish(
-    wait.isReady?.()
-      ? "ready"
-      : wait.untilNs <= node.clock.ns
-      ? "timeout"
-      : "signal",
-  );
+  const outcome = wait.finish(reasonOf(thread, wait));
   if (outcome !== wait) wait.release?.();
   return outcome;
+}
+
+/** Returns the reason for which the scheduler has ended a wait. */
+function reasonOf(
+  { node, process }: Thread,
+  wait: Wait,
+): Parameters<Wait["finish"]>[0] {
+  const isDue = wait.untilNs <= node.clock.ns;
+  // Polling takes time, so it is left out if there can be no other reason.
+  if (!isDue && !process.hasSignals || wait.isReady?.()) return "ready";
+  return isDue ? "timeout" : "signal";
 }
