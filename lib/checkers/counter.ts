@@ -199,7 +199,8 @@ function confirmedSums(
 }
 
 function rangeOf(sums: ReadonlySet<number>): [least: number, most: number] {
-  return [Math.min(...sums), Math.max(...sums)];
+  const sorted = Float64Array.from(sums).sort();
+  return [sorted[0]!, sorted.at(-1)!];
 }
 
 /** Describes the possible sums. `result` is not one of them. */

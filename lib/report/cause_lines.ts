@@ -40,7 +40,7 @@ const RISKS: readonly AnyCause["kind"][] = [
 ];
 
 const SYNC =
-  "seq-kv may return old values: write a new value before reading, as Gyre's read(key, { sync: true }) does";
+  "seq-kv may return old values: before each read, write a new value, such as a counter, to a spare key. Gyre's read(key, { sync: true }) does that";
 const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
   "value-lost": "repeat a message until its receiver acknowledges it",
   "value-forgotten": "send a restarted node all values again",

@@ -79,8 +79,14 @@ function aboutValue(
       const links = new Set(messages.map(({ src }) => src)).size;
       return say`${first.src} sent the value ${it} to ${node}, but ${
         wasLost(first)
-      }${others > 0 ? `, like ${plural(others, "other")} with it` : ""}${
-        links === messages.length ? ". No node tried again" : ""
+      }${
+        others > 0
+          ? `, like ${plural(others, "later message")} with that value`
+          : ""
+      }. No node tried again${
+        links === messages.length
+          ? ""
+          : say` after ${{ atMs: messages.at(-1)!.sentMs }}`
       }`;
     }
     case "value-forgotten":

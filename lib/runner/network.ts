@@ -61,6 +61,9 @@ export interface TestNetworkOptions {
   onFault(fault: Fault): void;
 }
 
+/** Passes a message from `src` to a node. */
+type Write = (line: string, src: string) => void;
+
 /** A message on its way. */
 interface Parcel {
   sent: SentMessage;
@@ -73,7 +76,7 @@ const MAX_SHOWN = 1000;
 /** Delivers each message, after its latency, unless a partition separates sender and receiver. */
 export class TestNetwork {
   /** Writes a line to a node's process, by node id; missing while it is down. */
-  readonly nodes: Map<string, (line: string) => void> = new Map();
+  readonly nodes: Map<string, Write> = new Map();
   /** By receiving node: the nodes whose messages get lost. */
   drops: Readonly<Record<string, readonly string[]>> = {};
   /** The message that is being delivered to a client. */
@@ -104,7 +107,7 @@ export class TestNetwork {
   }
 
   /** Connects a node's new process. */
-  started(node: string, write: (line: string) => void): void {
+  started(node: string, write: Write): void {
     this.nodes.set(node, write);
     if (this.#ignored.delete(node)) this.#whenIgnored.delete(node);
   }
@@ -266,7 +269,7 @@ export class TestNetwork {
     if (sent.arrivedUs === undefined) sent.arrivedUs = time.nowUs();
     else sent.againUs = time.nowUs();
     this.#options.onArrive(sent);
-    if (write) return write(sent.line);
+    if (write) return write(sent.line, src);
     if (receive) {
       this.delivering = sent;
       receive(message);

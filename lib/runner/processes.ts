@@ -10,6 +10,7 @@ import type { TraceEvent } from "../sim/trace/event.ts";
 import { findError, firstError } from "./first_error.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
+import { StartGate } from "./start_gate.ts";
 
 /** A silent node gets this long before its input is closed, and as long again afterwards, in ms. */
 const OVERTIME_MS = 3500;
@@ -68,12 +69,20 @@ export class Processes {
     await this.#processes.get(node)?.exited;
     if (this.#isOver) return;
     this.#ended.delete(node);
+    const gate = new StartGate((line) => {
+      this.#lastInputs.set(node, line);
+      this.#processes.get(node)!.send(line);
+    });
     const process = await machine.start({
       file: bin,
       node,
       args,
       ...logDirectory && { logFile: join(logDirectory, `${node}.log`) },
-      onLine: (line) => this.#isOver || network.fromNode(node, line),
+      onLine: (line) => {
+        if (this.#isOver) return;
+        gate.openToOthers();
+        network.fromNode(node, line);
+      },
       onLongLine: (start) => network.lineTooLong(node, start),
       onExit: (exit) => this.#exited(node, exit),
       onUnsupported: (action) => unsupported(`${node} ${action}`),
@@ -83,18 +92,8 @@ export class Processes {
     this.#processes.set(node, process);
     if (this.#isOver) return void process.stop();
     this.#starts.set(node, this.starts(node) + 1);
-    let waiting: string[] | undefined = [];
-    const send = (line: string) => {
-      if (waiting !== undefined) return void waiting.push(line);
-      this.#lastInputs.set(node, line);
-      process.send(line);
-    };
-    network.started(node, send);
-    machine.time.sleep(delayMs).then(() => {
-      const lines = waiting!;
-      waiting = undefined;
-      lines.forEach(send);
-    });
+    network.started(node, (line, src) => gate.write(line, src));
+    machine.time.sleep(delayMs).then(() => gate.openToClients());
   }
 
   kill(node: string): void {

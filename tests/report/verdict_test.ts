@@ -175,7 +175,7 @@ Deno.test("a missing value has its cause, a timeline, a fix and the number of me
   });
   assertEquals(lines, [
     "Invalid: n1 is missing 1 of 1 acknowledged message, for example 8.",
-    "Cause: n0 sent the value 8 to n1, but that message was lost in a partition, like 1 other with it. No node tried again.",
+    "Cause: n0 sent the value 8 to n1, but that message was lost in a partition, like 1 later message with that value. No node tried again.",
     `   1.00 s  operation 0: c1 sent broadcast {"message":8} to n0, result at 1.00 s: ok`,
     "   1.00 s  n0 and n2 sent it to n1; both were lost (partition from 0.50 s to 3.00 s)",
     "  Fix: repeat a message until its receiver acknowledges it.",

@@ -165,20 +165,22 @@ Deno.test("draw: seeds vary the pace, the clients and the faults, within the tes
   assertEquals(drawRun({ ...space, faults: [] }, 0).availability, 1);
 });
 
-Deno.test("nodes get init at different times, and before any message of a peer", async () => {
+Deno.test("nodes get init at different times, and their peers' messages after their reply", async () => {
   const inits: number[] = [];
-  const early: string[] = [];
+  const greetedAfterUs: number[] = [];
   const machine = fakeMachine((node) => {
-    const started = node.options.onLine;
+    const { onLine } = node.options;
+    let initUs = 0;
     node.options.onLine = (line) => {
-      started(line);
+      onLine(line);
       if (!line.includes("init_ok")) return;
-      inits.push(machine.time.nowUs());
+      inits.push(initUs = machine.time.nowUs());
       for (const peer of node.peers) node.call(peer, { type: "hello" });
     };
-    return () => (early.push(node.id), {});
+    return () => (greetedAfterUs.push(machine.time.nowUs() - initUs), {});
   });
-  await playRun(cutRun(runOf([], []), {}), { strict: false }, machine);
+  const run = { ...cutRun(runOf([], []), {}), timeLimitMs: 100 };
+  await playRun(run, { strict: false }, machine);
   assertEquals(new Set(inits).size, 3);
-  assertEquals(early.sort(), ["n0", "n0", "n1", "n1", "n2", "n2"]);
+  assertEquals(greetedAfterUs.map((us) => us > 0), Array(6).fill(true));
 });
