@@ -223,6 +223,7 @@ async function run(
     messages: messages.kept,
     messageCount: messages.count,
     messagesBetweenNodes: messages.betweenNodes,
+    elapsedMs: 0,
     loadMs,
   });
   steps["checks"] = () => findings = checkHistory(workload, history);
