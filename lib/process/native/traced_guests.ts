@@ -9,24 +9,12 @@ import type { Pace } from "../machine.ts";
 import { NodeClock } from "../node_clock.ts";
 import { pinToCore } from "./affinity.ts";
 import { HANDLED } from "./calls/handlers.ts";
+import { environmentIn } from "./environment.ts";
 import { filterFor } from "./filter.ts";
 import { libc, syscall } from "./libc.ts";
 import { Refused } from "./spawn.ts";
 import { TracedProgram } from "./traced_program.ts";
 import { startTicks } from "./watchdog.ts";
-
-/** Returns the variables that keep runtimes repeatable and fast. The user's own take precedence. */
-function runtimeSettings({ interleaves }: Pace): Record<string, string> {
-  return {
-    // Each further processor of Go spins and sleeps, which costs stops.
-    GOMAXPROCS: interleaves ? "2" : "1",
-    // The first run would differ from those that find its cache.
-    PYTHONDONTWRITEBYTECODE: "1",
-    DENO_NO_UPDATE_CHECK: "1",
-    // The JVM would read the machine's load, and name a file after its process id.
-    JAVA_TOOL_OPTIONS: "-XX:-UsePerfData -XX:-UseContainerSupport",
-  };
-}
 
 /**
  * Prepares this thread for tracing.
@@ -34,11 +22,10 @@ function runtimeSettings({ interleaves }: Pace): Record<string, string> {
  * @param core The position of the core to use.
  */
 export function tracedGuests(pace: Pace, core?: number): Guests {
+  const directory = mkdtempSync(join(tmpdir(), "gyre-nodes-"));
   const settings = {
     pace,
-    env: { ...runtimeSettings(pace), ...process.env, NO_COLOR: "1" },
-    // Files of an earlier run would change this one.
-    cwd: mkdtempSync(join(tmpdir(), "gyre-nodes-")),
+    ...environmentIn(directory, pace),
     filter: filterFor(HANDLED, pace.interleaves),
     realStartMs: Date.now(),
   };
@@ -50,7 +37,7 @@ export function tracedGuests(pace: Pace, core?: number): Guests {
     close() {
       stopTicks();
       unpin();
-      rmSync(settings.cwd, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }

@@ -44,7 +44,7 @@ const PROGRAMS: Record<string, [string, ...string[]]> = {
     'puts "#{Thread.new { sleep 60; rand }.value} #{Time.now.to_f}"',
   ],
   "Node.js": ["", "node", "-e", SCRIPT],
-  "Deno": ["", "env", "DENO_DIR=./cache", Deno.execPath(), "eval", SCRIPT],
+  "Deno": ["", Deno.execPath(), "eval", SCRIPT],
   "bash": ["", "bash", "-c", "sleep 60; echo $SRANDOM $$ $(date +%N)"],
 };
 
@@ -54,10 +54,8 @@ for (const [language, [build, ...words]] of Object.entries(PROGRAMS)) {
     try {
       cpSync(new URL("programs", import.meta.url), cwd, { recursive: true });
       if (build !== "") execFileSync("/bin/sh", ["-c", build], { cwd });
-      const command = words.map((word) =>
-        word.replace(/(?<=^|=)\.\//, `${cwd}/`)
-      );
-      const other = await transcriptOf(command, { seed: 2 }); // fills caches, too
+      const command = words.map((word) => word.replace(/^\.\//, `${cwd}/`));
+      const other = await transcriptOf(command, { seed: 2 });
       const first = await transcriptOf(command);
       assertEquals(first.unsupported, undefined);
       assertEquals(first.exit, { code: 0, signal: null }, first.log.join("\n"));

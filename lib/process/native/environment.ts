@@ -1,0 +1,44 @@
+/** The directory and the variables of a test's programs. Nothing of an earlier run may change this one. */
+import { mkdirSync, symlinkSync } from "node:fs";
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+import process from "node:process";
+import type { Pace } from "../machine.ts";
+import type { Command } from "./spawn.ts";
+
+/** The folders of Deno's cache that hold downloads. */
+const DENO_DOWNLOADS = ["remote", "npm"];
+
+/** Fills an empty directory, and returns the surroundings that use it. */
+export function environmentIn(
+  directory: string,
+  { interleaves }: Pace,
+): Pick<Command, "cwd" | "env"> {
+  const cwd = join(directory, "work");
+  mkdirSync(cwd);
+  const env = {
+    // Each further processor of Go spins and sleeps, which costs stops.
+    GOMAXPROCS: interleaves ? "2" : "1",
+    // The first run would differ from those that find its cache.
+    PYTHONDONTWRITEBYTECODE: "1",
+    DENO_NO_UPDATE_CHECK: "1",
+    // The JVM would read the machine's load, and name a file after its process id.
+    JAVA_TOOL_OPTIONS: "-XX:-UsePerfData -XX:-UseContainerSupport",
+    ...process.env,
+    DENO_DIR: newDenoCache(join(directory, "deno")),
+    NO_COLOR: "1",
+  };
+  return { cwd, env };
+}
+
+/** Each start of Deno changes the databases in its cache, so a run gets one with only the downloads. */
+function newDenoCache(path: string): string {
+  const { DENO_DIR, XDG_CACHE_HOME } = process.env;
+  const usual = DENO_DIR ??
+    join(XDG_CACHE_HOME ?? join(homedir(), ".cache"), "deno");
+  mkdirSync(path);
+  for (const name of DENO_DOWNLOADS) {
+    symlinkSync(resolve(usual, name), join(path, name));
+  }
+  return path;
+}
