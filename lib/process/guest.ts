@@ -17,8 +17,6 @@ export interface Guest {
    * @throws {Unsupported}
    */
   run(calls: number): number | undefined;
-  /** Passes on stderr that it has held back. */
-  flushLog?(): void;
   /** Ends it, if it still runs, and frees its resources. */
   kill(): void;
 }

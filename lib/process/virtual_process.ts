@@ -79,7 +79,6 @@ export class VirtualProcess implements NodeProcess {
   }
 
   get log(): readonly string[] {
-    if (!this.#isOver) this.#guest.flushLog?.();
     return this.#output.log;
   }
 
