@@ -59,6 +59,9 @@ const TYPES = [
   "",
 ];
 
+/** The longest destination of an RPC that a node accepts. */
+const MAX_TARGET = 255;
+
 const VALUES = [
   ..."null true false 0 -0 1 -1 1.5 1e2 1e-400 1e400 -1e400 0.1e1".split(" "),
   ..."4294967296 9007199254740991 9007199254740992 18446744073709551616".split(
@@ -349,7 +352,7 @@ class Oracle {
     else if (type === "send_fire_forget") {
       const { target, payload } = body;
       if (
-        !isId(target) || !isObject(payload) ||
+        !isId(target) || target.length > MAX_TARGET || !isObject(payload) ||
         typeof payload.type !== "string" ||
         (payload.in_reply_to ?? undefined) !== undefined
       ) return error(12);
