@@ -43,6 +43,12 @@ async function test(
   for (const name of command.ignored) {
     console.error(`gyre test: --${name} has no effect`);
   }
+  const [first, second] = command.options.nodeIds;
+  if (second === undefined && /^\d+$/.test(first!)) {
+    console.error(
+      `gyre test: there is one node, with the id "${first}", as in Maelstrom. For a number of nodes, use --node-count ${first}`,
+    );
+  }
   if (command.hasDefaultWorkload) {
     console.error(
       `gyre test: the workload is ${command.options.workload}. For another, use -w, or start with a challenge: gyre test 3b --bin …`,
@@ -90,10 +96,11 @@ async function testOnce(
       : [coloured(headline!, gradeOf(summary)), ...details].join("\n"),
   );
   saveTest(directory, stored, result, options.nodeIds);
+  const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
   (json ? console.error : console.log)(
     `Details: ${
       join(shown, "index.html")
-    }    Repeat: add --seed ${options.seed}`,
+    }    Repeat: add --seed ${options.seed}${date}`,
   );
   return summary;
 }

@@ -2,6 +2,7 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Pace } from "../process/machine.ts";
+import { firstOfMonth } from "../process/node_clock.ts";
 import {
   commandOf,
   findProgram,
@@ -169,6 +170,12 @@ const FLAGS = {
     help:
       "run the same test in simulated time: it is faster, and a seed repeats it exactly",
   },
+  date: {
+    value: "YYYY-MM-DD",
+    help:
+      "the day on which virtual time starts (default: the first of this month)",
+    parse: pastDate,
+  },
   strict: { help: "let hints fail the test, although Maelstrom accepts them" },
   json: { help: "print results.json in one line, instead of the verdict" },
   ...IGNORED,
@@ -183,7 +190,7 @@ const USUAL_PACE: Pace = { busyMs: 0.1, interleaves: false };
 /** The flags that name the nodes. Each replaces a default number of nodes. */
 const NODE_FLAGS = ["node-count", "nodes", "node", "nodes-file"];
 /** The flags that leave a challenge as it is. */
-const NEUTRAL = /^(bin|log-.*|test-count|seed|virtual-time|strict|json)$/;
+const NEUTRAL = /^(bin|log-.*|test-count|seed|virtual-time|date|strict|json)$/;
 
 /** Lists the challenges for the help. */
 function challengesHelp(): string {
@@ -277,6 +284,7 @@ export function testCommandOf(
       workload: values.workload,
       ...commandOf(programOf(values.bin), [...positionals, ...rest]),
       pace: values["virtual-time"] ? USUAL_PACE : undefined,
+      date: values.date ?? firstOfMonth(),
       nodeIds,
       concurrency: concurrencyOf(values.concurrency, nodeIds.length),
       timeLimitMs: values["time-limit"] * 1000,
@@ -438,6 +446,19 @@ function readLines(file: string): string[] {
       `--nodes-file can't be read: ${(error as Error).message}`,
     );
   }
+}
+
+function pastDate(text: string, name: string): string {
+  const date = new Date(text);
+  if (!(date.getTime() >= 0) || date.toISOString().split("T")[0] !== text) {
+    throw new UsageError(
+      `--${name} must be a day since 1970, such as ${firstOfMonth()}, not '${text}'`,
+    );
+  }
+  if (date.getTime() <= Date.now()) return text;
+  throw new UsageError(
+    `--${name} ${text} is in the future, where programs that clean their caches would delete your files: choose an earlier day`,
+  );
 }
 
 function concurrencyOf(text: string, nodes: number): number {

@@ -3,22 +3,35 @@ import type { ClockFault } from "./machine.ts";
 
 /** The monotonic clock at the start of a test, in ns: the machine has been up for a while. */
 const UPTIME_NS = 1000e9;
-/** The wall clock at the start of a test, in ms since 1970. */
-const START_MS = Date.UTC(2030, 0, 1);
 
 /** Each reading moves a clock by this much, in ns, so that no two are equal. */
 export const READING_NS = 50;
+
+/**
+ * Returns the default date of virtual time, such as "2026-12-01". Nodes see real files,
+ * and on a date in the future, tools such as `go` and `cargo` would empty their caches.
+ */
+export function firstOfMonth(): string {
+  return `${new Date().toISOString().slice(0, "YYYY-MM".length)}-01`;
+}
 
 /** A monotonic clock and a wall clock, which follow the time of a test. */
 export class NodeClock {
   /** The monotonic clock, in whole ns. Readings move it, so it may be slightly ahead of the test. */
   ns: number = UPTIME_NS;
   /** The wall clock minus the monotonic clock, in ns. */
-  wallOffsetNs: bigint = wallOffset(0);
+  wallOffsetNs: bigint;
+  readonly #startMs: number;
   #rate = 1;
   /** The time of the test at which the rate last changed, and the clock at that time. */
   #baseUs = 0;
   #baseNs = UPTIME_NS;
+
+  /** @param startMs The wall clock at the start of the test, in ms since 1970. */
+  constructor(startMs: number) {
+    this.#startMs = startMs;
+    this.wallOffsetNs = wallOffset(startMs);
+  }
 
   /** Reads the monotonic clock. */
   read(): number {
@@ -45,7 +58,7 @@ export class NodeClock {
     this.#baseNs = this.#nsAt(us);
     this.#baseUs = us;
     this.#rate = rate;
-    this.wallOffsetNs = wallOffset(offsetMs);
+    this.wallOffsetNs = wallOffset(this.#startMs + offsetMs);
   }
 
   #nsAt(us: number): number {
@@ -53,7 +66,6 @@ export class NodeClock {
   }
 }
 
-function wallOffset(errorMs: number): bigint {
-  return BigInt(Math.round(START_MS + errorMs)) * 1_000_000n -
-    BigInt(UPTIME_NS);
+function wallOffset(startMs: number): bigint {
+  return BigInt(Math.round(startMs)) * 1_000_000n - BigInt(UPTIME_NS);
 }

@@ -4,6 +4,7 @@ import type { Guests } from "./guest.ts";
 import { LineProcess } from "./line_process.ts";
 import type { Machine, Pace } from "./machine.ts";
 import { openNative } from "./native/open.ts";
+import { firstOfMonth } from "./node_clock.ts";
 import { isWebAssembly } from "./program_file.ts";
 import { RealTime } from "./real_time.ts";
 import { VirtualProcess } from "./virtual_process.ts";
@@ -16,6 +17,8 @@ export interface MachineOptions {
   seed: number;
   /** The timing in virtual time. Without it, time is real. */
   pace?: Pace | undefined;
+  /** The day on which virtual time starts. The default is the first of this month. */
+  date?: string | undefined;
 }
 
 /**
@@ -28,11 +31,12 @@ export async function openMachine(
   options: MachineOptions,
   core?: number,
 ): Promise<Machine> {
-  const { seed, pace } = options;
+  const { seed, pace, date = firstOfMonth() } = options;
   const guests = await guestsFor(options, core);
   if (guests === undefined) return realMachine();
   const time = pace === undefined ? new RealTime() : new VirtualTime();
-  const context = { time, guests, seed, busyMs: pace?.busyMs ?? 0 };
+  const startMs = pace === undefined ? Date.now() : Date.parse(date);
+  const context = { time, guests, seed, startMs, busyMs: pace?.busyMs ?? 0 };
   let index = 0;
   return {
     time,

@@ -26,6 +26,8 @@ export interface VirtualContext {
   time: TestTime;
   guests: Guests;
   seed: number;
+  /** The wall clock at the start of the test, in ms since 1970. */
+  startMs: number;
   /** The number of processes that the test has started before this one. */
   index: number;
   /** The mean time for which it is busy before it reads new input, in ms. */
@@ -39,7 +41,7 @@ export class VirtualProcess implements NodeProcess {
   readonly #time: TestTime;
   readonly #busyMs: number;
   readonly #random: Random;
-  readonly #clock = new NodeClock();
+  readonly #clock: NodeClock;
   readonly #output: ProcessOutput;
   readonly #guest: Guest;
   #resolve!: (exit: ProcessExit) => void;
@@ -55,12 +57,13 @@ export class VirtualProcess implements NodeProcess {
 
   constructor(
     options: ProcessOptions,
-    { time, guests, seed, index, busyMs }: VirtualContext,
+    { time, guests, seed, startMs, index, busyMs }: VirtualContext,
   ) {
     const random = (purpose: string) => new Random(seed, `${purpose} ${index}`);
     this.exited = new Promise((resolve) => this.#resolve = resolve);
     this.#options = options;
     this.#time = time;
+    this.#clock = new NodeClock(startMs);
     this.#busyMs = busyMs;
     this.#random = random("pace");
     this.#guest = guests.create(options, {

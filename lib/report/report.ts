@@ -67,9 +67,10 @@ ${logParts.join("\n")}`,
 }
 
 /** Says how to repeat a test, unless its command already has the seed. */
-function seedPart({ command, seed }: Summary): string {
+function seedPart({ command, seed, date }: Summary): string {
+  const flags = `--seed ${seed}${date ? ` --date ${date}` : ""}`;
   return `${command} `.includes(` --seed ${seed} `) ? "" : `<br>
-Seed ${seed}: add <code>--seed ${seed}</code> to repeat the requests and faults.`;
+Seed ${seed}: add <code>${flags}</code> to repeat the requests and faults.`;
 }
 
 /** Draws the operations that are not linearizable. */

@@ -40,6 +40,8 @@ export interface Summary {
   /** The command line, for a shell. */
   command: string;
   seed: number;
+  /** The day on which its virtual time started, if it ran in that. */
+  date: string | undefined;
   workload: string;
   challenge: ChosenChallenge | undefined;
   strict: boolean;
@@ -83,6 +85,7 @@ export function summaryOf(
   return {
     command: ["gyre", "test", ...args].map(quoted).join(" "),
     seed,
+    date: options.pace && options.date,
     workload,
     challenge,
     strict,

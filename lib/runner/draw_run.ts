@@ -184,12 +184,19 @@ function drawFaults(
   const random = new Random(options.seed, kind);
   if (!random.chance(FAULT_CHANCE)) return [];
   const faults = planFaults(random, [kind], options.nodeIds, periodMs);
-  if (kind !== "pause") return faults;
+  if (kind !== "pause") return faults.map(neverAhead);
   // Several pauses in a row could outlast a client.
   return faults.slice(0, 1).map((fault) => ({
     ...fault,
     until: Math.min(fault.until, fault.at + MAX_PAUSE_MS),
   }));
+}
+
+/** Programs see real files, so their wall clock must not show a date in the future. */
+function neverAhead(fault: Fault): Fault {
+  return fault.kind === "wall-clock"
+    ? { ...fault, byMs: -Math.abs(fault.byMs) }
+    : fault;
 }
 
 /** Draws partitions that Maelstrom could cause, too. Most begin while a request is in progress. */

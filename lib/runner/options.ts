@@ -25,6 +25,8 @@ export interface TestOptions extends WorkloadOptions {
   args: readonly string[];
   /** The timing of the program in virtual time. Without it, time is real. */
   pace?: Pace | undefined;
+  /** The day on which virtual time starts, such as "2026-12-01". */
+  date?: string | undefined;
   /** The requests and faults. Without it, `rate` and `nemesis` choose them. */
   script?: Script | undefined;
   /** How long clients send requests, in ms. */

@@ -1,5 +1,10 @@
 /** The command lines of challenges, and errors about the program. */
-import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import {
+  assert,
+  assertEquals,
+  assertStringIncludes,
+  assertThrows,
+} from "@std/assert";
 import { join } from "node:path";
 import { buildAdvice } from "../../lib/commands/build_advice.ts";
 import { readArguments, TEST } from "../../lib/commands/test_options.ts";
@@ -57,6 +62,17 @@ Deno.test("a number that names no challenge goes to the program", () => {
   assertEquals(meaning("--rate 1 4"), [undefined, ["4"], true]);
   assertEquals(meaning("-w broadcast 3d"), [undefined, ["3d"], false]);
   assertEquals(meaning("1 -w kafka"), [undefined, ["1"], false]);
+});
+
+Deno.test("virtual time starts on a day that is not in the future", () => {
+  const ageMs = Date.now() - Date.parse(read("1").options.date!);
+  assert(ageMs >= 0 && ageMs <= 31 * 86_400_000);
+  const { options, challenge } = read("1 --date 2024-02-29");
+  assertEquals([options.date, challenge!.changed], ["2024-02-29", []]);
+  assertThrows(() => read("1 --date 9999-01-01"), UsageError, "in the future");
+  for (const text of ["2023-02-29", "1.2.2024", "1969-12-31", "soon"]) {
+    assertThrows(() => read(`1 --date ${text}`), UsageError, "must be a day");
+  }
 });
 
 Deno.test("an unknown challenge, or one with another workload, is an error", () => {

@@ -113,7 +113,7 @@ Deno.test("sim --bin: a lost update shrinks to two requests, and the printed com
   assertEquals(files.length, 4);
   assertStringIncludes(files[3]!, "got add\n");
   const repeat = text.split("Repeat: sim ")[1]!;
-  assertMatch(repeat, /^4 --bin BIN --seed \d .* -- x$/);
+  assertMatch(repeat, /^4 --bin BIN --seed \d --date \d{4}-\d\d-01 .* -- x$/);
   const again = await sim(repeat, counter("write"));
   assertEquals([again.code, again.files[1]], [1, files[1]]);
   assertEquals((await sim(repeat, counter("cas"))).code, 0);

@@ -21,6 +21,7 @@ function start(
       close() {},
     },
     seed: 1,
+    startMs: 0,
     index: 0,
     busyMs: 5,
   });

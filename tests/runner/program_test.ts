@@ -43,6 +43,15 @@ Deno.test("a crashed node ends the test, and the output has its exit code and fi
   assert(performance.now() - start < 30_000);
 });
 
+Deno.test("a number after --nodes is one node's id, as in Maelstrom, and gets a warning", async () => {
+  const { code, stderr } = await gyreTest([
+    ..."-w echo --nodes 3 --rate 20 --time-limit 1".split(" "),
+    ...nodeArguments("echo/correct"),
+  ]);
+  assertEquals(code, 0);
+  assertStringIncludes(stderr, "use --node-count 3");
+});
+
 Deno.test("64-bit integers pass between nodes and to clients unchanged", async () => {
   const { code, stdout } = await gyreTest([
     ...["-w", "unique-ids", ...BRIEFLY.split(" ")],

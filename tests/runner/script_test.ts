@@ -161,6 +161,7 @@ Deno.test("draw: seeds vary the pace, the clients and the faults, within the tes
   const faults = runs.flatMap(({ script }) => script.faults);
   assertEquals(countOf(faults.map(({ kind }) => kind)), SCRIPT_FAULTS.length);
   assert(faults.every(({ at, until }) => at <= until && until <= 20_000));
+  assert(faults.every((one) => one.kind !== "wall-clock" || one.byMs <= 0));
   assertEquals(runs[0]!.availability, undefined); // crashes fail requests
   assertEquals(drawRun({ ...space, faults: [] }, 0).availability, 1);
 });

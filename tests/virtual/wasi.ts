@@ -74,11 +74,15 @@ Deno.test("a Go node passes in real time", async () => {
 
 Deno.test("a Go node can use files, and a seed repeats its random bytes and times", async () => {
   const log = async () => {
-    await gyreTest(echo, "1 --virtual-time --seed 1 -- files", EXIT.valid);
+    await gyreTest(
+      echo,
+      "1 --virtual-time --seed 1 --date 2024-01-01 -- files",
+      EXIT.valid,
+    );
     return stored("node-logs/n0.log");
   };
   const first = await log();
-  match(first, /^2030\/01\/01 \S+ [0-9a-f]{16} \d+\n$/);
+  match(first, /^2024\/01\/01 \S+ [0-9a-f]{16} \d+\n$/);
   assertEquals(await log(), first);
 });
 

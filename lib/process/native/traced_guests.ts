@@ -52,7 +52,7 @@ export function findRefusedCall(): string | undefined {
   let guest;
   try {
     guest = guests.create({ file: "/bin/sh", args: ["-c", ":"] }, {
-      clock: new NodeClock(),
+      clock: new NodeClock(0),
       index: 0,
       random: (purpose) => new Random(0, purpose),
       output() {},

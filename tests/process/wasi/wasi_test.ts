@@ -63,7 +63,7 @@ function withGuests<T>(code: Code, use: (start: Start) => T): Promise<T> {
     const guests = await openWasiGuests(file);
     const started: Guest[] = [];
     const start: Start = ({ seed = 1, ...options } = {}) => {
-      const clock = new NodeClock();
+      const clock = new NodeClock(Date.UTC(2024, 0, 1));
       const guest = guests.create({ file, ...options }, {
         clock,
         index: started.length,
@@ -177,14 +177,17 @@ Deno.test("wasi: both clocks are the node's, and readings move them", async () =
     call("clock_time_get", CLOCK.wall, 0n, DATA_AT + 8),
     write(STDOUT, DATA_AT, 16),
   ]);
-  const expected = new NodeClock();
+  const expected = new NodeClock(Date.UTC(2024, 0, 1));
   assertEquals(stdout.readBigUInt64LE(0), BigInt(expected.read()));
   assertEquals(stdout.readBigUInt64LE(8), expected.readWall());
-  assertEquals(clock.ns, new NodeClock().ns + 2 * READING_NS);
+  assertEquals(
+    clock.ns,
+    new NodeClock(Date.UTC(2024, 0, 1)).ns + 2 * READING_NS,
+  );
 });
 
 Deno.test("wasi: a poll ends with its first timeout, or with input", async () => {
-  const { ns, wallOffsetNs } = new NodeClock();
+  const { ns, wallOffsetNs } = new NodeClock(Date.UTC(2024, 0, 1));
   const absolute = BigInt(ns + 700) + wallOffsetNs;
   const code = [
     poll(

@@ -43,7 +43,7 @@ print(time.strftime("%F %T", time.gmtime()))`),
       "40 s: []",
       "50 s: []",
       "60 s: None",
-      "60 s: 2030-01-01 00:01:00",
+      "60 s: 2024-01-01 00:01:00",
     ],
   ],
   "a loop that polls the clock lets time pass": [
@@ -108,7 +108,7 @@ except ProcessLookupError: print("alone")`),
     python(`
 time.sleep(4); open("new", "w").close()
 print(int(os.stat("new").st_mtime), int(os.stat("new").st_ctime))`),
-    ["4 s: 1893456004 1893456004"],
+    ["4 s: 1704067204 1704067204"],
   ],
   "scripts may have pipelines, background jobs and subshells": [
     shell(`

@@ -53,6 +53,18 @@ Deno.test("--virtual-time: Gyre's own node survives pauses and kills, and has a 
   match(log, /initialized as n0/);
 });
 
+Deno.test("--virtual-time: a node doesn't take a new file for an old one, and Repeat has the date", async () => {
+  const file = Deno.makeTempFileSync();
+  Deno.utimeSync(file, new Date(), new Date(Date.now() - 3_600_000));
+  const node = `find ${file} -mtime +0 -delete; date -u +%F >&2; exec "$@"`;
+  const { stdout, log } = await run(
+    "1 --time-limit 1",
+    ["/bin/sh", "-c", node, "sh", ...GYRE, "echo"],
+  );
+  Deno.removeSync(file); // throws if the node has deleted it
+  match(stdout, RegExp(`Repeat: add --seed \\d+ --date ${log.slice(0, 10)}\n`));
+});
+
 Deno.test("--virtual-time: a socket gives one line and no verdict", async () => {
   const code = "import socket; socket.socket().bind(('127.0.0.1', 4711))";
   const ended = await run("1", [PYTHON, "-c", code]);

@@ -37,7 +37,12 @@ export async function transcriptOf(
   [file, ...args]: readonly string[],
   { seed = 1, pace = { busyMs: 0.1, interleaves: false }, play }: Script = {},
 ): Promise<Transcript> {
-  const machine = await openMachine({ bin: file!, seed, pace });
+  const machine = await openMachine({
+    bin: file!,
+    seed,
+    pace,
+    date: "2024-01-01",
+  });
   const { time } = machine;
   const lines: string[] = [];
   const timesUs: number[] = [];

@@ -1,7 +1,11 @@
 /** The command line of `gyre sim --bin`: that of `gyre test`, and flags for seeds and cuts. */
 import { WORKLOADS } from "../../../maelstrom/workloads.ts";
 import type { Cut } from "../../../runner/cut_run.ts";
-import { drawRun, type RunSpace } from "../../../runner/draw_run.ts";
+import {
+  drawRun,
+  type RunSpace,
+  type ScriptedRun,
+} from "../../../runner/draw_run.ts";
 import type { Demands } from "../../../runner/judge.ts";
 import { SCRIPT_FAULTS } from "../../../runner/script.ts";
 import {
@@ -107,7 +111,7 @@ const CUT_FLAGS = {
 
 /** The flags that select runs. The command that repeats one run replaces them. */
 const SELECTING: readonly string[] = [
-  ...["seed", "seeds", "minutes", "must-succeed"],
+  ...["seed", "seeds", "minutes", "date", "must-succeed"],
   ...Object.values(CUT_FLAGS),
 ];
 
@@ -261,7 +265,7 @@ function cutOf({ values }: Parsed, space: RunSpace): Cut | undefined {
 /** Returns the arguments that play one run of a search again, for a shell. */
 export function repeatArguments(
   args: readonly string[],
-  seed: number,
+  { seed, date }: ScriptedRun,
   cut: Cut,
   { mustSucceed }: Demands,
 ): string {
@@ -277,7 +281,7 @@ export function repeatArguments(
   });
   return [
     ...kept,
-    ...["--seed", String(seed), ...ofCut],
+    ...["--seed", String(seed), "--date", date!, ...ofCut],
     ...mustSucceed === undefined ? [] : ["--must-succeed", mustSucceed],
     ...args.slice(end),
   ].map(quoted).join(" ");

@@ -185,7 +185,9 @@ export class Session {
     const { program, args, print, directory: parent } = this.#context;
     const { seed, cut, demands, played: { result, logs } } = run;
     const options = this.#runOf(run);
-    const command = `${program} ${repeatArguments(args, seed, cut, demands)}`;
+    const command = `${program} ${
+      repeatArguments(args, options, cut, demands)
+    }`;
     // The limits of a challenge don't apply to a short run.
     const grading = { args, challenge: undefined, strict: false };
     const summary = summaryOf(result, options, grading, this.#elapsedMs());
