@@ -6,9 +6,9 @@ import { EXPORTS } from "../lib/util/installation.ts";
 export const ENTRIES: readonly string[] = [
   ...Object.keys(COMMANDS).map((name) => `commands/${name}`),
   "commands/sim/programs/main",
-  "commands/sim/programs/worker",
-  "commands/sim/translate",
-  "commands/sim/worker",
+  "search/programs/worker",
+  "search/nodes/translate",
+  "search/nodes/worker",
   "process/wasi/worker",
   ...Object.values(EXPORTS),
 ];

@@ -109,6 +109,7 @@ const LAYERS = [
   "lib/report",
   "lib/sim/mod.ts",
   "lib/sim/scenarios",
+  "lib/search",
   "lib/commands",
   "lib",
   "scripts",
@@ -227,6 +228,8 @@ Deno.test("only two files use Deno, and only two files of the library use node:f
     "stdio/deno.ts",
   ]);
   const others = touching(/\bfrom "node:(fs|tty|child_process)"|\bBun\b/)
-    .filter((file) => !/^(commands|nats|process|report|runner)\//.test(file)); // `gyre test` and `gyre up`
+    .filter((file) =>
+      !/^(commands|nats|process|report|runner|search)\//.test(file)
+    ); // `gyre test` and `gyre up`
   assertEquals(others, ["raft/file_journal.ts", "stdio/node.ts"]);
 });

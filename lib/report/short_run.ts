@@ -2,8 +2,9 @@
 import type { HistoryEntry } from "../checkers/history.ts";
 import { isInternal, type TracedMessage, Traffic } from "../explain/traffic.ts";
 import type { Difference } from "../runner/difference.ts";
-import type { ScriptedRun } from "../runner/draw_run.ts";
+import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
+import type { Script } from "../runner/script.ts";
 import { eventsOf } from "../runner/trace.ts";
 import { describeFault, type Fault } from "../sim/trace/fault.ts";
 import { plural } from "../util/plural.ts";
@@ -36,7 +37,7 @@ export function problemText(result: TestResult): string {
  * @param history Its history. Without it, all requests of the script count.
  */
 export function sizeText(
-  { nodeIds, script: { requests, faults } }: ScriptedRun,
+  { nodeIds, script: { requests, faults } }: TestOptions & { script: Script },
   history?: readonly HistoryEntry[],
 ): string {
   const sent = history?.filter(({ final, follows }) =>
@@ -56,7 +57,7 @@ type Step = [atMs: number, text: string];
 
 /** Lists the requests and faults of a run that failed, and then its problems and their causes. */
 export function runLines(
-  { script }: ScriptedRun,
+  { script }: TestOptions & { script: Script },
   result: TestResult,
 ): string[] {
   const causes = causesOfTest(result);

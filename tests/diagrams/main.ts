@@ -11,7 +11,7 @@ import { oneOf } from "../../lib/util/usage.ts";
 import { readTask } from "../../scripts/options.ts";
 import { describe, KINDS, roles } from "./raft.ts";
 import { replica } from "../../lib/sim/scenarios/replicas.ts";
-import { plan, runPlanned } from "../../lib/commands/sim/plan.ts";
+import { plan, runPlanned } from "../../lib/search/nodes/plan.ts";
 
 /** A run to draw. */
 interface Run {

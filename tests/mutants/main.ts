@@ -6,7 +6,7 @@ import { Simulation } from "../../lib/sim/mod.ts";
 import { numberIn } from "../../lib/util/usage.ts";
 import { readTask, usageError } from "../../scripts/options.ts";
 import { RAFT_FAULTS, WIPE_FAULTS } from "./raft_faults.ts";
-import { plan } from "../../lib/commands/sim/plan.ts";
+import { plan } from "../../lib/search/nodes/plan.ts";
 
 /** How many seeds are simulated with a fault, at most. */
 const SEEDS = 2000;

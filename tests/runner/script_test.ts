@@ -4,9 +4,12 @@ import {
   readArguments,
   type TestCommand,
 } from "../../lib/commands/test_options.ts";
-import { cutRun } from "../../lib/runner/cut_run.ts";
-import { drawRun, type ScriptedRun } from "../../lib/runner/draw_run.ts";
-import { playRun } from "../../lib/runner/play_run.ts";
+import { cutRun } from "../../lib/search/programs/cut_run.ts";
+import {
+  drawRun,
+  type ScriptedRun,
+} from "../../lib/search/programs/draw_run.ts";
+import { playRun } from "../../lib/search/programs/play_run.ts";
 import { SCRIPT_FAULTS } from "../../lib/runner/script.ts";
 import { eventsOf } from "../../lib/runner/trace.ts";
 import type { Fault } from "../../lib/sim/trace/fault.ts";

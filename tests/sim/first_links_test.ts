@@ -30,7 +30,7 @@ import { runOf, WORKLOADS } from "../../playground/runs.ts";
 import { exampleOf } from "../../playground/views/examples.ts";
 import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
 import { Trace } from "../../lib/sim/trace/trace.ts";
-import { replayed } from "../../lib/commands/sim/plan.ts";
+import { replayed } from "../../lib/search/nodes/plan.ts";
 
 type Origin = "deno task sim" | "playground" | "lessons";
 const read = (file: string): Record<Origin, Record<string, string>> =>

@@ -11,7 +11,7 @@ import {
 } from "../../lib/sim/mod.ts";
 import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
 import { SCENARIOS } from "../../lib/sim/scenarios/scenarios.ts";
-import { linkOf, plan, replayed } from "../../lib/commands/sim/plan.ts";
+import { linkOf, plan, replayed } from "../../lib/search/nodes/plan.ts";
 
 const RUN: LinkedRun = {
   workload: "broadcast",

@@ -17,7 +17,7 @@ import {
   UsageError,
 } from "../../util/command_line.ts";
 import { COMMANDS } from "../commands.ts";
-import { type Choices, replayed } from "./plan.ts";
+import { type Choices, replayed } from "../../search/nodes/plan.ts";
 
 const WORKLOADS = Object.keys(SCENARIOS);
 const NODE_COUNT = numberIn({ min: 1, max: 100 });

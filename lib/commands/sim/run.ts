@@ -5,10 +5,21 @@ import { type DiagramOptions, diagrams, SOMETIMES } from "../../sim/mod.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { moduleUrl } from "../../util/installation.ts";
 import { plural } from "../../util/plural.ts";
-import { errorText, urlOf } from "./load.ts";
+import { errorText, urlOf } from "../../search/nodes/load.ts";
 import type { Settings } from "./options.ts";
-import { type Choices, linkOf, plan, type SeedResult } from "./plan.ts";
-import { type Ask, runAll, runSeed, simWorker, type Stalled } from "./pool.ts";
+import {
+  type Choices,
+  linkOf,
+  plan,
+  type SeedResult,
+} from "../../search/nodes/plan.ts";
+import {
+  type Ask,
+  runAll,
+  runSeed,
+  simWorker,
+  type Stalled,
+} from "../../search/nodes/pool.ts";
 import {
   command,
   faultText,
@@ -16,9 +27,12 @@ import {
   ShrinkProgress,
   Summary,
   usageText,
-} from "./report.ts";
-import { StatusLine } from "./status_line.ts";
-import type { WatchedWorker, WorkerError } from "./watched_worker.ts";
+} from "../../search/nodes/tables.ts";
+import { StatusLine } from "../../search/status_line.ts";
+import type {
+  WatchedWorker,
+  WorkerError,
+} from "../../search/watched_worker.ts";
 
 /** The settings, and the worker that runs single seeds. */
 interface Run extends Settings {
@@ -75,9 +89,10 @@ async function prepare(
   };
   if (deno?.build.standalone === false) return url;
   // Not a literal: Deno would download the package that strips types.
-  const { Translation }: typeof import("./translate.ts") = await import(
-    moduleUrl("commands/sim/translate")
-  );
+  const { Translation }: typeof import("../../search/nodes/translate.ts") =
+    await import(
+      moduleUrl("search/nodes/translate")
+    );
   const translation = new Translation();
   const interrupt = () => {
     translation.remove();

@@ -2,10 +2,10 @@
 import process from "node:process";
 import { StoreError } from "../../../report/store.ts";
 import { runCommand } from "../../../util/command_line.ts";
-import { WorkerError } from "../watched_worker.ts";
+import { WorkerError } from "../../../search/watched_worker.ts";
 import { searchOf, SIM_BIN } from "./options.ts";
 import { EXIT_CODES, Session } from "./session.ts";
-import { Workers } from "./workers.ts";
+import { Workers } from "../../../search/workers.ts";
 
 /** Signals that end the search, and its nodes. */
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;

@@ -1,12 +1,12 @@
 /** The command line of `gyre sim --bin`: that of `gyre test`, and flags for seeds and cuts. */
 import { WORKLOADS } from "../../../maelstrom/workloads.ts";
-import type { Cut } from "../../../runner/cut_run.ts";
+import type { Cut } from "../../../search/programs/cut_run.ts";
 import {
   drawRun,
   type RunSpace,
   type ScriptedRun,
-} from "../../../runner/draw_run.ts";
-import type { Demands } from "../../../runner/judge.ts";
+} from "../../../search/programs/draw_run.ts";
+import type { Demands } from "../../../search/judge.ts";
 import { SCRIPT_FAULTS } from "../../../runner/script.ts";
 import {
   type Arguments,

@@ -1,13 +1,13 @@
 /** Tries seeds until one does not pass. */
 import type { Finding } from "../../../checkers/history.ts";
 import { createWorkload } from "../../../maelstrom/workloads.ts";
-import { cutRun } from "../../../runner/cut_run.ts";
-import { drawRun } from "../../../runner/draw_run.ts";
-import type { Demands } from "../../../runner/judge.ts";
-import type { PlayedRun } from "../../../runner/play_run.ts";
-import { WorkerError } from "../watched_worker.ts";
+import { cutRun } from "../../../search/programs/cut_run.ts";
+import { drawRun } from "../../../search/programs/draw_run.ts";
+import type { Demands } from "../../../search/judge.ts";
+import type { PlayedRun } from "../../../search/programs/play_run.ts";
+import { WorkerError } from "../../../search/watched_worker.ts";
 import type { Search } from "./options.ts";
-import type { Player } from "./workers.ts";
+import type { Player } from "../../../search/workers.ts";
 
 /** It is a failure if this many requests of one type all fail. Fewer may be bad luck. */
 const ENOUGH_REQUESTS = 100;

@@ -12,18 +12,21 @@ import {
 import { createStore } from "../../../report/store.ts";
 import { summaryOf } from "../../../report/summary.ts";
 import { coloured } from "../../../report/terminal.ts";
-import { type Cut, cutRun, partsOf } from "../../../runner/cut_run.ts";
+import { type Cut, cutRun, partsOf } from "../../../search/programs/cut_run.ts";
 import { firstDifference } from "../../../runner/difference.ts";
-import { drawRun, type ScriptedRun } from "../../../runner/draw_run.ts";
-import { failureKind } from "../../../runner/judge.ts";
-import type { PlayedRun } from "../../../runner/play_run.ts";
-import { shrinkRun } from "../../../runner/shrink_run.ts";
+import {
+  drawRun,
+  type ScriptedRun,
+} from "../../../search/programs/draw_run.ts";
+import { failureKind } from "../../../search/judge.ts";
+import type { PlayedRun } from "../../../search/programs/play_run.ts";
+import { shrinkRun } from "../../../search/programs/shrink_run.ts";
 import { plural } from "../../../util/plural.ts";
-import { StatusLine } from "../status_line.ts";
-import type { WorkerError } from "../watched_worker.ts";
+import { StatusLine } from "../../../search/status_line.ts";
+import type { WorkerError } from "../../../search/watched_worker.ts";
 import { repeatArguments, type Search } from "./options.ts";
 import { type SeedRun, Seeds } from "./seeds.ts";
-import type { Player } from "./workers.ts";
+import type { Player } from "../../../search/workers.ts";
 
 /** The exit codes, besides that of wrong arguments. */
 export const EXIT_CODES = {

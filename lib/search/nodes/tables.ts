@@ -21,7 +21,7 @@ import { summarize } from "../../checkers/metrics.ts";
 import { byImportance } from "../../sim/shrink.ts";
 import { framesOf } from "./load.ts";
 import type { Choices, SeedResult } from "./plan.ts";
-import { StatusLine } from "./status_line.ts";
+import { StatusLine } from "../status_line.ts";
 
 const COLUMNS = [
   "seeds",

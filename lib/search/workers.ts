@@ -1,10 +1,10 @@
 /** Plays runs in one worker per core. */
 import { availableParallelism } from "node:os";
-import type { ScriptedRun } from "../../../runner/draw_run.ts";
-import type { Demands } from "../../../runner/judge.ts";
-import type { PlayedRun } from "../../../runner/play_run.ts";
-import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
-import { WatchedWorker } from "../watched_worker.ts";
+import type { ScriptedRun } from "./programs/draw_run.ts";
+import type { Demands } from "./judge.ts";
+import type { PlayedRun } from "./programs/play_run.ts";
+import { parseExact, stringifyExact } from "../util/exact_json.ts";
+import { WatchedWorker } from "./watched_worker.ts";
 
 /** A task for a worker. */
 export interface Task {
@@ -35,7 +35,7 @@ export class Workers implements Player {
   constructor(stallSeconds: number) {
     this.#workers = Array.from(
       { length: this.size },
-      () => new WatchedWorker("commands/sim/programs/worker", stallSeconds),
+      () => new WatchedWorker("search/programs/worker", stallSeconds),
     );
     this.#idle = [...this.#workers.keys()].reverse();
   }

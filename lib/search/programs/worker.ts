@@ -1,10 +1,10 @@
 /** The worker of `gyre sim --bin`: plays runs, one after the other. */
-import { MachineError } from "../../../process/machine.ts";
-import { openMachine } from "../../../process/open_machine.ts";
-import { playRun } from "../../../runner/play_run.ts";
+import { MachineError } from "../../process/machine.ts";
+import { openMachine } from "../../process/open_machine.ts";
+import { playRun } from "./play_run.ts";
 import type { Answer } from "../watched_worker.ts";
 import { joinParent } from "../threads.ts";
-import { packed, type Task } from "./workers.ts";
+import { packed, type Task } from "../workers.ts";
 
 /** The shortest time between two signs of life, in ms. */
 const ALIVE_MS = 50;

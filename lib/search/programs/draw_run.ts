@@ -1,11 +1,15 @@
 /** Draws a short run from a seed: its pace, clients, requests and faults. */
-import { WORKLOADS } from "../maelstrom/workloads.ts";
-import { planFaults } from "../sim/cluster/fault_plan.ts";
-import type { Fault } from "../sim/trace/fault.ts";
-import { Random } from "../util/random.ts";
-import { drawPartition, MAX_PAUSE_MS } from "./nemesis.ts";
-import type { TestOptions } from "./options.ts";
-import type { Script, ScriptedRequest, ScriptFaultKind } from "./script.ts";
+import { WORKLOADS } from "../../maelstrom/workloads.ts";
+import { planFaults } from "../../sim/cluster/fault_plan.ts";
+import type { Fault } from "../../sim/trace/fault.ts";
+import { Random } from "../../util/random.ts";
+import { drawPartition, MAX_PAUSE_MS } from "../../runner/nemesis.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import type {
+  Script,
+  ScriptedRequest,
+  ScriptFaultKind,
+} from "../../runner/script.ts";
 
 /** The runs that seeds may choose from. */
 export interface RunSpace {

@@ -2,7 +2,7 @@
 import { availableParallelism } from "node:os";
 import type { Fault, Finding, LogLevel } from "../../sim/mod.ts";
 import type { Choices, SeedResult } from "./plan.ts";
-import { WatchedWorker, WorkerError } from "./watched_worker.ts";
+import { WatchedWorker, WorkerError } from "../watched_worker.ts";
 
 /** A task for a worker. */
 export type Ask =
@@ -32,7 +32,7 @@ const FOLLOW_SECONDS = 5;
 
 /** Creates a worker for simulations. */
 export function simWorker(stallSeconds: number): WatchedWorker<Ask> {
-  return new WatchedWorker("commands/sim/worker", stallSeconds);
+  return new WatchedWorker("search/nodes/worker", stallSeconds);
 }
 
 /** Runs a stalled seed again, and describes the step that hangs. */

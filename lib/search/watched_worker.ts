@@ -1,5 +1,5 @@
 /** A worker that runs tasks, and is stopped if one hangs. */
-import { moduleUrl } from "../../util/installation.ts";
+import { moduleUrl } from "../util/installation.ts";
 import { startThread, type Thread } from "./threads.ts";
 
 /** A message from a worker. */

@@ -12,10 +12,10 @@ import { nextTurn } from "../../testing/macrotask.ts";
 import { beating, followed } from "./followed_node.ts";
 import { errorText, forbidProcess } from "./load.ts";
 import type { Ask, Ran } from "./pool.ts";
-import { NodesLog, shrunkText, sizeText, usageText } from "./report.ts";
+import { NodesLog, shrunkText, sizeText, usageText } from "./tables.ts";
 import { linkOf, plan, type Planned, runPlanned, seedResult } from "./plan.ts";
-import { joinParent } from "./threads.ts";
-import type { Answer } from "./watched_worker.ts";
+import { joinParent } from "../threads.ts";
+import type { Answer } from "../watched_worker.ts";
 
 /** The maximum number of trace lines that are kept to explain a failure. */
 const MAX_EXPLAINED = 500_000;

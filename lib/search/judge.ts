@@ -1,7 +1,7 @@
 /** Judges short runs. Some of Maelstrom's checks need a long one, and some bugs need a long one to fail them. */
 import { problem } from "../checkers/finding.ts";
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
-import type { TestResult } from "./result.ts";
+import type { TestResult } from "../runner/result.ts";
 
 /** The demands on a short run, besides the workload's checks. */
 export interface Demands {

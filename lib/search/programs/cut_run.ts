@@ -1,8 +1,8 @@
 /** Cuts a drawn run down to some of its nodes, requests, faults and time. */
-import type { Fault } from "../sim/trace/fault.ts";
-import { Random } from "../util/random.ts";
+import type { Fault } from "../../sim/trace/fault.ts";
+import { Random } from "../../util/random.ts";
 import { MAX_BUSY_MS, type ScriptedRun } from "./draw_run.ts";
-import type { Script } from "./script.ts";
+import type { Script } from "../../runner/script.ts";
 
 /** The parts of a run that are left. Numbers count from 0, and a missing field leaves everything. */
 export interface Cut {

@@ -1,5 +1,5 @@
 /** Reduces a failing run of a program to a smaller one. */
-import { fewer } from "../sim/shrink.ts";
+import { fewer } from "../../sim/shrink.ts";
 import { type Cut, cutRun, partsOf } from "./cut_run.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import type { PlayedRun } from "./play_run.ts";

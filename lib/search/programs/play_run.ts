@@ -1,9 +1,9 @@
 /** Plays one short run, and keeps what a search needs of it. */
-import type { Machine } from "../process/machine.ts";
+import type { Machine } from "../../process/machine.ts";
 import type { ScriptedRun } from "./draw_run.ts";
-import { type Demands, judged } from "./judge.ts";
-import type { TestResult } from "./result.ts";
-import { TestRun } from "./run.ts";
+import { type Demands, judged } from "../judge.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { TestRun } from "../../runner/run.ts";
 
 /** A run ends without a verdict if each node sends more messages than this, plus the second number per second. */
 const MAX_MESSAGES = 5000;
