@@ -130,6 +130,11 @@ export function pollsBehind(history: readonly HistoryEntry[]): number[] {
     });
 }
 
+/** Returns the next offset. One that a number would round is a bigint. */
+export function offsetAfter(offset: number | bigint): number | bigint {
+  return typeof offset === "bigint" ? offset + 1n : offset + 1;
+}
+
 /** Groups items by a text. Older engines lack `Map.groupBy`. */
 function groupBy<T>(
   items: readonly T[],
@@ -150,8 +155,10 @@ function operation({ index, f, node }: HistoryEntry): string {
 }
 
 function hasShape({ f, result }: HistoryEntry): boolean {
+  const isInteger = (value: unknown) =>
+    Number.isSafeInteger(value) || typeof value === "bigint";
   const isOffset = (offset: unknown) =>
-    Number.isSafeInteger(offset) && (offset as number) >= 0;
+    isInteger(offset) && (offset as number) >= 0;
   if (f === "send") return isOffset(result);
   if (f === "commit") return true;
   if (typeof result !== "object" || result === null || Array.isArray(result)) {
@@ -164,7 +171,7 @@ function hasShape({ f, result }: HistoryEntry): boolean {
           told.every((pair) =>
             Array.isArray(pair) && pair.length === 2 && isOffset(pair[0])
           )
-      : Number.isSafeInteger(told)
+      : isInteger(told)
   );
 }
 
@@ -337,7 +344,7 @@ function checkOrder(ok: readonly HistoryEntry[], problems: Problem[]): void {
             ),
           );
         }
-        least = offset + 1;
+        least = offsetAfter(offset) as number;
       }
     }
   }

@@ -119,7 +119,7 @@ async function runTest(
       : undefined,
   });
   const removeProgress = showProgress(options.timeLimitMs, () => run.progress);
-  const interrupt = () => run.cancel("interrupted");
+  const interrupt = () => run.abandon("interrupted");
   for (const signal of SIGNALS) process.once(signal, interrupt);
   try {
     return await run.run();

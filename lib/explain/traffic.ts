@@ -149,7 +149,7 @@ export class Traffic {
     };
     this.messages.push(message);
     this.#byNumber.set(m, message);
-    if (typeof body.in_reply_to === "number") {
+    if (["number", "bigint"].includes(typeof body.in_reply_to)) {
       const request = this.#requests.get(`${dest} ${src} ${body.in_reply_to}`);
       if (request) {
         request.reply ??= m;

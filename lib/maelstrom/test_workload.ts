@@ -43,11 +43,12 @@ export interface PlayedPeer {
 /** A workload of one test. It may have state. */
 export interface TestWorkload extends Workload {
   /**
-   * Operations whose clients stay when they get no answer: those that change
-   * nothing, or all. Other clients are replaced, so an overdue reply to them can't be
-   * delivered.
+   * Whether a client stays after an operation that did not succeed. Otherwise a new
+   * one sends the next request, and a message to the old one can't be delivered.
    */
-  keepsClient(operation: Operation): boolean;
+  keepsClient(entry: HistoryEntry): boolean;
+  /** Whether a random idle client sends the next request. By default, clients take turns. */
+  picksClientsAtRandom?: boolean;
   /** Checks more than Maelstrom does. Called after `check`, with the same history. */
   checkMore?(history: readonly HistoryEntry[]): Finding[];
   /** Says what a valid history shows, such as "all 7 ids are different". */
@@ -63,6 +64,19 @@ export interface TestWorkload extends Workload {
   /** Conversations that are checked before the test. */
   samples?: readonly Sample[];
   peer?: PlayedPeer;
+}
+
+/**
+ * Whether Maelstrom's client concludes that an operation had no effect, and so stays.
+ *
+ * @param harmless The kind of operation for which that holds after any error or timeout.
+ */
+export function hadNoEffect(
+  { f, status, code, unanswered }: HistoryEntry,
+  harmless?: string,
+): boolean {
+  return status === "fail" ||
+    f === harmless && (code !== undefined || unanswered !== undefined);
 }
 
 /** Splits checks into those that Maelstrom makes, too, and the others. */

@@ -1,9 +1,10 @@
 /** The figures of a test, computed as Maelstrom computes them. */
 import type { Limits } from "../maelstrom/challenges.ts";
+import { requestsOf } from "../runner/conclusion.ts";
 import { isComplete } from "../runner/load.ts";
 import { stableLatencies } from "../runner/propagation.ts";
 import type { TestResult } from "../runner/result.ts";
-import { messagesPerRequest, requestsOf } from "./test_causes.ts";
+import { messagesPerRequest } from "./test_causes.ts";
 
 /** Maelstrom's percentiles, as fractions. */
 export const POINTS = [0, 0.5, 0.95, 0.99, 1] as const;
@@ -39,11 +40,14 @@ export function figuresOf(
   const having = (status: string) =>
     history.filter((entry) => entry.status === status);
   const succeeded = having("ok");
+  const operations = requestsOf(history);
+  // A failed commit counts for its poll.
+  const [fail, info] = [having("fail").length, having("info").length];
   return {
-    operations: requestsOf(history),
-    ok: requestsOf(succeeded),
-    fail: requestsOf(having("fail")),
-    info: requestsOf(having("info")),
+    operations,
+    ok: operations - fail - info,
+    fail,
+    info,
     messages: result.messageCount,
     serverMessages: result.messagesBetweenNodes,
     messagesPerOperation: messagesPerRequest(result),

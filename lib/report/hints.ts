@@ -3,6 +3,7 @@ import type { Fault } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { listed } from "../util/listed.ts";
 import { hintOf, seconds } from "./cause_lines.ts";
+import { shown } from "./cause_words.ts";
 import { causesOfTest } from "./test_causes.ts";
 
 /** The maximum number of problems, and of hints from checks. */
@@ -16,6 +17,17 @@ export function hintsOf(result: TestResult): string[] {
     ...rejectionsOf(result.faults).map((lines) => lines.join("\n")),
     ...causesOfTest(result).map((cause) => hintOf(cause, seconds)),
     ...checkHints(result),
+  ];
+}
+
+/** Returns the hints that prove no mistake, so that they don't fail a strict test. */
+export function cautionsOf({ heldBack }: TestResult): string[] {
+  if (heldBack === undefined) return [];
+  const { src, dest, body: { type } } = heldBack;
+  return [
+    `${src} sent ${
+      shown(type)
+    } to ${dest} before ${dest} had answered "init". Gyre held it back, but Maelstrom doesn't: make sure that a node handles other messages only after "init"`,
   ];
 }
 

@@ -7,7 +7,7 @@ import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { quoted } from "../util/shell.ts";
 import { type Figures, figuresOf, limitedFigures } from "./figures.ts";
-import { hintsOf } from "./hints.ts";
+import { cautionsOf, hintsOf } from "./hints.ts";
 
 /** The challenge that a command line names. */
 export interface ChosenChallenge {
@@ -47,7 +47,7 @@ export interface Summary {
   strict: boolean;
   /** Maelstrom's verdict, which ignores limits and hints. */
   verdict: TestResult["outcome"];
-  /** Whether the run is valid, meets all limits, and has no hints if it is strict. */
+  /** Whether the run is valid, meets all limits, and, if it is strict, has no hint that shows a mistake. */
   passed: boolean;
   /** The reason why the test ended early. */
   failure: string | undefined;
@@ -95,7 +95,7 @@ export function summaryOf(
     failure: result.failure,
     findings: result.findings,
     rejectedOutput: result.faults.slice(0, MAX_REJECTED),
-    hints,
+    hints: isValid ? [...hints, ...cautionsOf(result)] : [],
     figures,
     limits,
     durationMs: Math.round(durationMs),

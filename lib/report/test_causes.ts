@@ -1,7 +1,8 @@
 /** Passes the result of `gyre test` to the explainer. */
-import type { Finding, HistoryEntry } from "../checkers/history.ts";
+import type { Finding } from "../checkers/history.ts";
 import { explainPrograms } from "../explain/programs.ts";
 import { STORM_PER_REQUEST } from "../explain/storm.ts";
+import { requestsOf } from "../runner/conclusion.ts";
 import type { TestResult } from "../runner/result.ts";
 import { eventsOf } from "../runner/trace.ts";
 import type { AnyCause } from "./cause_lines.ts";
@@ -11,11 +12,6 @@ const SEARCHED = 20_000;
 
 /** The verdict and the report page show the same causes. */
 const explained = new WeakMap<TestResult, AnyCause[]>();
-
-/** Counts requests as Maelstrom counts operations: with the final ones, and without those that follow up another. */
-export function requestsOf(history: readonly HistoryEntry[]): number {
-  return history.filter(({ follows }) => follows === undefined).length;
-}
 
 /** Returns the number of messages between nodes, and with services, per request. */
 export function messagesPerRequest(

@@ -73,16 +73,14 @@ function checkAvailability(
 ): Finding {
   const check = "availability";
   const failed = history.filter(({ status }) => status !== "ok");
-  const count = `${failed.length} of ${history.length} requests failed`;
-  const ok = history.length - failed.length;
-  if (ok >= availability * history.length) {
+  const requests = requestsOf(history); // a failed commit counts for its poll
+  const count = `${failed.length} of ${requests} requests failed`;
+  if (requests - failed.length >= availability * requests) {
     return { check, outcome: "pass", text: count };
   }
   const limit = availability === 1
     ? "total allows no failures"
-    : `${availability} allows ${
-      Math.floor((1 - availability) * history.length)
-    }`;
+    : `${availability} allows ${Math.floor((1 - availability) * requests)}`;
   const { index, error = "no reply" } = failed[0]!;
   const text =
     `${count}, but --availability ${limit}: operation ${index} got "${error}"`;
@@ -91,6 +89,11 @@ function checkAvailability(
     outcome: "fail",
     ...problem("unavailable", [failed[0]!], text),
   };
+}
+
+/** Counts requests as Maelstrom counts operations: with the final ones, and without those that follow up another. */
+export function requestsOf(history: readonly HistoryEntry[]): number {
+  return history.filter(({ follows }) => follows === undefined).length;
 }
 
 /** The outcome of all checks together. */

@@ -3,6 +3,7 @@ import type { Timeline } from "../util/timeline.ts";
 import { Random } from "../util/random.ts";
 import { Client, type ClientWorld } from "../sim/cluster/client.ts";
 import type { HistoryEntry, Operation } from "../checkers/history.ts";
+import { clientOf } from "../explain/traffic.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import type { ScriptedRequest } from "./script.ts";
@@ -16,8 +17,6 @@ const FINAL_MS = 10_000;
 const EARLY_US = 500;
 /** Timers fire up to this late even on an idle machine, in µs. */
 const LATE_US = 2000;
-/** The workloads in which Maelstrom picks clients at random. In the others, they take turns. */
-const WITHOUT_TURNS = ["echo", "lin-kv"];
 /** The mean pause before a repeated final request, in ms. */
 const FINAL_PAUSE_MS = 200;
 /** A scripted request is left out if its client or node is not ready within this time, in ms. */
@@ -41,11 +40,13 @@ export function isComplete(history: readonly HistoryEntry[]): boolean {
 interface Worker {
   client: Client;
   readonly node: string;
+  /** The failed request that ends its client. The next request opens a new one. */
+  fatal?: HistoryEntry | undefined;
 }
 
-/** What the clients work with. */
+/** The environment of {@linkcode Load}. */
 export interface LoadContext {
-  /** Real time. */
+  /** The test's time, real or virtual. */
   time: Timeline;
   /** Chooses requests and clients. */
   random: Random;
@@ -148,17 +149,22 @@ export class Load {
   }
 
   async #finish(
-    { client, node }: Worker,
+    worker: Worker,
     operations: readonly Operation[],
     untilUs: number,
   ): Promise<void> {
     const { time, random, workload } = this.#context;
+    const { node } = worker;
     const ask = (operation: Operation) => {
+      const client = this.#clientOf(worker);
       client.ask({ index: this.#operations++, operation, node, final: true });
       return this.#until(() => !client.busy);
     };
     for (const operation of operations) await ask(operation);
-    for (let next; (next = workload.finalAgain?.(client.id));) {
+    // A new client would not know where to continue.
+    while (worker.fatal === undefined) {
+      const next = workload.finalAgain?.(worker.client.id);
+      if (next === undefined) return;
       const us = time.nowUs() + random.int(2 * FINAL_PAUSE_MS * 1000);
       if (us > untilUs) return;
       await new Promise<void>((resolve) => time.schedule(us, resolve));
@@ -204,14 +210,14 @@ export class Load {
     for (const check of this.#waiting) check();
   }
 
-  #send({ client, node }: Worker, random: Random): void {
+  #send(worker: Worker, random: Random): void {
     const { workload } = this.#context;
     const { nodeIds } = this.#options;
     const index = this.#operations++;
-    client.ask({
+    this.#clientOf(worker).ask({
       index,
       operation: (view) => workload.generate(random, index, nodeIds, view),
-      node,
+      node: worker.node,
       final: false,
     });
   }
@@ -247,10 +253,10 @@ export class Load {
 
   /** Picks the idle worker for the next request. The order shapes stable latencies. */
   #nextWorker(): Worker | undefined {
-    const { random, isReady } = this.#context;
+    const { random, isReady, workload } = this.#context;
     const workers = this.#workers;
     const isIdle = ({ client, node }: Worker) => !client.busy && isReady(node);
-    if (WITHOUT_TURNS.includes(this.#options.workload)) {
+    if (workload.picksClientsAtRandom) {
       const idle = workers.filter(isIdle);
       return idle.length === 0 ? undefined : random.pick(idle);
     }
@@ -286,7 +292,10 @@ export class Load {
   #recorded(entry: HistoryEntry): void {
     const isNew = entry.completedAt === Infinity && entry.error === undefined;
     if (isNew) return void this.history.push(entry);
-    if (entry.status === "info") this.#replace(entry);
+    if (entry.status !== "ok" && !this.#context.workload.keepsClient(entry)) {
+      const id = clientOf(entry);
+      this.#workers.find(({ client }) => client.id === id)!.fatal = entry;
+    }
     if (Array.isArray(entry.result) && !entry.final) {
       this.#elements += entry.result.length;
       if (entry.f === "read" && this.#elements > MAX_ELEMENTS) {
@@ -299,18 +308,18 @@ export class Load {
     });
   }
 
-  /** Replaces a client whose request has an unknown result, as Maelstrom does. */
-  #replace(entry: HistoryEntry): void {
-    const { network, workload } = this.#context;
-    if (entry.final || workload.keepsClient(entry)) return;
-    const [id] = entry.process.split(".") as [string];
-    const worker = this.#workers.find(({ client }) => client.id === id)!;
-    network.disconnect(
-      id,
-      `it waited ${this.#timeoutMs / 1000} s for the reply to "${
-        entry.request!.type
-      }"`,
+  /** Returns the client for a new request. As in Maelstrom, a failed client gets messages until then. */
+  #clientOf(worker: Worker): Client {
+    const { client, fatal } = worker;
+    if (fatal === undefined) return client;
+    const { type } = fatal.request!;
+    this.#context.network.disconnect(
+      client.id,
+      fatal.unanswered
+        ? `it waited ${this.#timeoutMs / 1000} s for the reply to "${type}"`
+        : `its "${type}" had failed`,
     );
-    worker.client = this.#connect();
+    worker.fatal = undefined;
+    return worker.client = this.#connect();
   }
 }

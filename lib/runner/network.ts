@@ -43,7 +43,7 @@ export interface Fault extends Facts {
 
 /** Options of {@linkcode TestNetwork}. */
 export interface TestNetworkOptions {
-  /** Real time. */
+  /** The test's time, real or virtual. */
   time: Timeline;
   /** Draws latencies. */
   random: Random;

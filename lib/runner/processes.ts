@@ -6,6 +6,7 @@ import type {
   NodeProcess,
   ProcessExit,
 } from "../process/machine.ts";
+import type { Message } from "../rpc/message.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
 import { findError, firstError } from "./first_error.ts";
 import type { TestNetwork } from "./network.ts";
@@ -45,11 +46,17 @@ export class Processes {
   readonly #ended = new Set<string>();
   readonly #closedInputs: TraceEvent[] = [];
   readonly #lastInputs = new Map<string, string>();
+  #heldBack: string | undefined;
   #isOver = false;
 
   constructor(options: TestOptions, context: ProcessesContext) {
     this.#options = options;
     this.#context = context;
+  }
+
+  /** The first message that a {@linkcode StartGate} held back, except after a restart. */
+  get heldBack(): Message | undefined {
+    return this.#heldBack && JSON.parse(this.#heldBack);
   }
 
   /** Returns how often a node has been started. */
@@ -80,6 +87,7 @@ export class Processes {
       ...logDirectory && { logFile: join(logDirectory, `${node}.log`) },
       onLine: (line) => {
         if (this.#isOver) return;
+        if (this.starts(node) === 1) this.#heldBack ??= gate.firstOfOthers;
         gate.openToOthers();
         network.fromNode(node, line);
       },

@@ -1,12 +1,13 @@
 /** The result of a test. */
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
+import type { Message } from "../rpc/message.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { Fault, SentMessage } from "./network.ts";
 
 /** The result of a test. */
 export interface TestResult {
-  /** "failed" if the test could not go on, such as after a crash; "unknown" also if a node can't be simulated. */
+  /** "failed" if the test could not go on, such as after a crash; "unknown" also if it was interrupted, or a node can't be simulated. */
   outcome: "valid" | "invalid" | "unknown" | "failed";
   /** The reason why the test ended early. */
   failure: string | undefined;
@@ -14,6 +15,8 @@ export interface TestResult {
   findings: readonly Finding[];
   /** The problems that only checks stricter than Maelstrom's found. */
   hints: readonly Finding[];
+  /** The first message of a node that waited because its receiver had not answered `init`. */
+  heldBack?: Message | undefined;
   /** The nodes' output that Maelstrom doesn't accept. */
   faults: readonly Fault[];
   /** The faults that the nemesis caused. */

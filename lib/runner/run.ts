@@ -30,7 +30,7 @@ const MAX_SPREAD_MS = 500;
 /** A test can't go on; the message says why. */
 class TestFailure extends Error {}
 
-/** A node does something that can't be simulated. That is not its fault. */
+/** A test ends through no fault of a node: it was interrupted, or can't be simulated. */
 class NoVerdict extends TestFailure {}
 
 /** The state of a running test. */
@@ -249,10 +249,7 @@ export class TestRun {
     await Promise.all(
       nodeIds.map((node) => this.#processes.start(node, random.int(spreadMs))),
     );
-    const clients = await Promise.all(nodeIds.map((node) => this.#init(node)));
-    for (const client of clients) {
-      this.#network.disconnect(client, 'it only sent "init"');
-    }
+    await Promise.all(nodeIds.map((node) => this.#init(node)));
     const request = prepare?.(topology(shape, nodeIds));
     await Promise.all(
       nodeIds.map((node) =>
@@ -270,7 +267,7 @@ export class TestRun {
     for (const node of nodeIds) this.#ready.add(node);
   }
 
-  #init(node_id: string): Promise<string> {
+  #init(node_id: string): Promise<void> {
     const { nodeIds } = this.#options;
     const { peer } = this.#workload;
     const node_ids = peer ? [...nodeIds, peer.id] : nodeIds;
@@ -319,6 +316,7 @@ export class TestRun {
       failure,
       findings,
       hints: outcome === "valid" ? findHints(this.#workload, history) : [],
+      heldBack: this.#processes.heldBack,
       faults: this.#faults,
       causedFaults: this.#nemesis.faults,
       warnings: this.#processes.warnings(),

@@ -24,10 +24,10 @@ export class SetUpFailure extends Error {
 }
 
 /**
- * Sends a request from a new client, and checks the reply.
+ * Sends a request from a new client, and checks the reply. As in Maelstrom, the client
+ * of `init` is gone right after that, and any other stays.
  *
  * @param schema The reply's fields. Without it, the reply may have any.
- * @returns The client's id.
  * @throws {SetUpFailure} There is no correct reply in time.
  */
 export async function askOnce(
@@ -36,15 +36,17 @@ export async function askOnce(
   node: string,
   request: SendBody,
   schema?: ReplySchema,
-): Promise<string> {
+): Promise<void> {
   const { type } = request;
-  const timeoutMs = type === "init" ? INIT_MS : REQUEST_MS;
-  let client = "";
+  const isInit = type === "init";
+  const timeoutMs = isInit ? INIT_MS : REQUEST_MS;
   const reply = await new Promise<Body | undefined>((resolve) => {
     time.schedule(time.nowUs() + timeoutMs * 1000, () => resolve(undefined));
     network.whenIgnored(node).then(() => resolve(undefined));
-    client = network.connect(({ body }) => {
-      if (body.in_reply_to === MSG_ID) resolve(body);
+    const client: string = network.connect(({ body }) => {
+      if (body.in_reply_to !== MSG_ID) return;
+      if (isInit) network.disconnect(client, 'it had got its reply to "init"');
+      resolve(body);
     });
     const body = { ...request, msg_id: MSG_ID };
     network.send({ src: client, dest: node, body });
@@ -59,7 +61,7 @@ export async function askOnce(
     );
   }
   const problem = problemWith(reply, type, schema);
-  if (problem === undefined) return client;
+  if (problem === undefined) return;
   throw new SetUpFailure(`${node} replied to "${type}" with ${problem}`);
 }
 

@@ -26,6 +26,11 @@ export class StartGate {
     this.#ofClients = undefined;
   }
 
+  /** The first line of another node that waits. */
+  get firstOfOthers(): string | undefined {
+    return this.#ofOthers?.[0];
+  }
+
   openToOthers(): void {
     this.#ofOthers?.forEach(this.#send);
     this.#ofOthers = undefined;

@@ -1,5 +1,6 @@
 /** A test's messages and faults in the format of a simulation's trace. */
-import type { TraceEvent } from "../sim/trace/event.ts";
+import type { TracedBody, TraceEvent } from "../sim/trace/event.ts";
+import { bigintOf, parseExact, stringifyExact } from "../util/exact_json.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { SentMessage } from "./network.ts";
 
@@ -12,7 +13,8 @@ export function eventsOf(
   messages.forEach((message, m) => {
     const { sentUs, arrivedUs, againUs, lost, src, dest, line } = message;
     const t = sentUs / 1000;
-    events.push({ t, e: "send", m, src, dest, body: JSON.parse(line).body });
+    const { body } = parseExact(line, bigintOf) as { body: TracedBody };
+    events.push({ t, e: "send", m, src, dest, body });
     if (lost !== undefined) events.push({ t, e: "lost", m, why: lost });
     for (const us of [arrivedUs, againUs]) {
       if (us !== undefined) events.push({ t: us / 1000, e: "recv", m });
@@ -43,5 +45,5 @@ export function traceOf(
   messages: readonly SentMessage[],
   faults: readonly CausedFault[],
 ): string[] {
-  return eventsOf(messages, faults).map((event) => JSON.stringify(event));
+  return eventsOf(messages, faults).map(stringifyExact);
 }

@@ -1,5 +1,5 @@
 /** Comparable text for JSON values. */
-import { unmark } from "./whole_float.ts";
+import { NUMBER_MARK, unmark } from "./whole_float.ts";
 
 /**
  * Returns a text that is the same for equal values, regardless of the order of
@@ -9,7 +9,7 @@ export function canonical(value: unknown): string {
   if (typeof value === "number") return String(value); // the most frequent case
   if (typeof value === "bigint") return String(value);
   const text = JSON.stringify(value, (_, part) => {
-    if (typeof part === "bigint") return `${part}n`;
+    if (typeof part === "bigint") return NUMBER_MARK + part;
     if (typeof part !== "object" || part === null || Array.isArray(part)) {
       return part;
     }

@@ -6,36 +6,44 @@ const INEXACT = /\d(?:\d{15}|\.0|[eE][-+\d])/;
 /** A string, a number, or a brace of JSON. */
 const TOKEN =
   /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|[{}]/g;
+const INTEGER = /^-?\d+$/;
+
+/** Returns an integer that a number would round as a bigint; `undefined` for any other token. */
+export function bigintOf(token: string): bigint | undefined {
+  return INTEGER.test(token) && !Number.isSafeInteger(Number(token))
+    ? BigInt(token)
+    : undefined;
+}
 
 /** Returns a number as a bigint or a {@linkcode WholeFloat}; `undefined` if a plain number is exact. */
 function exactOf(token: string): bigint | WholeFloat | undefined {
+  if (INTEGER.test(token)) return bigintOf(token);
   const value = Number(token);
-  if (/^-?\d+$/.test(token)) {
-    return Number.isSafeInteger(value) ? undefined : BigInt(token);
-  }
   return Number.isInteger(value) ? new WholeFloat(value) : undefined;
 }
 
 /**
  * Parses JSON.
  *
+ * @param exact Returns the value of a number that must not become a plain one.
  * @throws {SyntaxError} The text is not JSON.
  */
-export function parseExact(text: string): unknown {
+export function parseExact(
+  text: string,
+  exact: (token: string) => unknown = exactOf,
+): unknown {
   if (!INEXACT.test(text)) return JSON.parse(text); // nearly always
   const marked = text.replace(
     TOKEN,
     (token) =>
-      exactOf(token) === undefined
-        ? token
-        : JSON.stringify(NUMBER_MARK + token),
+      exact(token) === undefined ? token : JSON.stringify(NUMBER_MARK + token),
   );
   if (marked === text) return JSON.parse(text);
   return JSON.parse(
     marked,
     (_, value) =>
       typeof value === "string" && value.startsWith(NUMBER_MARK)
-        ? exactOf(value.slice(NUMBER_MARK.length)) ?? value
+        ? exact(value.slice(NUMBER_MARK.length)) ?? value
         : value,
   );
 }

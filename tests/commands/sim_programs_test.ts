@@ -134,9 +134,9 @@ Deno.test("sim --bin: a correct node passes, even in runs that are too short for
   assertEquals((await sim(line, flaky)).code, 0);
 });
 
-Deno.test("sim --bin: a reply after the client has gone needs one request and one partition", async () => {
+Deno.test("sim --bin: a reply after the client has gone needs two requests and one partition", async () => {
   const { text } = await sim("3c --bin BIN", patient);
-  assertMatch(text, /run: [23] nodes, 1 request, 1 fault/);
+  assertMatch(text, /run: [23] nodes, 2 requests, 1 fault/);
   assertMatch(text, /\nResult: n\d printed a message to c\d+, which is gone/);
 });
 

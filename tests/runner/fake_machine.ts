@@ -7,6 +7,7 @@ import type {
 } from "../../lib/process/machine.ts";
 import { VirtualTime } from "../../lib/process/virtual_time.ts";
 import { deferred } from "../../lib/util/deferred.ts";
+import { parseExact, stringifyExact } from "../../lib/util/exact_json.ts";
 
 /** The time for which a node is busy before it handles a message, in ms. */
 const BUSY_MS = 1;
@@ -50,7 +51,7 @@ function start(
   let resumed = deferred<void>();
   let isOver = false;
   const send = (dest: string, body: Fields) =>
-    isOver || options.onLine(JSON.stringify({ src: node.id, dest, body }));
+    isOver || options.onLine(stringifyExact({ src: node.id, dest, body }));
   const node: FakeNode = {
     id: "",
     peers: [],
@@ -66,7 +67,7 @@ function start(
   const receive = async ({ src, body }: Fields) => {
     await time.sleep(BUSY_MS);
     await resumed.promise;
-    if (body.in_reply_to) return calls[body.in_reply_to - 1]?.(body);
+    if (body.in_reply_to) return calls[Number(body.in_reply_to) - 1]?.(body);
     if (body.type === "init") {
       node.id = body.node_id;
       node.peers = body.node_ids.filter((id: string) => id !== node.id);
@@ -85,7 +86,7 @@ function start(
     exited: exit.promise,
     log: [],
     unfinished: "",
-    send: (line) => void receive(JSON.parse(line)),
+    send: (line) => void receive(parseExact(line) as Fields),
     endInput() {},
     signal(name) {
       if (name === "SIGKILL") stop();

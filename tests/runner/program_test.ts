@@ -110,7 +110,14 @@ for (const signal of ["SIGINT", "SIGKILL"] as const) {
       const pids = /pids (\d+) (\d+)/.exec(stderr)!.slice(1).map(Number);
       assert(pids.every(isRunning));
       child.kill(signal);
-      await child.status;
+      const { code } = await child.status;
+      if (signal === "SIGINT") {
+        const stdout = await new Response(child.stdout).text();
+        assertEquals([code, stdout.split("\n")[0]], [
+          2,
+          "No verdict: interrupted.",
+        ]);
+      }
       while (pids.some(isRunning)) {
         await new Promise((done) => setTimeout(done, 10));
       }

@@ -2,7 +2,11 @@
 import type { BroadcastProtocol } from "../../node/protocols.ts";
 import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
-import type { TestWorkload, WorkloadOptions } from "../test_workload.ts";
+import {
+  hadNoEffect,
+  type TestWorkload,
+  type WorkloadOptions,
+} from "../test_workload.ts";
 import { gSetWorkload, setTest } from "./g_set.ts";
 
 const REPLIES: RepliesOf<BroadcastProtocol> = {
@@ -25,6 +29,6 @@ export const broadcastWorkload: Workload = {
 export function broadcastTest(options: WorkloadOptions): TestWorkload {
   return {
     ...setTest(broadcastWorkload, "message", options),
-    keepsClient: ({ f }) => f === "read",
+    keepsClient: (entry) => hadNoEffect(entry, "read"),
   };
 }

@@ -3,7 +3,11 @@ import { checkEcho } from "../../checkers/echo.ts";
 import type { EchoProtocol } from "../../node/protocols.ts";
 import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
-import { acknowledged, type TestWorkload } from "../test_workload.ts";
+import {
+  acknowledged,
+  hadNoEffect,
+  type TestWorkload,
+} from "../test_workload.ts";
 
 const REPLIES: RepliesOf<EchoProtocol> = { echo: { echo: "any" } };
 
@@ -25,7 +29,11 @@ export function echoTest(): TestWorkload {
       f: "echo",
       value: `Please echo ${random.int(128)}`,
     }),
-    keepsClient: () => false,
+    keepsClient: hadNoEffect,
+    picksClientsAtRandom: true,
+    // No request is garbled here, so no error code excuses a refusal.
+    check: (history) =>
+      echoWorkload.check(history.map(({ code: _, ...entry }) => entry)),
     summary(history) {
       const count = acknowledged(history);
       return count === 1

@@ -1,11 +1,13 @@
 /** The workload `kafka`. */
-import { checkLogs, checkLogsFrom, pollsBehind } from "../../checkers/kafka.ts";
-import { problem } from "../../checkers/finding.ts";
-import type {
-  Finding,
-  HistoryEntry,
-  Operation,
-} from "../../checkers/history.ts";
+import {
+  checkLogs,
+  checkLogsFrom,
+  offsetAfter,
+  pollsBehind,
+} from "../../checkers/kafka.ts";
+import type { HistoryEntry, Operation } from "../../checkers/history.ts";
+import { checkOffsetsSmall } from "../../checkers/maelstrom_crashes.ts";
+import { checkPolls } from "../../checkers/polls.ts";
 import type { KafkaProtocol } from "../../node/protocols.ts";
 import { canonical } from "../../util/canonical.ts";
 import { plural } from "../../util/plural.ts";
@@ -14,6 +16,7 @@ import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload, WorkloadClient } from "../workload.ts";
 import {
   acknowledged,
+  hadNoEffect,
   type TestWorkload,
   type WorkloadOptions,
 } from "../test_workload.ts";
@@ -40,14 +43,22 @@ function pickLog(random: Random, index: number): string {
   return String(Math.floor(age / (atOnce * operations)) * atOnce + slot);
 }
 
+/** An offset. One that a number would round is a bigint. */
+type Offset = number | bigint;
 /** Offsets by log. */
-type Offsets = Record<string, number>;
+type Offsets = Record<string, Offset>;
+
+/** Raises the offset of a log, unless it is higher. */
+function raise(offsets: Offsets, key: string, offset: Offset): void {
+  const before = offsets[key] ?? 0;
+  offsets[key] = offset > before ? offset : before;
+}
 
 /** The last offset of each log that a poll returned messages of. */
-function lastPolled({ status, result }: HistoryEntry): [string, number][] {
+function lastPolled({ status, result }: HistoryEntry): [string, Offset][] {
   if (status !== "ok") return [];
-  const logs = Object.entries(result as Record<string, [number][] | null>);
-  return logs.flatMap(([key, messages]): [string, number][] => {
+  const logs = Object.entries(result as Record<string, [Offset][] | null>);
+  return logs.flatMap(([key, messages]): [string, Offset][] => {
     const last = messages?.at(-1);
     return last === undefined ? [] : [[key, last[0]]];
   });
@@ -57,7 +68,7 @@ function lastPolled({ status, result }: HistoryEntry): [string, number][] {
 function positionsAfter(poll: HistoryEntry): Offsets {
   const positions = { ...poll.value as Offsets };
   for (const [key, last] of lastPolled(poll)) {
-    positions[key] = Math.max(positions[key] ?? 0, last + 1);
+    raise(positions, key, offsetAfter(last));
   }
   return positions;
 }
@@ -156,15 +167,17 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     followUp: (entry, { id }) => consumers.followUp(entry, id),
     final: () => consumers.firstFinal(),
     finalAgain: (id) => consumers.nextFinal(id),
-    keepsClient: () => false,
+    keepsClient: (entry) => hadNoEffect(entry, "committed"),
     optional: ["list_committed_offsets"],
     check: (history) => [
       // Maelstrom doesn't notice if a client's first poll of a log begins too late.
       ...checkLogsFrom(history, ({ requested, first }) => requested || first)
         .filter(({ check }) => !STRICTER.includes(check)),
-      ...checkPolled(history),
+      ...checkPolls(history),
     ],
-    checkMore: (history) => checkLogs(history),
+    checkMore: (
+      history,
+    ) => [...checkOffsetsSmall(history), ...checkLogs(history)],
     summary: (history) =>
       `polls returned all ${
         plural(acknowledged(history, "send"), "message")
@@ -226,10 +239,7 @@ class Consumers {
       this.#positions.set(client, Object.fromEntries(logs));
     } else if (f === "send") {
       for (const ends of [this.#ends, this.#unseen]) {
-        ends[key as string] = Math.max(
-          ends[key as string] ?? 0,
-          Number(result),
-        );
+        raise(ends, key as string, result as Offset);
       }
     }
     const polled = f === "poll" ? lastPolled(entry) : [];
@@ -256,31 +266,3 @@ class Consumers {
     return isDone ? undefined : { f: "poll", value };
   }
 }
-
-/** Checks that each acknowledged message of a log was returned by a poll, as Maelstrom does. */
-function checkPolled(history: readonly HistoryEntry[]): Finding[] {
-  const polled = new Set<string>();
-  for (const { f, status, result } of history) {
-    if (f !== "poll" || status !== "ok") continue;
-    for (const [key, messages] of Object.entries(result as Polled)) {
-      for (const [offset] of messages ?? []) polled.add(`${offset} ${key}`);
-    }
-  }
-  const unseen = history.filter(({ f, status, key, result }) =>
-    f === "send" && status === "ok" && !polled.has(`${result} ${key}`)
-  );
-  const [first] = unseen;
-  if (first === undefined) return [];
-  const text = `no poll returned ${
-    plural(unseen.length, "acknowledged message")
-  }, for example ${first.value} of key "${first.key}": they are lost, or the last polls took more than 10 s`;
-  const facts = { keys: [first.key], values: [first.value] };
-  return [{
-    check: "unseen",
-    outcome: "fail",
-    ...problem("missing-values", [first], text, facts),
-  }];
-}
-
-/** By key: the offsets and messages that a poll returned. */
-type Polled = Record<string, [offset: number, message: unknown][] | null>;

@@ -59,6 +59,7 @@ export function linKvTest(options: WorkloadOptions): TestWorkload {
     ...linKvWorkload,
     generate: registerOperations(options),
     keepsClient: () => true,
+    picksClientsAtRandom: true,
     checkMore: (history) =>
       checkRegisters(history, undefined, { checkRefusals: true }),
     summary: (history) =>

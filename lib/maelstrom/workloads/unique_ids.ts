@@ -1,4 +1,5 @@
 /** The workload `unique-ids`. */
+import { checkIdsComparable } from "../../checkers/maelstrom_crashes.ts";
 import { checkUniqueIds } from "../../checkers/unique_ids.ts";
 import type { UniqueIdsProtocol } from "../../node/protocols.ts";
 import type { RepliesOf } from "../reply_schema.ts";
@@ -23,6 +24,7 @@ export function uniqueIdsTest(): TestWorkload {
   return {
     ...uniqueIdsWorkload,
     keepsClient: () => true,
+    checkMore: checkIdsComparable,
     summary(history) {
       const count = acknowledged(history);
       return count === 1
