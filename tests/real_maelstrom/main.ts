@@ -174,11 +174,11 @@ if (values.save) {
 
 ${lines.map((line) => `- ${line}`).join("\n")}
 
-Partitions are random: while one leaves no majority whose nodes hear each other, nothing that is by Raft can be answered, and availability is less.
+Partitions are random. While one leaves no connected majority, nodes that use Raft can't reply, so their availability is lower.
 
-The runs at rate 100000 ask for the most that there is. In the one of unique-ids nodes tell each other nothing: that is what Maelstrom itself carries on the machine, two messages an answer.
+The runs at rate 100000 measure the highest throughput. The nodes of unique-ids send each other nothing, so that run shows Maelstrom's own limit on this machine, at two messages per request.
 
-By \`${
+Measured with \`${
       ["MAELSTROM=… deno task verify maelstrom", ...positionals].join(" ")
     } --seconds ${seconds} --save\`: see [docs/maelstrom.md](../../docs/maelstrom.md).
 `,
