@@ -32,8 +32,18 @@ export interface GuestHost {
   output(bytes: Uint8Array): void;
   /** Takes bytes of its stderr. The guest may reuse them afterwards. */
   log(bytes: Uint8Array): void;
+  /** It has tried to use an address. */
+  refused(refusal: Refusal): void;
   /** It has ended by itself, during {@linkcode Guest.run}. */
   exited(exit: ProcessExit): void;
+}
+
+/** A guest's attempt to use a socket's address. Virtual time has no network. */
+export interface Refusal {
+  /** For example "127.0.0.1:6379", or the path of a Unix socket. */
+  address: string;
+  /** Whether libraries try such addresses without needing them. */
+  isProbe: boolean;
 }
 
 /** Creates the guests of one test. */
@@ -47,8 +57,21 @@ export interface Guests {
   close(): void;
 }
 
-/** A guest does something that can't be simulated. The message continues "n1 …", as in "opens a network socket". */
-export class Unsupported extends Error {}
+/** A guest does something that can't be simulated. */
+export class Unsupported extends Error {
+  /** The user's next step, as a sentence without its full stop. */
+  readonly nextStep: string;
+
+  /** @param action Continues "n1 …", as in "stops a process with a signal". */
+  constructor(action: string, nextStep: string = IN_REAL_TIME) {
+    super(action);
+    this.nextStep = nextStep;
+  }
+}
+
+/** The next step for most programs that virtual time can't run. */
+export const IN_REAL_TIME =
+  "Test it in real time: use gyre test without --virtual-time";
 
 /** A guest that computes this long without a system call is ended, in ms of real time. */
 export const MAX_COMPUTE_MS = 5000;

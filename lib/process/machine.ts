@@ -31,7 +31,7 @@ export interface ProcessOptions {
   onLog?(line: string): void;
   /** It has ended, and all of its output has been read. */
   onExit?(exit: ProcessExit): void;
-  /** It was ended because it did something that can't be simulated, such as "opens a network socket". */
+  /** It was ended because it did something that can't be simulated, such as "is a 32-bit program". The text ends with a next step. */
   onUnsupported?(action: string): void;
 }
 
@@ -51,6 +51,8 @@ export interface NodeProcess {
   readonly log: readonly string[];
   /** The text in its stdout since the last line break. */
   readonly unfinished: string;
+  /** The address that virtual time has refused it, if it has sent nothing since. */
+  readonly neededAddress?: string | undefined;
   /** Writes a line, without its line break, to its stdin. */
   send(line: string): void;
   /** Closes its stdin. Most programs then flush their output and end. */

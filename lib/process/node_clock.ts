@@ -4,8 +4,13 @@ import type { ClockFault } from "./machine.ts";
 /** The monotonic clock at the start of a test, in ns: the machine has been up for a while. */
 const UPTIME_NS = 1000e9;
 
-/** Each reading moves a clock by this much, in ns, so that no two are equal. */
-export const READING_NS = 50;
+/**
+ * Each reading moves a clock by this much, in ns. It stands for the work since the last
+ * one, which Gyre may not see. It is not round, so that the last digits change, too.
+ */
+export const READING_NS = 1009;
+/** The time that a system call takes, in ns. */
+export const CALL_NS = 3000;
 
 /**
  * Returns the default date of virtual time, such as "2026-12-01". Nodes see real files,
@@ -17,7 +22,7 @@ export function firstOfMonth(): string {
 
 /** A monotonic clock and a wall clock, which follow the time of a test. */
 export class NodeClock {
-  /** The monotonic clock, in whole ns. Readings move it, so it may be slightly ahead of the test. */
+  /** The monotonic clock, in whole ns. A node that runs moves it ahead of the test, which then catches up. */
   ns: number = UPTIME_NS;
   /** The wall clock minus the monotonic clock, in ns. */
   wallOffsetNs: bigint;

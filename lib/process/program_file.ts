@@ -1,7 +1,9 @@
 /** Finds programs, and says why a file can't be started as one. */
+import { Buffer } from "node:buffer";
 import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import process from "node:process";
+import { problemWithFormat } from "./executable_format.ts";
 import { isPosix } from "./guard.ts";
 
 /** The longest first line of a script that is read. */
@@ -43,7 +45,8 @@ export function problemWithProgram(path: string): string | undefined {
   if (path.endsWith(".wasm")) {
     return `${path} is not WebAssembly: build it for wasip1, as in GOOS=wasip1 GOARCH=wasm go build`;
   }
-  if (!isPosix) return undefined;
+  const foreign = problemWithFormat(path, startOf(path));
+  if (foreign !== undefined || !isPosix) return foreign;
   if ((stat.mode & 0o111) === 0) {
     return `${path} is not executable: run chmod +x ${path}`;
   }
@@ -74,17 +77,20 @@ function isText(line: string): boolean {
 
 /** The start of a file, up to the first line break. */
 function firstLine(path: string): string {
+  return startOf(path).toString("latin1").split("\n", 1)[0]!;
+}
+
+function startOf(path: string): Buffer {
   let file: number;
   try {
     file = openSync(path, "r");
   } catch {
-    return "#!"; // it may be executable, but not readable
+    return Buffer.from("#!"); // it may be executable, but not readable
   }
-  const bytes = new Uint8Array(MAX_FIRST_LINE);
+  const bytes = Buffer.alloc(MAX_FIRST_LINE);
   const length = readSync(file, bytes, 0, bytes.length, 0);
   closeSync(file);
-  return new TextDecoder("latin1").decode(bytes.subarray(0, length))
-    .split("\n", 1)[0]!;
+  return bytes.subarray(0, length);
 }
 
 function problemWithInterpreter(

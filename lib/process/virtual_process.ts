@@ -10,6 +10,7 @@ import type {
 } from "./machine.ts";
 import { NodeClock } from "./node_clock.ts";
 import { ProcessOutput } from "./output.ts";
+import { Refusals } from "./refusals.ts";
 
 /** Programs start up to this much apart, in µs. Some seed their random numbers with the time. */
 const MAX_START_US = 2000;
@@ -43,6 +44,7 @@ export class VirtualProcess implements NodeProcess {
   readonly #random: Random;
   readonly #clock: NodeClock;
   readonly #output: ProcessOutput;
+  readonly #refusals = new Refusals();
   readonly #guest: Guest;
   #resolve!: (exit: ProcessExit) => void;
   /** The input that arrived while it was busy, and the time at which it gets it. */
@@ -72,9 +74,11 @@ export class VirtualProcess implements NodeProcess {
       random,
       output: (bytes) => {
         this.#calls = MAX_CALLS;
+        this.#refusals.wentOn();
         this.#output.stdout(bytes);
       },
       log: (bytes) => this.#output.stderr(bytes),
+      refused: (refusal) => this.#refusals.add(refusal),
       exited: (exit) => this.#exit = exit,
     });
     this.#output = new ProcessOutput(options);
@@ -87,6 +91,10 @@ export class VirtualProcess implements NodeProcess {
 
   get unfinished(): string {
     return this.#output.unfinished;
+  }
+
+  get neededAddress(): string | undefined {
+    return this.#refusals.needed(this.log);
   }
 
   send(line: string): void {
@@ -122,7 +130,9 @@ export class VirtualProcess implements NodeProcess {
     this.#runAt(this.#inputUs);
   }
 
-  #runAt(us: number): void {
+  #runAt(earliestUs: number): void {
+    // It is busy until the test has caught up with its clock.
+    const us = Math.max(earliestUs, this.#clock.usAt(this.#clock.ns));
     if (this.#isOver || us >= (this.#next?.us ?? Infinity)) return;
     this.#next?.cancel();
     this.#next = { us, cancel: this.#time.schedule(us, () => this.#run()) };
@@ -140,11 +150,10 @@ export class VirtualProcess implements NodeProcess {
     try {
       untilNs = this.#guest.run(calls);
     } catch (error) {
-      this.#options.onUnsupported?.(
-        error instanceof Unsupported
-          ? error.message
-          : `can't be simulated: ${error}`,
-      );
+      const { message, nextStep } = error instanceof Unsupported
+        ? error
+        : new Unsupported(`can't be simulated: ${error}`);
+      this.#options.onUnsupported?.(`${message}. ${nextStep}`);
       return this.#end(KILLED);
     }
     if (this.#exit !== undefined) return this.#end(this.#exit);

@@ -1,5 +1,6 @@
 /** The nodes of a test as processes: their starts, signals, crashes and logs. */
 import { join } from "node:path";
+import { IN_REAL_TIME } from "../process/guest.ts";
 import type {
   ClockFault,
   Machine,
@@ -145,6 +146,14 @@ export class Processes {
     this.#closedInputs.push({ t: time.nowUs() / 1000, e: "eof", node });
     process.endInput();
     await wait();
+  }
+
+  /** Says which node fell silent after virtual time refused it an address, if any. */
+  lackOfNetwork(): string | undefined {
+    for (const [node, { neededAddress }] of this.#processes) {
+      if (neededAddress === undefined) continue;
+      return `${node} sent nothing after it was refused ${neededAddress}, as virtual time has no network. ${IN_REAL_TIME}`;
+    }
   }
 
   /** Returns an error in each node's log, or else its last warning. */

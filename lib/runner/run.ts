@@ -200,7 +200,8 @@ export class TestRun {
       return this.#result([...findings, ...ofSamples]);
     } catch (error) {
       if (error instanceof NoVerdict) {
-        return { ...this.#result([], error.message), outcome: "unknown" };
+        const { message: failure } = error;
+        return { ...this.#result([], failure), outcome: "unknown", failure };
       }
       if (error instanceof TestFailure) return this.#result([], error.message);
       if (!(error instanceof SetUpFailure)) throw error;
@@ -311,10 +312,11 @@ export class TestRun {
     const { history } = this.#load;
     const outcome = failure === undefined ? outcomeOf(findings) : "failed";
     this.#countFrom(this.#startUs);
+    const lack = outcome !== "valid" && this.#processes.lackOfNetwork();
     return {
-      outcome,
-      failure,
-      findings,
+      ...lack
+        ? { outcome: "unknown", failure: lack, findings: [] }
+        : { outcome, failure, findings },
       hints: outcome === "valid" ? findHints(this.#workload, history) : [],
       heldBack: this.#processes.heldBack,
       faults: this.#faults,

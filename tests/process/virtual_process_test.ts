@@ -70,10 +70,10 @@ Deno.test("a guest that does something unsupported is killed, and its action is 
   const events: string[] = [];
   const { process } = start(() => ({
     run() {
-      throw new Unsupported("flies");
+      throw new Unsupported("flies", "Land it");
     },
     kill: () => events.push("killed"),
   }), { onUnsupported: (action) => events.push(action) });
   await process.exited;
-  assertEquals(events, ["flies", "killed"]);
+  assertEquals(events, ["flies. Land it", "killed"]);
 });

@@ -96,7 +96,7 @@ Deno.test("a panic is a crash with its message and place", async () => {
 Deno.test("signal.Notify ends the test without a verdict", async () => {
   match(
     await gyreTest(echo, "1 --virtual-time -- signals", EXIT.unknown),
-    /n0 yields forever .* signal\.Notify/,
+    /n0 yields forever .* signal\.Notify\. Change that/,
   );
 });
 

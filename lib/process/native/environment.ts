@@ -24,6 +24,8 @@ export function environmentIn(
     DENO_NO_UPDATE_CHECK: "1",
     // The JVM would read the machine's load, and name a file after its process id.
     JAVA_TOOL_OPTIONS: "-XX:-UsePerfData -XX:-UseContainerSupport",
+    // .NET would wait for a debugger, on a named pipe.
+    DOTNET_EnableDiagnostics: "0",
     ...process.env,
     DENO_DIR: newDenoCache(join(directory, "deno")),
     NO_COLOR: "1",

@@ -13,6 +13,7 @@ const [STDOUT, STDERR] = [1, 2];
 const HIDDEN: readonly CallName[] = [
   "rseq",
   "io_uring_setup",
+  "sendmmsg",
   "clone3",
   "epoll_pwait2",
   "futex_waitv",

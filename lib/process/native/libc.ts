@@ -1,4 +1,5 @@
 /** The functions of glibc that tracing needs, through Deno's FFI. */
+import { Buffer } from "node:buffer";
 import { OPEN } from "./linux.ts";
 import { SYSCALL } from "./x86_64.ts";
 
@@ -143,15 +144,19 @@ export function cString(text: string): Uint8Array {
 }
 
 const chunk = new Uint8Array(1 << 16);
-const decoder = new TextDecoder();
 
 /** Reads a file in `/proc`, for which Deno would need all permissions. It is empty if it doesn't exist. */
-export function readProc(path: string): string {
+export function readProcBytes(path: string): Buffer {
   const fd = libc.open(cString(`/proc/${path}`), OPEN.CLOEXEC);
-  let text = "";
+  const parts: Buffer[] = [];
   for (let n; (n = libc.read(fd, chunk, BigInt(chunk.length))) > 0;) {
-    text += decoder.decode(chunk.subarray(0, n));
+    parts.push(Buffer.from(chunk.subarray(0, n)));
   }
   libc.close(fd);
-  return text;
+  return Buffer.concat(parts);
+}
+
+/** Reads a text file in `/proc`. */
+export function readProc(path: string): string {
+  return readProcBytes(path).toString();
 }

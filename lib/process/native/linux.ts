@@ -2,8 +2,8 @@
 
 // deno-fmt-ignore
 export const ERRNO = {
-  ENOENT: 2, ESRCH: 3, EINTR: 4, EAGAIN: 11, EINVAL: 22, ENOSYS: 38, ETIMEDOUT: 110,
-  ERESTARTSYS: 512,
+  ESRCH: 3, EINTR: 4, EAGAIN: 11, EINVAL: 22, ENOSYS: 38, EADDRNOTAVAIL: 99,
+  ENETUNREACH: 101, ETIMEDOUT: 110, ECONNREFUSED: 111, ERESTARTSYS: 512,
 } as const;
 
 // deno-fmt-ignore
@@ -36,7 +36,8 @@ export const EVENT = { FORK: 1, VFORK: 2, CLONE: 3, EXEC: 4, SECCOMP: 7 } as con
 
 export const POLL = { IN: 1, PRI: 2, OUT: 4 } as const;
 export const PROT = { READ: 1, WRITE: 2, EXEC: 4 } as const;
-export const OPEN = { RDWR: 2, NONBLOCK: 0x800, CLOEXEC: 0x80000 } as const;
+// deno-fmt-ignore
+export const OPEN = { WRONLY: 1, RDWR: 2, NONBLOCK: 0x800, CLOEXEC: 0x80000 } as const;
 export const FCNTL = { GETFL: 3, SETFL: 4, SETPIPE_SZ: 1031 } as const;
 export const MAP_SHARED = 1;
 export const AT_FDCWD = -100;

@@ -2,9 +2,8 @@
 import type { GuestHost } from "../guest.ts";
 import { errno, libc } from "./libc.ts";
 import { ERRNO, FCNTL, OPEN, PIPE_BUF } from "./linux.ts";
+import { inputPipe, type OutputPipes } from "./pipes.ts";
 
-/** The capacity of stdout and stderr, in bytes. It takes a tick to notice that one is full. */
-const CAPACITY = 1 << 18;
 const NEWLINE = Uint8Array.of(10);
 const buffer = new Uint8Array(1 << 16);
 const BUFFER_SIZE = BigInt(buffer.length);
@@ -21,20 +20,18 @@ export class Streams {
   readonly #unwritten: Uint8Array[] = [];
   #endsInput = false;
 
-  constructor(host: GuestHost) {
-    const [stdin, stdout, stderr] = [pipe(), pipe(), pipe()];
-    this.theirs = [stdin.read, stdout.write, stderr.write];
+  constructor(host: GuestHost, outputs: OutputPipes) {
+    const stdin = inputPipe();
+    this.theirs = [stdin.read, ...outputs.openForWriting()];
     this.#stdin = stdin.write;
-    this.#stdout = stdout.read;
-    this.#stderr = stderr.read;
+    [this.#stdout, this.#stderr] = outputs.ends;
     this.#host = host;
-    libc.fcntl(this.#stdout, FCNTL.SETPIPE_SZ, CAPACITY);
-    libc.fcntl(this.#stderr, FCNTL.SETPIPE_SZ, CAPACITY);
   }
 
   /** Closes the program's ends here, and waits for the line of the shell that starts it. */
   awaitShell(): void {
     for (const fd of this.theirs) libc.close(fd);
+    libc.fcntl(this.#stdout, FCNTL.SETFL, 0);
     while (libc.read(this.#stdout, buffer, 1n) < 0 && errno() === ERRNO.EINTR);
     for (const fd of [this.#stdin!, this.#stdout, this.#stderr]) {
       libc.fcntl(fd, FCNTL.SETFL, OPEN.NONBLOCK);
@@ -43,17 +40,15 @@ export class Streams {
 
   /** Tells the shell to start the program. */
   releaseShell(): void {
-    this.write(NEWLINE);
+    libc.write(this.#stdin!, NEWLINE, 1n);
   }
 
   write(bytes: Uint8Array): void {
     this.#unwritten.push(bytes);
-    this.fillInput();
   }
 
   endInput(): void {
     this.#endsInput = true;
-    this.fillInput();
   }
 
   /** Writes as much input as fits. Returns whether there was any. */
@@ -86,9 +81,7 @@ export class Streams {
   }
 
   close(): void {
-    for (const fd of [this.#stdin, this.#stdout, this.#stderr]) {
-      if (fd !== undefined) libc.close(fd);
-    }
+    if (this.#stdin !== undefined) libc.close(this.#stdin);
   }
 }
 
@@ -99,12 +92,4 @@ function drain(fd: number, take: (bytes: Uint8Array) => void): boolean {
     if (count > 0) take(buffer.subarray(0, count));
   }
   return total >= PIPE_BUF;
-}
-
-function pipe(): { read: number; write: number } {
-  const fds = new Int32Array(2);
-  if (libc.pipe2(fds, OPEN.CLOEXEC) !== 0) {
-    throw new Error("Gyre has too many open files: raise ulimit -n");
-  }
-  return { read: fds[0]!, write: fds[1]! };
 }

@@ -1,5 +1,6 @@
 /** The state of a traced node: its processes and threads, and what they wait for. */
 import type { Random } from "../../util/random.ts";
+import type { GuestHost } from "../guest.ts";
 import type { ProcessExit } from "../machine.ts";
 import type { NodeClock } from "../node_clock.ts";
 import { libc, syscall } from "./libc.ts";
@@ -45,6 +46,7 @@ export interface TracedNode {
   readonly entropy: Random;
   /** The real time at which its test began, in ms since 1970. */
   readonly realStartMs: number;
+  readonly refused: GuestHost["refused"];
 }
 
 export interface Process {

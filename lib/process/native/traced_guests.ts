@@ -12,6 +12,7 @@ import { HANDLED } from "./calls/handlers.ts";
 import { environmentIn } from "./environment.ts";
 import { filterFor } from "./filter.ts";
 import { libc, syscall } from "./libc.ts";
+import { OutputPipes } from "./pipes.ts";
 import { Refused } from "./spawn.ts";
 import { TracedProgram } from "./traced_program.ts";
 import { startTicks } from "./watchdog.ts";
@@ -22,9 +23,11 @@ import { startTicks } from "./watchdog.ts";
  * @param core The position of the core to use.
  */
 export function tracedGuests(pace: Pace, core?: number): Guests {
+  const outputs = new OutputPipes();
   const directory = mkdtempSync(join(tmpdir(), "gyre-nodes-"));
   const settings = {
     pace,
+    outputs,
     ...environmentIn(directory, pace),
     filter: filterFor(HANDLED, pace.interleaves),
     realStartMs: Date.now(),
@@ -37,6 +40,7 @@ export function tracedGuests(pace: Pace, core?: number): Guests {
     close() {
       stopTicks();
       unpin();
+      outputs.close();
       rmSync(directory, { recursive: true, force: true });
     },
   };
@@ -57,6 +61,7 @@ export function findRefusedCall(): string | undefined {
       random: (purpose) => new Random(0, purpose),
       output() {},
       log() {},
+      refused() {},
       exited() {},
     });
     guest.run(1);

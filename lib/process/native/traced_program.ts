@@ -4,6 +4,7 @@
  */
 import type { Guest, GuestHost } from "../guest.ts";
 import type { Pace } from "../machine.ts";
+import { CALL_NS } from "../node_clock.ts";
 import { HANDLERS } from "./calls/handlers.ts";
 import { wakeJoiners } from "./calls/futex.ts";
 import { started } from "./calls/processes.ts";
@@ -12,6 +13,7 @@ import { prepare } from "./exec.ts";
 import { emulateFaulting } from "./instructions.ts";
 import { libc } from "./libc.ts";
 import { EVENT, SIGNAL } from "./linux.ts";
+import type { OutputPipes } from "./pipes.ts";
 import { Scheduler } from "./scheduler.ts";
 import { accept, noteTakenSignals } from "./signals.ts";
 import { type Command, seize, spawn } from "./spawn.ts";
@@ -37,11 +39,15 @@ import { Vdso } from "./vdso.ts";
 import { Watchdog } from "./watchdog.ts";
 import { REGISTERS } from "./x86_64.ts";
 
+/** A node's turn ends when its clock is this far ahead of the test, in ns. */
+const MAX_AHEAD_NS = 1e6;
+
 /** The settings that all programs of a test share. */
 export interface TraceSettings extends Pick<Command, "env" | "cwd"> {
   pace: Pace;
   /** The seccomp filter. */
   filter: Uint8Array;
+  outputs: OutputPipes;
   /** The real time at which the test began, in ms since 1970. */
   realStartMs: number;
 }
@@ -60,13 +66,12 @@ export class TracedProgram implements Guest {
   constructor(
     argv: readonly string[],
     host: GuestHost,
-    { env, cwd, pace, filter, realStartMs }: TraceSettings,
+    { env, cwd, pace, filter, outputs, realStartMs }: TraceSettings,
   ) {
-    const streams = this.#streams = new Streams(host);
+    const streams = this.#streams = new Streams(host, outputs);
     const pid = spawn({ argv, env, cwd, fds: streams.theirs });
     streams.awaitShell();
     seize(pid);
-    streams.releaseShell();
     const node = this.#node = {
       clock: host.clock,
       tasks: new Tasks(host.index),
@@ -74,6 +79,7 @@ export class TracedProgram implements Guest {
       order: host.random("threads"),
       entropy: host.random("entropy"),
       realStartMs,
+      refused: host.refused,
     };
     this.#host = host;
     this.#filter = filter;
@@ -91,11 +97,26 @@ export class TracedProgram implements Guest {
   }
 
   run(calls: number): number | undefined {
+    try {
+      return this.#run(calls);
+    } catch (error) {
+      this.#moveBytes(); // the next node must not get its output
+      throw error;
+    }
+  }
+
+  #run(calls: number): number | undefined {
     const [first] = this.#node.tasks.threads;
-    // The shell is not stopped: it is on its way to `execve`.
-    if (this.#filter) this.#stopped(first!, this.#awaitStop(first!));
+    if (this.#filter) {
+      // The shell is not stopped: it goes on to `execve`.
+      this.#streams.releaseShell();
+      this.#stopped(first!, this.#awaitStop(first!));
+    }
+    this.#streams.fillInput();
     let thread: Thread | undefined;
-    for (; calls > 0 && this.#root.exit === undefined; calls--) {
+    const { clock } = this.#node;
+    const untilNs = clock.ns + MAX_AHEAD_NS;
+    for (; calls > 0 && clock.ns < untilNs && !this.#root.exit; calls--) {
       thread = this.#scheduler.next(thread);
       if (thread !== undefined) this.#step(thread);
       else if (!this.#moveBytes()) {
@@ -112,7 +133,6 @@ export class TracedProgram implements Guest {
     const { tasks, timers } = this.#node;
     for (const process of tasks.processes.reverse()) tasks.kill(process);
     for (const { fd } of timers.values()) if (fd !== undefined) libc.close(fd);
-    this.#streams.drainLog();
     this.#streams.close();
     this.#vdso.close();
   }
@@ -204,7 +224,10 @@ function decide(thread: Thread): Outcome {
   const { wait, isAtCall } = thread;
   thread.isAtCall = false;
   thread.wait = undefined;
-  if (isAtCall) return HANDLERS.get(thread.get(REGISTERS.call))!(thread);
+  if (isAtCall) {
+    thread.node.clock.ns += CALL_NS;
+    return HANDLERS.get(thread.get(REGISTERS.call))!(thread);
+  }
   if (wait === undefined) return undefined;
   const outcome = wait.finish(reasonOf(thread, wait));
   if (outcome !== wait) wait.release?.();

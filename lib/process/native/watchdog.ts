@@ -2,6 +2,7 @@
 import { MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
 import { cString, libc, readProc, syscall } from "./libc.ts";
 import { ints, longs, SIGNAL, viewOf } from "./linux.ts";
+import { type Runtime, runtimeOf } from "./runtimes.ts";
 import { SYSCALL } from "./x86_64.ts";
 
 /** The interval at which waiting for a thread is interrupted, in ms. */
@@ -15,6 +16,17 @@ const [CLOCK_MONOTONIC, SIGEV_THREAD_ID, SA_NOCLDSTOP] = [1, 4, 1];
 const [ACTION_SIZE, ACTION_FLAGS] = [152, 136];
 /** The unit of CPU time in `/proc`, in ms. */
 const CPU_UNIT_MS = 10;
+
+const REAL_TIME = "test it in real time, with gyre test";
+const AFTER_POLLING =
+  `If a loop polls a variable, make it wait. Otherwise ${REAL_TIME}`;
+/** The next step for a thread that doesn't stop computing, where its runtime is the likely cause. */
+const AFTER_SPINNING: Partial<Record<Runtime, string>> = {
+  go:
+    `If a select in a loop has an empty default, remove that default. Otherwise ${REAL_TIME}`,
+  haskell:
+    `Virtual time doesn't support Haskell with -N: remove -N, or ${REAL_TIME}`,
+};
 
 /** Interrupts the system calls of this thread at each tick. Returns a function that stops that. */
 export function startTicks(): () => void {
@@ -57,10 +69,12 @@ export class Watchdog {
     const cpuMs = (Number(fields[10]) + Number(fields[11])) * CPU_UNIT_MS;
     this.#firstCpuMs ??= cpuMs;
     if (cpuMs - this.#firstCpuMs > MAX_COMPUTE_MS) {
+      const runtime = runtimeOf(this.#tid);
       throw new Unsupported(
         `computes for ${
           MAX_COMPUTE_MS / 1000
-        } s without waiting or reading the clock, as in a loop that polls a variable`,
+        } s without waiting or reading the clock`,
+        runtime && AFTER_SPINNING[runtime] || AFTER_POLLING,
       );
     }
     const isAsleep = state !== "R" && state !== "D";
@@ -70,6 +84,7 @@ export class Watchdog {
     if (this.#sleepingTicks < MAX_SLEEPING_TICKS) return call === SYSCALL.write;
     throw new Unsupported(
       `waits for something outside the node, such as a file lock, in system call ${call}`,
+      `If a script starts it with cargo run or go run, name the built program with --bin. Otherwise ${REAL_TIME}`,
     );
   }
 }

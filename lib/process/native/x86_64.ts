@@ -1,4 +1,4 @@
-/** All that is specific to x86-64: numbers of system calls, registers, and machine code. */
+/** The facts of x86-64: numbers of system calls, registers, and machine code. */
 import { Buffer } from "node:buffer";
 
 /** The system calls that Gyre makes, injects, refuses or handles. */
@@ -19,8 +19,8 @@ export const SYSCALL = {
   waitid: 247, openat: 257, newfstatat: 262, pselect6: 270, ppoll: 271,
   epoll_pwait: 281, timerfd_create: 283, timerfd_settime: 286,
   timerfd_gettime: 287, signalfd4: 289, eventfd2: 290, rt_tgsigqueueinfo: 297,
-  prlimit64: 302, getcpu: 309, seccomp: 317, getrandom: 318, statx: 332,
-  rseq: 334, io_uring_setup: 425, pidfd_open: 434, clone3: 435,
+  prlimit64: 302, sendmmsg: 307, getcpu: 309, seccomp: 317, getrandom: 318,
+  statx: 332, rseq: 334, io_uring_setup: 425, pidfd_open: 434, clone3: 435,
   pidfd_getfd: 438, epoll_pwait2: 441, futex_waitv: 449,
 } as const;
 
@@ -86,11 +86,12 @@ export function clockCode(
     0x79, 8,                                              // jns fast
     0xb8, ...int(SYSCALL.clock_gettime),                  // mov eax, clock_gettime
     0x0f, 0x05, 0xc3,                                     // syscall; ret
-    0x48, 0x83, 0x05, ...int(at.ns - 24), readingNs,      // fast: add qword [ns], readingNs
-    0x48, 0x8b, 0x05, ...int(at.ns - 31),                 // mov rax, [ns]
+    0x48, 0x81, 0x05, ...int(at.ns - 27),                 // fast: add qword [ns], readingNs
+    ...int(readingNs),
+    0x48, 0x8b, 0x05, ...int(at.ns - 34),                 // mov rax, [ns]
     0x85, 0xff, 0x74, 5,                                  // if CLOCK_REALTIME: jump to wall
     0x83, 0xff, 5, 0x75, 7,                               // unless CLOCK_REALTIME_COARSE: to split
-    0x48, 0x03, 0x05, ...int(at.wallOffsetNs - 47),       // wall: add rax, [wallOffsetNs]
+    0x48, 0x03, 0x05, ...int(at.wallOffsetNs - 50),       // wall: add rax, [wallOffsetNs]
     0x31, 0xd2, 0xb9, ...int(1e9), 0x48, 0xf7, 0xf1,      // split: rax = seconds, rdx = ns
     0x48, 0x89, 0x06, 0x48, 0x89, 0x56, 8,                // store both at rsi
     0x31, 0xc0, 0xc3,                                     // return 0

@@ -56,7 +56,7 @@ export class Input extends Stream {
     const mustPoll = this.flags & wasi.FDFLAGS_NONBLOCK;
     if (mustPoll && this.#scheduler.hasInput && ++this.#yields > MAX_YIELDS) {
       throw new Unsupported(
-        "yields forever instead of reading its input. In WebAssembly, Go does so after signal.Notify: remove that call",
+        "yields forever instead of reading its input. In WebAssembly, Go does so after a call of signal.Notify",
       );
     }
   }

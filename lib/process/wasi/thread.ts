@@ -6,6 +6,9 @@ import { MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
 import { MachineError } from "../machine.ts";
 import { Channel, type Launch, Turn, Value } from "./channel.ts";
 
+/** The next step for a program that can't run here, in real time either. */
+export const WITHOUT_WASI =
+  "Change that, or test a build for your system instead of WebAssembly";
 /** The time limit for a thread to load its modules, in ms. */
 const MAX_START_MS = 60_000;
 /** The interval of checks whether a program still makes system calls, in ms. */
@@ -108,7 +111,7 @@ export class Thread {
 
   #giveUp(action: string): never {
     this.#end();
-    throw new Unsupported(action);
+    throw new Unsupported(action, WITHOUT_WASI);
   }
 
   #end(): void {

@@ -2,7 +2,7 @@
 import { type Guest, type GuestHost, Unsupported } from "../guest.ts";
 import type { ProcessExit } from "../machine.ts";
 import { type Launch, TRAPPED, Turn, Value } from "./channel.ts";
-import type { Thread } from "./thread.ts";
+import { type Thread, WITHOUT_WASI } from "./thread.ts";
 
 /** A trap is reported like the `abort` of a native program. */
 const ABORTED: ProcessExit = { code: null, signal: "SIGABRT" };
@@ -78,7 +78,7 @@ export class WasiGuest implements Guest {
   #reportEnd(): void {
     const { unsupported, values } = this.#thread.channel;
     const action = new TextDecoder().decode(unsupported.read().slice());
-    if (action !== "") throw new Unsupported(action);
+    if (action !== "") throw new Unsupported(action, WITHOUT_WASI);
     const code = values[Value.exitCode]!;
     this.#host.exited(code === TRAPPED ? ABORTED : { code, signal: null });
   }

@@ -70,6 +70,7 @@ function withGuests<T>(code: Code, use: (start: Start) => T): Promise<T> {
         random: (purpose) => new Random(seed, purpose),
         output: (bytes) => seen.stdout = Buffer.concat([seen.stdout, bytes]),
         log: (bytes) => seen.stderr += new TextDecoder().decode(bytes),
+        refused() {},
         exited: (exit) => seen.exit = exit,
       });
       const seen: Observed = { guest, clock, stdout: Buffer.of(), stderr: "" };

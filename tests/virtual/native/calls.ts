@@ -110,6 +110,21 @@ time.sleep(4); open("new", "w").close()
 print(int(os.stat("new").st_mtime), int(os.stat("new").st_ctime))`),
     ["4 s: 1704067204 1704067204"],
   ],
+  "no two readings of a clock are in the same µs, but many are in the same ms":
+    [
+      python(`
+for clock in time.time_ns, time.monotonic_ns:
+    all = [clock() for _ in range(100)]
+    print(len({ns // 1000 for ns in all}), len({ns // 10**6 for ns in all}) < 3)`),
+      ["0 s: 100 True", "0 s: 100 True"],
+    ],
+  "a system call takes a few µs": [
+    python(`
+time.sleep(1); start = time.monotonic_ns()
+for _ in range(100): os.getpid()
+print((time.monotonic_ns() - start) // 100_000)`),
+    ["1 s: 3"],
+  ],
   "scripts may have pipelines, background jobs and subshells": [
     shell(`
 (sleep 2; echo late) &
@@ -193,14 +208,10 @@ Deno.test("native: a crash of any thread ends the program", async () => {
 });
 
 const UNSUPPORTED: [string, RegExp][] = [
-  [
-    `import socket; socket.socket().bind(("127.0.0.1", 4711))`,
-    /^uses a network socket, with port 4711$/,
-  ],
-  ["while True: pass", /^computes for 5 s /],
+  ["while True: pass", /^computes for 5 s .* make it wait/],
   [
     `import fcntl; files = [open("f", "w") for _ in "ab"]\nfor f in files: fcntl.flock(f, fcntl.LOCK_EX)`,
-    /^waits for something outside the node.* 73$/,
+    /^waits for something outside the node.* 73\. .* cargo run .* name the built program/,
   ],
 ];
 

@@ -1,38 +1,11 @@
-/** `gyre test --virtual-time` with native programs. With `GYRE_BIN`, the binary runs the tests. */
+/** `gyre test --virtual-time` with native programs. */
 import { assert, assertEquals } from "@std/assert";
 import { match, notEqual } from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { fileURLToPath } from "node:url";
 import { outcome } from "../../command.ts";
-import { root } from "../../process.ts";
 import { BUGS, programOf } from "../bugs/bugs.ts";
+import { BIN, GYRE, run, TEST } from "./gyre.ts";
 import { PYTHON } from "./transcript.ts";
-
-const binary = Deno.env.get("GYRE_BIN");
-const GYRE: [string, ...string[]] = binary === undefined
-  ? [Deno.execPath(), "run", "-A", fileURLToPath(new URL("main.ts", root))]
-  : [binary];
-const TEST: typeof GYRE = [...GYRE, "test"];
-const BIN = ["--virtual-time", "--bin"];
-
-async function run(options: string, [bin, ...args]: readonly string[]) {
-  const cwd = Deno.makeTempDirSync();
-  try {
-    const program = [...BIN, bin!, "--", ...args];
-    const ended = await outcome([...TEST, ...options.split(" "), ...program], {
-      cwd,
-    });
-    const read = (name: string) =>
-      Deno.readTextFileSync(`${cwd}/store/latest/${name}`);
-    return {
-      ...ended,
-      history: read("history.jsonl"),
-      log: read("node-logs/n0.log"),
-    };
-  } finally {
-    Deno.removeSync(cwd, { recursive: true });
-  }
-}
 
 Deno.test("--virtual-time: a seed gives the same history, byte for byte", async () => {
   const { bin, args } = programOf(BUGS[0]!, "fixed");
@@ -63,15 +36,6 @@ Deno.test("--virtual-time: a node doesn't take a new file for an old one, and Re
   );
   Deno.removeSync(file); // throws if the node has deleted it
   match(stdout, RegExp(`Repeat: add --seed \\d+ --date ${log.slice(0, 10)}\n`));
-});
-
-Deno.test("--virtual-time: a socket gives one line and no verdict", async () => {
-  const code = "import socket; socket.socket().bind(('127.0.0.1', 4711))";
-  const ended = await run("1", [PYTHON, "-c", code]);
-  assertEquals([ended.code, ended.stdout.split("\n")[0]], [
-    2,
-    "Challenge 1, echo: no verdict. n0 uses a network socket, with port 4711.",
-  ]);
 });
 
 Deno.test("--virtual-time: no process survives kill -9 of Gyre", async () => {

@@ -8,6 +8,7 @@ import { HOST_CALLS } from "./host.ts";
 import { POLL_CALLS } from "./polling.ts";
 import { PROCESS_CALLS } from "./processes.ts";
 import { SIGNAL_CALLS } from "./signals.ts";
+import { SOCKET_CALLS } from "./sockets.ts";
 import { TIMER_CALLS } from "./timers.ts";
 import { TRANSFER_CALLS } from "./transfers.ts";
 
@@ -21,6 +22,7 @@ const ALL = Object.entries({
   ...PROCESS_CALLS,
   ...SIGNAL_CALLS,
   ...TIMER_CALLS,
+  ...SOCKET_CALLS,
   ...HOST_CALLS,
 }) as [CallName, Handler][];
 

@@ -13,7 +13,7 @@ import {
 } from "../tasks.ts";
 import { REGISTERS, SYSCALL } from "../x86_64.ts";
 import { copyOf, isAnyReady, isBlocking, kindOf } from "./descriptors.ts";
-import { checkAddress } from "./host.ts";
+import { checkDestination } from "./sockets.ts";
 
 const MSG_DONTWAIT = 0x40;
 /** The most bytes that one call gets from a source of randomness. */
@@ -142,10 +142,13 @@ export const TRANSFER_CALLS: Handlers = {
   recvfrom: (thread) => whenSocketReady(thread, thread.int(3), POLL.IN),
   recvmsg: (thread) => whenSocketReady(thread, thread.int(2), POLL.IN),
   sendto: (thread) =>
-    checkAddress(thread, thread.long(4)) ??
+    checkDestination(thread, [thread.long(4), thread.int(5)]) ??
       whenSocketReady(thread, thread.int(3), POLL.OUT),
-  sendmsg: (thread) =>
-    checkAddress(thread, getLong(thread.peek(thread.long(1), 8), 0)) ??
-      whenSocketReady(thread, thread.int(2), POLL.OUT),
+  sendmsg(thread) {
+    const header = thread.peek(thread.long(1), 12);
+    const place = [getLong(header, 0), header.getInt32(8, true)] as const;
+    return checkDestination(thread, place) ??
+      whenSocketReady(thread, thread.int(2), POLL.OUT);
+  },
   getrandom: (thread) => fillRandom(thread, [thread.long(0), thread.long(1)]),
 };

@@ -1,0 +1,84 @@
+/** System calls with a socket's address. They fail as on a machine without a network, so nothing leaves the node. */
+import { Buffer } from "node:buffer";
+import { ERRNO } from "../linux.ts";
+import { type Handlers, REAL, type Thread } from "../tasks.ts";
+
+const [AF_UNSPEC, AF_UNIX, AF_INET, AF_INET6, AF_NETLINK] = [0, 1, 2, 10, 16];
+/** The size of `struct sockaddr_un`, the largest address. */
+const MAX_ADDRESS = 110;
+
+/** A range of a thread's memory that holds an address. */
+type Place = readonly [at: number, length: number];
+
+interface Address {
+  /** The address as users write it, such as "127.0.0.1:6379". */
+  name: string;
+  isUnix: boolean;
+}
+
+/** Returns `undefined` if a call has no address, or asks the kernel, as for the network interfaces. */
+function addressAt(thread: Thread, [at, length]: Place): Address | undefined {
+  const bytes = Buffer.alloc(MAX_ADDRESS);
+  bytes.set(thread.read(at, Math.min(length >>> 0, MAX_ADDRESS)));
+  const family = bytes.readUint16LE(0);
+  if (family === AF_UNSPEC || family === AF_NETLINK) return undefined;
+  return { name: nameOf(family, bytes), isUnix: family === AF_UNIX };
+}
+
+function nameOf(family: number, bytes: Buffer): string {
+  const port = bytes.readUint16BE(2);
+  switch (family) {
+    case AF_UNIX: // an abstract name starts with 0
+      return bytes.toString("utf8", 2).replace(/^\0/, "@").split("\0")[0]!;
+    case AF_INET:
+      return `${bytes.subarray(4, 8).join(".")}:${port}`;
+    case AF_INET6: {
+      const groups = bytes.toString("hex", 8, 24).match(/..../g)!;
+      return `${new URL(`http://[${groups.join(":")}]`).host}:${port}`;
+    }
+    default:
+      return `an address of family ${family}`;
+  }
+}
+
+/** Refuses a call that would reach an address. */
+export function checkDestination(
+  thread: Thread,
+  place: Place,
+): number | typeof REAL {
+  const address = place[0] === 0 ? undefined : addressAt(thread, place);
+  if (address === undefined) return REAL;
+  return refuse(
+    thread,
+    address,
+    address.isUnix ? "ECONNREFUSED" : "ENETUNREACH",
+  );
+}
+
+function refuse(
+  { node }: Thread,
+  { name, isUnix }: Address,
+  error: keyof typeof ERRNO,
+): number {
+  // Libraries look for local services, and offer some, without needing them.
+  node.refused({ address: name, isProbe: isUnix });
+  return -ERRNO[error];
+}
+
+export const SOCKET_CALLS: Handlers = {
+  connect: (thread) =>
+    checkDestination(thread, [thread.long(1), thread.int(2)]),
+  bind(thread) {
+    const address = addressAt(thread, [thread.long(1), thread.int(2)]);
+    if (address === undefined) return REAL;
+    // Nobody can know a port that the kernel would choose, so it needs none.
+    if (!address.isUnix && address.name.endsWith(":0")) return 0;
+    return refuse(thread, address, "EADDRNOTAVAIL");
+  },
+  listen: (thread) =>
+    refuse(
+      thread,
+      { name: "a port to listen on", isUnix: false },
+      "EADDRNOTAVAIL",
+    ),
+};

@@ -1,0 +1,63 @@
+/**
+ * Pipes whose capacity is the same in each run. Linux limits the pipe buffers of a user
+ * who isn't root, and beyond that limit it grants only the smallest.
+ */
+import { MachineError } from "../machine.ts";
+import { cString, libc } from "./libc.ts";
+import { FCNTL, OPEN, PIPE_BUF } from "./linux.ts";
+
+/** The capacity of stdout and stderr, in bytes. It takes a tick to notice that one is full. */
+const OUTPUT_CAPACITY = 1 << 18;
+
+/** The descriptors of a pipe's ends. */
+interface Pipe {
+  read: number;
+  write: number;
+}
+
+/** Returns a pipe of the smallest capacity, for the stdin of one node. */
+export function inputPipe(): Pipe {
+  return pipeOf(PIPE_BUF);
+}
+
+/** The stdout and stderr of all nodes of a test. One node runs at a time, and its turn ends with empty pipes. */
+export class OutputPipes {
+  /** The ends from which Gyre reads. */
+  readonly ends: readonly [stdout: number, stderr: number];
+
+  /** @throws {MachineError} */
+  constructor() {
+    const [stdout, stderr] = [pipeOf(OUTPUT_CAPACITY), pipeOf(OUTPUT_CAPACITY)];
+    for (const { write } of [stdout, stderr]) libc.close(write);
+    this.ends = [stdout.read, stderr.read];
+  }
+
+  /** Returns the ends of one node. They are no copies, which would share `O_NONBLOCK` with other nodes. */
+  openForWriting(): number[] {
+    return this.ends.map((fd) => {
+      const path = cString(`/proc/self/fd/${fd}`);
+      return checked(libc.open(path, OPEN.WRONLY | OPEN.CLOEXEC));
+    });
+  }
+
+  close(): void {
+    for (const fd of this.ends) libc.close(fd);
+  }
+}
+
+function pipeOf(capacity: number): Pipe {
+  const fds = new Int32Array(2);
+  checked(libc.pipe2(fds, OPEN.CLOEXEC));
+  if (libc.fcntl(fds[0]!, FCNTL.SETPIPE_SZ, capacity) === capacity) {
+    return { read: fds[0]!, write: fds[1]! };
+  }
+  for (const fd of fds) libc.close(fd);
+  throw new MachineError(
+    "other programs use all the pipe buffers that Linux grants you: end some of them, or raise the sysctl fs.pipe-user-pages-soft",
+  );
+}
+
+function checked(result: number): number {
+  if (result >= 0) return result;
+  throw new MachineError("Gyre has too many open files: raise ulimit -n");
+}
