@@ -205,7 +205,7 @@ function goal(
   return [what, shown, format(atMost), ms <= atMost ? "yes" : "no"];
 }
 
-/** Measures the most that clusters of 3, 5 and 7 nodes do. Returns the rounds by size. */
+/** Measures the throughput of 3, 5 and 7 nodes. Returns the rounds by size. */
 async function throughputs(): Promise<Map<number, number[][]>> {
   const most = new Map([3, 5, 7].map((nodes) => [nodes, [] as number[][]]));
   for (let round = 0; round < ROUNDS; round++) {
@@ -232,7 +232,7 @@ async function latencies(goals: string[][]): Promise<string[][]> {
           format(messages),
         ]);
         if (nodes === 3 && latencyMs === 10 && rate === 1000) {
-          const what = "p50 at the others, latency 10: 2.2 round trips";
+          const what = "p50 at a follower, latency 10 (2.2 round trips)";
           goals.push(goal(what, 2.2 * 2 * latencyMs, quantile(atOthers, 0.5)));
         }
       }
@@ -268,13 +268,13 @@ async function downtimes(goals: string[][]): Promise<string[][]> {
         format(elections / SEEDS),
       ]);
       if (electionTimeoutMs === DEFAULT_MS) {
-        const what = `no success after the leader's death, latency ${title}`;
+        const what = `downtime after the leader's crash, latency ${title}`;
         const atMost = 2 * 2 * DEFAULT_MS;
         goals.push(goal(what, atMost, Math.max(...times), spread(times, 1)));
       }
     }
     const { times } = await standstill(latency, DEFAULT_MS, split);
-    const what = `no success after a partition, latency ${title}`;
+    const what = `downtime after a partition, latency ${title}`;
     healed.push(goal(what, 1000, Math.max(...times), spread(times, 1)));
   }
   goals.push(...healed);
@@ -285,8 +285,8 @@ async function report(): Promise<{ text: string }> {
   const [leader, others] = await aboveEcho(); // first, while this process has no garbage
   const most = await throughputs();
   const goals = [
-    goal("p50 at the leader, above an echo's", 2, leader!),
-    goal("p50 at the others, above an echo's", 2, others!),
+    goal("p50 at the leader, minus that of echo", 2, leader!),
+    goal("p50 at a follower, minus that of echo", 2, others!),
   ];
   const rates = await latencies(goals);
   const timeouts = await downtimes(goals);
@@ -300,12 +300,12 @@ ${
     })
   }
 
-- 3 nodes; election timeouts are ${DEFAULT_MS} to ${
+- The cluster has 3 nodes and the default settings: an election timeout of ${DEFAULT_MS} to ${
     2 * DEFAULT_MS
-  } ms, a heartbeat comes every 50 ms, as by default.
-- Above an echo's: processes whose messages arrive at once, asked 1,000 times a second.
-- No success: the median of ${SEEDS} seeds, and the most, which counts. The partition has cut all nodes from each other. After a death two election timeouts are the goal.
-- Exponential: 100 ms on average, but one message in a hundred takes 460 ms or more. An election and its first entry take three round trips of such messages.
+  } ms, and a heartbeat every 50 ms.
+- The comparison with echo uses real processes, no latency, and 1,000 requests per second.
+- Downtime is the time until an operation succeeds: the median and the maximum of ${SEEDS} seeds. The goal applies to the maximum; after a crash, it is two election timeouts. The partition isolates every node.
+- Exponential latency is 100 ms on average, but one message in a hundred takes 460 ms or more. An election and its first entry take three round trips of such messages.
 
 ## Latencies and messages
 
@@ -316,14 +316,14 @@ ${
         "latency, ms",
         "operations/s",
         "at the leader, ms: p50 / p99",
-        "at the others, ms: p50 / p99",
+        "at a follower, ms: p50 / p99",
         "messages between nodes/operation",
       ],
       ...rates,
     ], { align: "r" })
   }
 
-The most that they do, all in one thread, ${AT_ONCE} operations at a time, half of them writes:
+Peak throughput with all nodes in one thread and ${AT_ONCE} operations in flight, half of them writes:
 
 ${
     markdownTable([
@@ -334,8 +334,8 @@ ${
     ], { align: "r" })
   }
 
-- Latency is that of each message between nodes. A round trip takes twice as long: an operation takes one at the leader, and two at another node.
-- The most is by the thread's CPU time, as others use the machine, too.
+- Latency is the one-way delay between nodes. An operation takes one round trip at the leader, and two at a follower.
+- Throughput is measured in the thread's CPU time, because the machine is shared.
 
 ## The election timeout
 
@@ -343,19 +343,19 @@ ${
     markdownTable([
       [
         "latency, ms",
-        "election timeout, ms, and up to twice that",
-        "no success after the leader's death, ms: median / most",
-        "elections for no reason in 10 s",
+        "shortest election timeout, ms",
+        "downtime after the leader's crash, ms: median / maximum",
+        "needless elections in 10 s",
       ],
       ...timeouts,
     ], { align: "r" })
   }
 
-- 3 nodes, ${SEEDS} seeds, 200 operations/s. The leader dies after 10 s in which nothing goes wrong: each election in them but the first is one for no reason.
+Each row has 3 nodes, ${SEEDS} seeds and 200 operations/s. The leader crashes after 10 s without faults. Every election in that time is needless, except the first.
 
-By \`deno task bench raft\` on ${
+Measured by \`deno task bench raft\` on ${
     machine({})
-  }; all but the echo's and the most in simulation, so that every machine has the same figures. Clients' own messages take no time, as Maelstrom's. With a real Maelstrom: [maelstrom.md](maelstrom.md).
+  }. Except for throughput and the comparison with echo, the figures come from simulation, and are the same on every machine. Clients' messages have no latency, as in Maelstrom. [maelstrom.md](maelstrom.md) has results with a real Maelstrom.
 `;
   return { text };
 }

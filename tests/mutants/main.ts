@@ -1,7 +1,4 @@
 /** Plants faults in Raft, one at a time: how many seeds does simulation need to find each? */
-import { fileURLToPath } from "node:url";
-// deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
-import { markdownTable } from "npm:markdown-table@3.1.0";
 import { Simulation } from "../../lib/sim/mod.ts";
 import { numberIn } from "../../lib/util/usage.ts";
 import { readTask, usageError } from "../../scripts/options.ts";
@@ -12,7 +9,6 @@ import { plan } from "../../lib/search/nodes/plan.ts";
 const SEEDS = 2000;
 /** How many seeds must pass without a fault. */
 const SEEDS_WITHOUT = 20;
-const RESULTS = new URL("../../bench/results/mutants-raft.md", import.meta.url);
 
 const TASK = {
   name: "deno task verify mutants",
@@ -40,12 +36,12 @@ const TASK = {
       parse: numberIn({ min: 1 }),
     },
     list: { help: "list the faults without planting them" },
-    save: { help: "write the results to bench/results/mutants-raft.md" },
+    save: {},
     suite: { value: "NAME" },
     file: { value: "FILE" },
   },
   notes: [
-    "Exits with 1 if simulation misses a fault. --suite and --file have no effect.",
+    "Exits with 1 if simulation misses a fault. --save, --suite and --file have no effect.",
   ],
 } as const;
 const { values } = readTask(TASK);
@@ -62,9 +58,6 @@ const faults = Object.entries(ALL_FAULTS)
   .slice(0, limit);
 if (faults.length === 0) {
   usageError(TASK, `no fault's name contains '${values.fault}'`);
-}
-if (values.save && faults.length < Object.keys(ALL_FAULTS).length) {
-  usageError(TASK, "--save needs all faults: leave out --fault and --limit");
 }
 if (values.list) {
   for (const [name] of faults) console.log(name);
@@ -104,7 +97,6 @@ if (wipes !== undefined) {
   Deno.exit(0);
 }
 await checkUnplanted(SEEDS_WITHOUT, false);
-const rows: string[][] = [];
 let missed = 0;
 for (const [name, plant] of faults) {
   const repair = plant();
@@ -112,26 +104,9 @@ for (const [name, plant] of faults) {
   repair();
   if (!found) missed++;
   const seeds = found ? found.seeds.toLocaleString("en") : "not found";
-  rows.push([name, seeds, found?.check ?? ""]);
   console.log(
     `${seeds.padStart(9)}  ${(found?.check ?? "").padEnd(21)}${name}`,
   );
 }
 console.log(`${faults.length - missed} of ${faults.length} faults found`);
-if (values.save) {
-  const table = markdownTable([["fault", "seeds", "failed check"], ...rows], {
-    align: ["l", "r", "l"],
-  });
-  await Deno.writeTextFile(
-    fileURLToPath(RESULTS),
-    `# Faults planted in Raft
-
-The number of seeds that simulation needs to find each fault, of at most ${
-      SEEDS.toLocaleString("en")
-    }. Written by \`deno task verify mutants --save\`.
-
-${table}
-`,
-  );
-}
 Deno.exit(missed === 0 ? 0 : 1);
