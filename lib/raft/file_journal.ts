@@ -5,6 +5,7 @@
  */
 import {
   closeSync,
+  existsSync,
   fsyncSync,
   mkdirSync,
   openSync,
@@ -54,7 +55,9 @@ export class FileJournal implements Journal {
       this.#version = this.#versionNow();
       const text = permitted(() => readFileSync(this.#path, "utf8"));
       // The last line has no end if the process ended while it wrote that line.
-      return text.split("\n").slice(0, -1);
+      // The first is written atomically: the file is damaged then, not empty.
+      const lines = text.split("\n");
+      return lines.length === 1 && text !== "" ? lines : lines.slice(0, -1);
     } catch (error) {
       if ((error as { code?: unknown }).code === "ENOENT") return [];
       throw error; // the file may exist: returning [] would discard its lines
@@ -83,13 +86,19 @@ export class FileJournal implements Journal {
     if (platform !== "win32") keep(dirname(this.#path), "r");
   }
 
-  /** Empties the journal. Its lines move to a file with the suffix `.old`, which is replaced. */
-  setAside(): void {
-    try {
-      permitted(() => renameSync(this.#path, `${this.#path}.old`));
-    } catch (error) {
-      if ((error as { code?: unknown }).code !== "ENOENT") throw error;
-    }
+  /**
+   * Empties the journal, and keeps its lines under the first unused name with the
+   * suffix `.old`, `.old.2`, `.old.3` and so on.
+   *
+   * @param log Gets a line with that name. The default prints it to stderr.
+   */
+  setAside(log: (text: string) => void = console.error): void {
+    if (this.#versionNow() === undefined) return;
+    const first = `${this.#path}.old`;
+    let copy = first;
+    for (let n = 2; existsSync(copy); n++) copy = `${first}.${n}`;
+    permitted(() => renameSync(this.#path, copy));
+    log(`the journal ${this.#path} is set aside as ${copy}`);
   }
 
   /** Returns the file's inode and size; `undefined` if it doesn't exist. */

@@ -22,6 +22,8 @@ export interface Journal {
    * @param line The line, without a line break.
    */
   replace(line: string): void;
+  /** Keeps a copy of the lines, which are about to be replaced unread. */
+  setAside?(): void;
 }
 
 /** A journal in memory, for simulated processes. */

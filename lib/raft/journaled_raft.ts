@@ -10,8 +10,9 @@ import type { ReplicaSettings } from "./options.ts";
 import { Raft, type StoredState } from "./raft.ts";
 import { RaftStorage } from "./storage.ts";
 
-/** Returns a journal whose lines are ignored. */
+/** Returns a journal whose lines are set aside and ignored. */
 function withoutLines(journal: Journal): Journal {
+  journal.setAside?.();
   return {
     read: () => [],
     append: (line) => journal.append(line),
@@ -70,6 +71,11 @@ export class JournaledRaft {
   /** Whether the node knows for certain if this is its first process. Only Maelstrom can tell it. */
   get isToldOfRestarts(): boolean {
     return !this.#node.startsIndependently;
+  }
+
+  /** Whether the node's state is in a journal. */
+  get hasJournal(): boolean {
+    return this.#storage !== undefined;
   }
 
   /** The cluster's initial configuration; empty while the node is blank. */

@@ -45,3 +45,21 @@ Deno.test({
     Deno.removeSync(file);
   },
 });
+
+Deno.test("file journal: `setAside` keeps every copy, and logs its name", () => {
+  const dir = Deno.makeTempDirSync();
+  const logged: string[] = [];
+  const names = ["n1.old", "n1.old.2", "n1.old.3"];
+  for (const name of names) {
+    const journal = new FileJournal(`${dir}/n1`);
+    journal.replace(name);
+    journal.setAside((text) => logged.push(text));
+    journal.setAside((text) => logged.push(text)); // nothing is left to keep
+    assertEquals(journal.read(), []);
+  }
+  for (const name of names) {
+    assertEquals(new FileJournal(`${dir}/${name}`).read(), [name]);
+  }
+  assertEquals(logged.map((text) => text.split(/[\\/]/).at(-1)), names);
+  Deno.removeSync(dir, { recursive: true });
+});

@@ -19,8 +19,9 @@ function copyJournals(format: string): string {
   return directory;
 }
 
-for (const { name: format, isDirectory } of Deno.readDirSync(recorded)) {
-  if (!isDirectory) continue;
+// Commits fc372aa, a57a86f and 2b1b3ab wrote them.
+for (const version of [1, 2, 3]) {
+  const format = `format-${version}`;
   Deno.test(`journals of ${format}: all acknowledged writes can be read, and new ones are accepted`, async () => {
     const directory = copyJournals(format);
     const acknowledged: Record<string, number> = JSON.parse(
@@ -37,12 +38,14 @@ for (const { name: format, isDirectory } of Deno.readDirSync(recorded)) {
       }
       return values;
     };
-    const cluster = new Cluster(directory, 1000);
+    const formatOf = (id: string) =>
+      JSON.parse(new FileJournal(`${directory}/${id}`).read()[0]!).format ?? 1;
+    assertEquals(NODE_IDS.map(formatOf), NODE_IDS.map(() => version));
+    const cluster = new Cluster(directory, 1000, version === 3);
     cluster.start(...NODE_IDS);
     assertEquals(await read(cluster), acknowledged);
     for (const id of NODE_IDS) {
-      const [line] = new FileJournal(`${directory}/${id}`).read();
-      assertEquals(JSON.parse(line!).format, 2); // a cluster without an id needs no newer format
+      assertEquals(formatOf(id), Math.max(2, version)); // a cluster without an id needs no newer format
     }
     // The replaced entry of a former leader does not come back.
     const lost = await cluster.ask("n1", { type: "read", key: "lost" });
@@ -78,4 +81,33 @@ Deno.test("a journal of a newer format is refused and not changed", async () => 
   );
   assertEquals(Deno.readTextFileSync(path), lines);
   Deno.removeSync(path);
+});
+
+Deno.test("a journal that ends within its first line is refused and not changed", async () => {
+  const directory = copyJournals("format-3");
+  const path = `${directory}/n1`;
+  Deno.truncateSync(path, 300);
+  const before = Deno.readTextFileSync(path);
+  const test = new TestNode((node) =>
+    linKv(node, { journal: () => new FileJournal(path) })
+  );
+  await test.advance(1000);
+  assertStringIncludes(`${test.logged}`, "line 1 of the journal is not JSON");
+  assertEquals(Deno.readTextFileSync(path), before);
+  Deno.removeSync(directory, { recursive: true });
+});
+
+Deno.test("an outdated journal is set aside, not overwritten", async () => {
+  const directory = copyJournals("format-2");
+  const path = `${directory}/n1`;
+  const before = Deno.readTextFileSync(path);
+  const test = new TestNode(
+    (node) => linKv(node, { journal: () => new FileJournal(path) }),
+    { init: false },
+  );
+  const init = { type: "init", msg_id: 1, node_id: "n1", node_ids: NODE_IDS };
+  await test.deliver({ src: "c0", body: { ...init, journal_outdated: true } });
+  await test.advance(1000);
+  assertEquals(Deno.readTextFileSync(`${path}.old`), before);
+  Deno.removeSync(directory, { recursive: true });
 });

@@ -17,12 +17,15 @@ export class Cluster {
   /** Numbers all messages, as Maelstrom does. */
   #messageId: number;
   #msgId = 0;
+  readonly #launch: { restarted?: boolean };
 
   /**
    * @param directory Where the journals are, in a file for each node.
    * @param messageId The number of the first message: 0 in a new cluster.
+   * @param isIndependent Whether nodes start as under `gyre up`, which needs format 3.
    */
-  constructor(directory: string, messageId = 0) {
+  constructor(directory: string, messageId = 0, isIndependent = false) {
+    this.#launch = isIndependent ? { restarted: false } : {};
     this.#directory = directory;
     this.#messageId = messageId;
   }
@@ -40,7 +43,12 @@ export class Cluster {
       });
       node.connect({ send: (line) => this.#deliver(node, line) });
       this.#nodes.set(id, node);
-      const body = { type: "init", node_id: id, node_ids: NODE_IDS };
+      const body = {
+        type: "init",
+        node_id: id,
+        node_ids: NODE_IDS,
+        ...this.#launch,
+      };
       node.receive(this.#envelope("c0", id, body));
     }
   }

@@ -32,7 +32,7 @@ async function replaceJournal(id: string) {
   await cluster.advance(2000);
 }
 
-const cluster = new Cluster(directory);
+const cluster = new Cluster(directory, 0, directory.endsWith("format-3"));
 cluster.start(...NODE_IDS);
 await write(cluster, 50, ...NODE_IDS);
 cluster.kill("n1"); // which leads
