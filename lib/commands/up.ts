@@ -4,6 +4,7 @@ import process from "node:process";
 import { parseArgs } from "node:util";
 import { Host, type HostOptions } from "../nats/host.ts";
 import { readLogin, sameLogin } from "../nats/login.ts";
+import type { Source } from "../nats/presence.ts";
 import { findProgram, problemWithProgram } from "../process/program_file.ts";
 import {
   type Arguments,
@@ -42,6 +43,16 @@ const FLAGS = {
     help:
       "start an empty cluster, and set old journals aside. Stop all nodes first, and use it once, on all machines or a majority",
   },
+  recover: {
+    value: "NODE@CLUSTER",
+    help:
+      "continue from this node's journal if no leader can be elected; writes may be lost. gyre status prints the value. Restart all nodes with it",
+    parse: parseSource,
+  },
+  journals: {
+    value: "DIR",
+    help: "for --recover: where a program of your own keeps its journals",
+  },
   ...CLUSTER_FLAGS,
 } as const satisfies Flags;
 
@@ -69,7 +80,7 @@ const LINE: CommandLine<typeof FLAGS> = {
 /** Runs `gyre up` until a signal ends it, and returns the exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
   return runCommand(LINE, args, async (parsed) => {
-    const { nodes: nodeIds, only = nodeIds, cluster, nats, user } =
+    const { nodes: nodeIds, only = nodeIds, cluster, nats, user, recover } =
       parsed.values;
     const stranger = only.find((id) => !nodeIds.includes(id));
     if (stranger !== undefined) {
@@ -78,10 +89,13 @@ export function main(args: readonly string[], self: Self): Promise<number> {
       );
     }
     const { command, ...program } = programOf(parsed, self);
+    program.journals ??= parsed.values.journals;
+    if (recover) checkRecovery(recover, parsed.values, program.journals);
     const summary = summaryOf(parsed.values, only, command); // before the login is forgotten
     const ended = deferred<void>();
     const host = new Host({
       ...{ nodeIds, only, cluster, isNew: parsed.values.new, ...program },
+      source: recover,
       login: readLogin(nats, user, process.env),
       report,
       log: (source, text) =>
@@ -146,6 +160,28 @@ function ids(text: string, name: string): string[] {
   const ids = text.split(",").map((id) => token(id.trim(), name));
   if (new Set(ids).size === ids.length) return ids;
   throw new UsageError(`--${name} names a node twice: ${text}`);
+}
+
+function parseSource(text: string): Source {
+  const [, id, cluster] = /^([\w-]+)@(\w+)$/.exec(text) ?? [];
+  if (id && cluster) return { id, cluster };
+  throw new UsageError(
+    `--recover must be a node and the id of its cluster, such as n2@k3x9, got '${text}': start the nodes without it, and gyre status prints the value`,
+  );
+}
+
+function checkRecovery(
+  { id }: Source,
+  { nodes, new: isNew }: Arguments<typeof FLAGS>["values"],
+  journals: string | undefined,
+): void {
+  const problem = !nodes.includes(id)
+    ? `names ${id}, which is not one of the nodes ${nodes}`
+    : isNew
+    ? "keeps the data, and --new starts without it: leave out one of them"
+    : journals === undefined &&
+      "needs the journals: add -- --journal DIR for a workload, or --journals DIR for a program";
+  if (problem) throw new UsageError(`--recover ${problem}`);
 }
 
 /** The program of the nodes, and its command line for people. */

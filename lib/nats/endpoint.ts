@@ -21,6 +21,8 @@ const PONG = '{"pong":true}';
 export class Endpoint {
   /** The nodes from which it has had messages. */
   readonly heard: Set<string> = new Set();
+  /** Whether it has had a message from anyone else. */
+  hasClients = false;
   readonly #nodeIds: ReadonlySet<string>;
   readonly #connection: Connection;
   readonly #subjects: Subjects;
@@ -147,6 +149,7 @@ export class Endpoint {
     if (line === PONG) return this.#onPong();
     if (!isFrom(line, src)) return;
     if (this.#nodeIds.has(src)) this.heard.add(src);
+    else this.hasClients = true;
     this.#receive(line);
   }
 }

@@ -1,12 +1,18 @@
 /** The part of a cluster that one `gyre up` runs: nodes, services, and perhaps a server. */
 import process from "node:process";
 import type { LineProcess } from "../process/line_process.ts";
-import { admit } from "./admission.ts";
+import { Admission } from "./admission.ts";
 import { type Connection, ConnectionFailure, connectTo } from "./connection.ts";
 import { labelJournal } from "./journal_label.ts";
 import { Launcher } from "./launcher.ts";
 import { forgetLogin, hasSecret, type Login, showServers } from "./login.ts";
-import type { Settings } from "./presence.ts";
+import type { Settings, Source } from "./presence.ts";
+import {
+  isPending,
+  recover,
+  type RecoveryOptions,
+  refuseReplaced,
+} from "./recovery.ts";
 import { startServer } from "./server.ts";
 import { serveServices } from "./services.ts";
 import { Subjects } from "./subjects.ts";
@@ -20,16 +26,18 @@ export interface HostOptions extends Settings {
   only: readonly string[];
   /** Whether to start an empty cluster. */
   isNew: boolean;
+  /** The journal to continue from, with `--recover`. It needs `journals`. */
+  source: Source | undefined;
   /** The program of a node, and its arguments. */
   file: string;
   args: readonly string[];
-  /** The directory of the workload's journals, if it has any. */
+  /** The directory of the nodes' journals, if it is known. */
   journals: string | undefined;
   /** Prints a line of the summary of the start. */
   report(topic: string, text: string): void;
   /** Prints a line of the log about a node, or about "nats". */
   log(source: string, text: string): void;
-  /** Called if the nodes must stop. */
+  /** Called if the last node here must stop. */
   onFailure(error: Error): void;
 }
 
@@ -47,44 +55,60 @@ export class Host {
   /** Starts everything, and waits for the nodes' replies to `init`. */
   async start(): Promise<void> {
     const options = this.#options;
-    const { nodeIds, only, isNew, workload, journals, log } = options;
+    const { nodeIds, only, isNew, source, workload, journals, log } = options;
     const subjects = new Subjects(options.cluster);
     const connection = this.#connection = await this.#connect();
     forgetLogin(process.env);
-    const fail = (error: Error) => {
-      // At once: requests that follow in the same input must not reach them.
-      for (const launcher of this.#launchers) launcher.disconnect();
-      options.onFailure(error);
-    };
+    const launcherOf = (id: string) => this.#launchers[only.indexOf(id)]!;
+    const journalOf = (id: string): RecoveryOptions => ({
+      ...{ id, directory: journals!, nodeIds },
+      running: () => admission.running,
+      print: (text) => log(id, text),
+    });
+    // The others give up their journals only for a source that has its own.
+    const isSpent = source && only.includes(source.id) &&
+      !isPending(source, journalOf(source.id));
+    let remaining = only.length;
+    const admission: Admission = new Admission(connection, subjects, {
+      ...options,
+      source: isSpent ? undefined : source,
+      stateOf: (id) => launcherOf(id).state,
+      print: (text) => log("nats", text),
+      onEvicted(id, error) {
+        if (--remaining === 0) return options.onFailure(error);
+        log(id, `stops: ${error.message}`);
+        launcherOf(id).stop();
+      },
+    });
     this.#launchers = only.map((id) =>
       new Launcher(connection, subjects, {
         ...options,
         id,
         print: (text) => log(id, text),
-        onRefused: fail,
+        isMuted: () => admission.isMuted(id),
+        onRefused: (error) => admission.evict(id, error),
       })
     );
-    const restarted = await admit(connection, subjects, {
-      ...options,
-      stateOf: (id) => this.#launchers[only.indexOf(id)]!.state,
-      print: (text) => log("nats", text),
-      onEvicted: fail,
-    });
+    const restarted = await admission.start();
     if (journals && workload) {
       for (const id of only) labelJournal(journals, id, workload, isNew);
     }
     if (only.includes(nodeIds[0]!)) {
-      const services = (await serveServices(connection, subjects)).join(", ");
+      const isMuted = () => admission.isMuted(nodeIds[0]!);
+      const services = await serveServices(connection, subjects, isMuted);
       if (only.length < nodeIds.length) {
         options.report(
           "services",
-          `${services} run here; their data is lost when this ends`,
+          `${services.join(", ")} run here; their data is lost when this ends`,
         );
       }
     }
-    for (const launcher of this.#launchers) {
-      await launcher.start(restarted.has(launcher.id));
-    }
+    const start = async (id: string) => {
+      if (source) await recover(source, journalOf(id));
+      if (journals && !isNew) refuseReplaced(journalOf(id));
+      await launcherOf(id).start(restarted.has(id));
+    };
+    await Promise.all(only.map(start));
     await Promise.all(this.#launchers.map(({ ready }) => ready));
   }
 

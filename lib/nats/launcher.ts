@@ -38,6 +38,8 @@ export interface LauncherOptions extends Settings {
   args: readonly string[];
   /** Prints a line about the node. */
   print(line: string): void;
+  /** Whether messages must not reach the node now. */
+  isMuted(): boolean;
   /** Called if the node can't take part with its data. */
   onRefused(error: Error): void;
 }
@@ -81,7 +83,7 @@ export class Launcher {
       connection,
       subjects,
       options.id,
-      (line) => this.#receive(line),
+      (line) => options.isMuted() || this.#receive(line),
       options.nodeIds,
     );
     this.ready = new Promise((resolve) => this.#onReady = resolve);
@@ -98,6 +100,7 @@ export class Launcher {
     return {
       pid: this.#process?.pid ?? process.pid,
       heard: [...this.#endpoint.heard],
+      hasClients: this.#endpoint.hasClients,
       dropped: this.#dropped,
       ...this.#isInitialized && { uptimeMs, ...this.#watch?.state },
     };
@@ -116,15 +119,10 @@ export class Launcher {
     await this.#endpoint.open(); // after `init` has been written
   }
 
-  /** Stops passing on messages, for good. */
-  disconnect(): void {
-    this.#isStopping = true;
-    this.#endpoint.close();
-  }
-
   /** Ends the node. */
   async stop(): Promise<void> {
-    this.disconnect();
+    this.#isStopping = true;
+    this.#endpoint.close();
     for (const timer of [this.#restart, this.#silence, this.#dropLog]) {
       clearTimeout(timer);
     }

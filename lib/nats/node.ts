@@ -14,7 +14,7 @@ import { SERVE_DEFAULTS } from "../stdio/serve.ts";
 import { checkNames } from "../util/check_names.ts";
 import { deferred } from "../util/deferred.ts";
 import { hearUnhandled } from "../util/unhandled.ts";
-import { admit } from "./admission.ts";
+import { Admission } from "./admission.ts";
 import { type Connection, connectTo } from "./connection.ts";
 import { Endpoint } from "./endpoint.ts";
 import { initLine, STARTER } from "./init.ts";
@@ -59,7 +59,7 @@ export interface ClusterOptions {
   password?: string | undefined;
   /**
    * Whether to start an empty cluster. Stop all nodes first, and use it once, on
-   * all nodes or a majority. Remove their journals yourself.
+   * all nodes or a majority. Give them new journals, and keep the old ones.
    *
    * @default {false}
    */
@@ -169,7 +169,8 @@ async function join(
 ): Promise<Membership> {
   const { id, nodeIds, isNew = false, log, print } = options;
   const receive = (line: string) => node.receive(line);
-  const endpoint = new Endpoint(connection, subjects, id, receive, nodeIds);
+  const take = (line: string) => admission?.isMuted(id) || receive(line);
+  const endpoint = new Endpoint(connection, subjects, id, take, nodeIds);
   const close = async () => {
     await node.close();
     await connection.client.flush().catch(() => {}); // there may be no server
@@ -188,16 +189,19 @@ async function join(
   });
   const startedAt = node.now();
   let isInitialized = false;
-  const restarted = nodeIds && await admit(connection, subjects, {
-    ...{ nodeIds, only: [id], isNew, print, onEvicted: evict },
+  const admission = nodeIds && new Admission(connection, subjects, {
+    ...{ nodeIds, only: [id], isNew, print },
+    onEvicted: (_, error) => evict(error),
     stateOf: () => ({
       ...watch.state,
       pid: process.pid,
       heard: [...endpoint.heard],
+      hasClients: endpoint.hasClients,
       pendingRpcs: node.pendingCount,
       uptimeMs: isInitialized ? Math.round(node.now() - startedAt) : undefined,
     }),
   });
+  const restarted = await admission?.start();
   const initialized = attach(node, connection, endpoint, watch, log);
   await endpoint.open();
   const { maxMessageBytes } = connection;

@@ -17,6 +17,8 @@ export interface NodeState {
   uptimeMs?: number | undefined;
   /** The other nodes from which it has had messages. */
   heard: readonly string[];
+  /** Whether a client has sent it a message. */
+  hasClients?: boolean | undefined;
   pendingRpcs?: number | undefined;
   /** The number of messages that were dropped because it didn't read them. */
   dropped?: number | undefined;
@@ -29,6 +31,14 @@ export interface Settings {
   nodeIds: readonly string[];
   /** The name of one of Gyre's workloads; absent for other programs. */
   workload?: string | undefined;
+}
+
+/** The value of `--recover`: the journal to continue from. */
+export interface Source {
+  /** The id of its node. */
+  id: string;
+  /** The id of its cluster, or "0" if that has none. */
+  cluster: string;
 }
 
 /** An announcement. */
@@ -44,6 +54,7 @@ export interface Presence extends NodeState, Settings {
   isStarting: boolean;
   /** Whether it was started with `--new`. */
   isNew: boolean;
+  source?: Source | undefined;
 }
 
 /** The fields that the announcements of earlier versions lack. */

@@ -91,6 +91,7 @@ export class ReplicaWatch {
     }
     if (!now.isMember || !leader || this.#admitted === member) return;
     this.#admitted = member;
-    if (!now.isFounder) print(`has rejoined the cluster as ${member}`);
+    if (now.founders?.includes(member) !== false) return;
+    print(`has rejoined the cluster as ${member}`);
   }
 }

@@ -12,16 +12,19 @@ import type { Subjects } from "./subjects.ts";
  *
  * @param connection The connection to the server.
  * @param subjects The cluster's subjects.
+ * @param isMuted Returns whether to ignore requests, because another process answers them.
  * @returns The services' names.
  */
 export async function serveServices(
   connection: Connection,
   subjects: Subjects,
+  isMuted: () => boolean,
 ): Promise<string[]> {
   const random = new Random(Math.floor(Math.random() * 2 ** 32), "services");
   const services = Object.entries(maelstromServices(random));
   await Promise.all(services.map(([name, service]) => {
     const endpoint = new Endpoint(connection, subjects, name, (line) => {
+      if (isMuted()) return;
       const reply = answer(name, service, line);
       if (reply === undefined) return;
       const recipient = { dest: reply.dest, msgId: undefined };

@@ -2,6 +2,7 @@
 import { serverOf } from "../raft/messages.ts";
 import type { Role } from "../raft/raft.ts";
 import { deferred } from "../util/deferred.ts";
+import { type Election, electionOf } from "./election.ts";
 import type { Connection } from "./connection.ts";
 import { ANNOUNCE_MS, callRoll, listen, type Presence } from "./presence.ts";
 import type { Subjects } from "./subjects.ts";
@@ -37,6 +38,8 @@ export interface ClusterStatus {
   /** With Raft: whether a majority follows a running leader. Otherwise: whether all nodes run. */
   canServe: boolean;
   nodes: NodeStatus[];
+  /** With Raft, if it can't serve: the members that can vote, and those that can't. */
+  election?: Election | undefined;
 }
 
 /**
@@ -92,7 +95,11 @@ function summarize(found: ReadonlyMap<string, Presence>): ClusterStatus {
   const canServe = replicas.length > 0
     ? running.some((one) => one.role === "leader" && hasMajority(one))
     : nodes.length > 0 && running.length === nodes.length;
-  return { canServe, nodes };
+  if (canServe) return { canServe, nodes };
+  const replicaOf = ({ id }: NodeStatus) =>
+    [id, found.get(id)!.replica] as const;
+  const election = electionOf(new Map(running.map(replicaOf)));
+  return { canServe, nodes, election };
 }
 
 function nodeStatusOf(presence: Presence, committed: number): NodeStatus {

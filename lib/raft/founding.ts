@@ -88,18 +88,19 @@ export class Founding {
       : "most nodes have lost their data: start all with --new for an empty cluster";
   }
 
-  /** The reason why this node can't take part with its data. */
+  /** The reason why this node can't take part: a majority is in another cluster. */
   get refusal(): string | undefined {
     const { cluster, isBlank, raft } = this.#member;
     if (isBlank || raft.leader !== undefined) return undefined;
-    for (const [id, peer] of this.#recentPeers) {
-      if (!peer.founders || !peer.hasLeader) continue;
-      if (clusterIdOf(peer.founders) === cluster) continue;
-      if (this.#differenceOf(peer)) continue; // it may be the wrong one
-      const { nodeId } = this.#node;
-      return `${nodeId} has the data of another cluster than ${id}: to join that of ${id}, remove ${nodeId}'s journal and start it again`;
-    }
-    return undefined;
+    const strangers = this.#recentPeers.filter(([, peer]) =>
+      peer.founders && peer.hasLeader && !this.#differenceOf(peer) &&
+      clusterIdOf(peer.founders) !== cluster
+    ).map(([id]) => id).sort();
+    const { nodeId, nodeIds } = this.#node;
+    if (2 * strangers.length <= nodeIds.length) return undefined;
+    return `${nodeId} has the data of another cluster than ${
+      listed(strangers)
+    }: to join them, keep its journal and start it with another directory`;
   }
 
   /** Introduces a node without a leader to all others. Call it regularly. */

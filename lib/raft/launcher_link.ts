@@ -39,7 +39,7 @@ export class LauncherLink {
     const status = this.#status();
     const summary = JSON.stringify({
       ...status,
-      raft: { ...status.raft, commitIndex: 0 },
+      raft: { ...status.raft, commitIndex: 0, log: 0 },
       pendingRpcs: 0,
     });
     const atMs = this.#node.now();
@@ -56,12 +56,16 @@ export class LauncherLink {
     if (journalError !== undefined) return { journalError, pendingRpcs };
     const { waiting, refusal } = this.#founding;
     if (waiting !== undefined) return { waiting, pendingRpcs };
-    const { founders, raft } = this.#member;
+    const { founders, raft, cluster, hasJournal } = this.#member;
     const { id: member, role, currentTerm: term, leader, commitIndex } = raft;
-    const isMember = raft.log.members.includes(member);
-    const isFounder = founders.includes(member);
+    const { members, lastTerm, lastIndex } = raft.log;
     return {
-      raft: { member, isMember, isFounder, role, term, leader, commitIndex },
+      raft: {
+        ...{ member, role, term, leader, commitIndex, cluster, hasJournal },
+        log: { members, lastTerm, lastIndex },
+        isMember: members.includes(member),
+        founders,
+      },
       refusal,
       pendingRpcs,
     };

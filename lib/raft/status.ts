@@ -16,10 +16,15 @@ export interface Launch {
 /** The state of a replica's Raft. */
 export interface RaftState {
   member: Member;
+  /** The id of its cluster, if that has one. */
+  cluster?: string | undefined;
+  /** The initial configuration. Earlier versions lack it, and the next two fields. */
+  founders?: readonly Member[];
+  /** Its latest configuration, and the end of its log. */
+  log?: { members: readonly Member[]; lastTerm: number; lastIndex: number };
+  hasJournal?: boolean;
   /** Whether its latest configuration contains it. */
   isMember: boolean;
-  /** Whether the initial configuration contains it. */
-  isFounder: boolean;
   role: Role;
   term: number;
   leader?: Member | undefined;

@@ -92,6 +92,8 @@ test("the journal of another workload or cluster is refused with one line", asyn
   );
   await using _up = await Up.start(args("lin-kv", "--only", "n1,n2", "--new"));
   await using n3 = new Up(args("lin-kv", "--only", "n3"));
-  await n3.line(/^gyre up: n3 has the data of another cluster than n[12]: /);
+  await n3.line(
+    /^gyre up: n3 has the data of another cluster than n1 and n2: /,
+  );
   assertEquals(await n3.exitCode(), 1);
 });

@@ -166,3 +166,21 @@ Deno.test("founding: nodes without journals replace those of a cluster without a
     await assertValue(cluster, 1);
   }
 });
+
+Deno.test("founding: one peer of another cluster makes no member refuse", async () => {
+  const cluster = await founded(0);
+  cluster.pause("n3");
+  for (const id of ["n1", "n2"]) {
+    await cluster.kill(id);
+    cluster.journal(id).wipe();
+    cluster.start(id, UP, { isNew: true });
+  }
+  await cluster.advance(2000);
+  await write(cluster, "n1", 2);
+  await cluster.kill("n2");
+  await cluster.advance(1000);
+  cluster.resume("n3"); // it still believes in its leader
+  await cluster.advance(50);
+  const { text } = await cluster.ask("n1", READ);
+  assertEquals(text, "no leader is known");
+});

@@ -1,0 +1,182 @@
+/** `gyre status` without a leader, and `gyre up --recover`. */
+import { assert, assertEquals } from "@std/assert";
+import { cpSync, existsSync } from "node:fs";
+import {
+  assertMatch,
+  client,
+  output,
+  retry,
+  Server,
+  temporary,
+  test,
+  Up,
+} from "./support.ts";
+
+/** A server, a directory for journals, and a client. */
+async function site() {
+  const server = await Server.start();
+  const directory = await Deno.makeTempDir({ dir: temporary });
+  const c1 = await client(server.address);
+  const nats = ["--nats", server.address];
+  const args = (line: string) => [
+    ...["lin-kv", ...line.split(" ").filter(Boolean), ...nats],
+    ...["--", "--journal", directory],
+  ];
+  return {
+    directory,
+    nats,
+    args,
+    up: (line = "") => Up.start(args(line)),
+    write: (id: string, key: string, value: number) =>
+      retry(() => c1.node.rpc(id, { type: "write", key, value })),
+    read: async (id: string, key: string) =>
+      (await retry(() => c1.node.rpc(id, { type: "read", key })))["value"],
+    /** Waits until `gyre status` matches, and returns the value of `--recover` in it. */
+    advice: (pattern: RegExp) =>
+      retry(async () => {
+        const { stdout } = await output(["status", ...nats]);
+        assertMatch(stdout, pattern);
+        return /--recover \S+@\w+/.exec(stdout)![0];
+      }),
+    async [Symbol.asyncDispose]() {
+      await c1[Symbol.asyncDispose]();
+      await server[Symbol.asyncDispose]();
+    },
+  };
+}
+
+test("a start without a journal and a lost disk: gyre status says why, and --recover works once", async () => {
+  await using at = await site();
+  {
+    await using _up = await at.up("--only n1,n2");
+    const n3 = await at.up("--only n3");
+    await at.write("n3", "x", 1);
+    await n3.end("SIGTERM");
+    await using bare = await Up.start(["lin-kv", "--only", "n3", ...at.nats]);
+    await bare.line(/has rejoined/);
+    await at.write("n3", "x", 2);
+    await at.read("n2", "x");
+  }
+  await Deno.remove(`${at.directory}/n1`);
+  const stuck = await at.up();
+  const recover = await at.advice(
+    /needs 2 votes of n1, n2 and n3, and can get 1\n {2}n1 has lost its data.*\n {2}n3 is not the member.*\n.*\n.*--recover n2@/,
+  );
+  await stuck.end("SIGTERM");
+  const wrong = await output(["up", ...at.args(recover.replace("n2@", "n1@"))]);
+  assertMatch(wrong.stderr, /^gyre up: --recover finds no data of n1 in .*$/);
+  const n3 = await Deno.readTextFile(`${at.directory}/n3`);
+  {
+    await using up = await at.up(recover);
+    await up.line(/^n2 .* warning: .* only other nodes had are missing/);
+    await up.line(/^n2 .* is set aside as .*n2\.old$/);
+    assertEquals(await Deno.readTextFile(`${at.directory}/n3.old`), n3);
+    for (const id of ["n1", "n2", "n3"]) {
+      assertEquals(await at.read(id, "x"), 2);
+      await at.write(id, "y", 3);
+    }
+  }
+  {
+    await using _up = await at.up("--only n1,n3");
+    await at.write("n1", "y", 4); // which n2 lacks
+  }
+  await using again = await at.up(recover); // left in a service file
+  await again.line(/^n2 .* --recover has no effect/);
+  assertEquals(await at.read("n2", "y"), 4);
+  assert(!existsSync(`${at.directory}/n2.old.2`));
+});
+
+test("--recover changes nothing while the old members can still form a majority", async () => {
+  await using at = await site();
+  {
+    await using _up = await at.up();
+    await at.write("n2", "x", 1);
+  }
+  const alone = await at.up("--only n2");
+  const recover = await at.advice(/n1 is not running.*\n {2}n3 is not running/);
+  await alone.end("SIGTERM");
+  await using n2 = new Up(at.args(`--only n2 ${recover}`));
+  await n2.line(/waits for 1 more of n1,n2,n3/);
+  const another = at.args(`--only n1 ${recover.replace("n2@", "n1@")}`);
+  assertMatch((await output(["up", ...another])).stderr, /use the same value/);
+  await using _old = await at.up("--only n1,n3");
+  await n2.line(/^gyre up: --recover is refused while n[13] leads/);
+  assertEquals(await at.read("n1", "x"), 1);
+  assert(!existsSync(`${at.directory}/n2.old`));
+});
+
+test("old members that come back as a majority don't serve beside the recovered cluster", async () => {
+  await using at = await site();
+  await using old = await at.up("--only n1,n3");
+  const first = await at.up("--only n2");
+  await at.write("n2", "x", 1);
+  await old.signalAll("SIGSTOP");
+  const recover = await at.advice(/no leader can be elected/);
+  await first.end("SIGTERM");
+  await using blank = await Up.start(["lin-kv", "--only", "n1,n3", ...at.nats]);
+  await using _n2 = await at.up(`--only n2 ${recover}`);
+  for (const id of ["n1", "n3"]) await at.write(id, "x", 2);
+  await old.signalAll("SIGCONT");
+  await old.line(/^gyre up: n[13] has /);
+  assertEquals(await at.read("n1", "x"), 2);
+  await blank.end("SIGTERM");
+  const { stderr } = await output(["up", ...at.args("--only n1,n3")]);
+  assertMatch(stderr, RegExp(`^gyre up: .*: add ${recover}, `));
+});
+
+for (const format of ["format-1", "format-2", "format-3"]) {
+  test(`--recover keeps all writes of a journal of ${format}, and an old member stays out`, async () => {
+    await using at = await site();
+    const recorded = new URL(`../raft/journals/${format}`, import.meta.url);
+    cpSync(recorded, at.directory, { recursive: true });
+    const acknowledged: Record<string, number> = JSON.parse(
+      await Deno.readTextFile(`${at.directory}/acknowledged.json`),
+    );
+    const alone = await at.up("--only n3"); // it took the last write
+    const recover = await at.advice(/--recover n3@/);
+    await alone.end("SIGTERM");
+    await using _up = await at.up(`--only n1,n3 ${recover}`);
+    await using old = new Up(at.args("--only n2"));
+    await old.line(
+      /^gyre up: the cluster has continued from .*: add --recover n3@/,
+    );
+    for (const [key, value] of Object.entries(acknowledged)) {
+      assertEquals(await at.read("n1", key), value);
+    }
+  });
+}
+
+test("--recover with wrong arguments or without data is refused with one line", async () => {
+  await using at = await site();
+  for (
+    const [args, code, line] of [
+      [at.args("--recover n2"), 2, /such as n2@k3x9, got 'n2'/],
+      [at.args("--recover n9@0"), 2, /names n9, which is not one of/],
+      [at.args("--recover n2@0 --new"), 2, /leave out one of them/],
+      [["lin-kv", "--recover", "n2@0", ...at.nats], 2, /needs the journals/],
+      [at.args("--recover n2@0 --only n2"), 1, /finds no data of n2 in /],
+      [
+        [
+          ...["--recover", "n2@0", "--only", "n2", ...at.nats],
+          ...["--journals", at.directory, "--", Deno.execPath()],
+        ],
+        1,
+        /finds no data of n2 in /,
+      ],
+    ] as const
+  ) {
+    const said = await output(["up", ...args]);
+    assertMatch(said.stderr, line);
+    assertEquals(said.code, code);
+  }
+});
+
+test("--new, left in a service file, keeps every journal and logs its name", async () => {
+  await using at = await site();
+  for (const [value, copy] of ["", "old", "old.2"].entries()) {
+    await using up = await at.up("--nodes n1 --new");
+    if (copy) await up.line(RegExp(`^n1 .* is set aside as .*n1.${copy}$`));
+    await at.write("n1", "x", value);
+  }
+  assertMatch(await Deno.readTextFile(`${at.directory}/n1.old`), /"value":0/);
+});
