@@ -50,7 +50,7 @@ test("a start without a journal and a lost disk: gyre status says why, and --rec
   {
     await using _up = await at.up("--only n1,n2");
     const n3 = await at.up("--only n3");
-    await at.write("n3", "x", 1);
+    await at.write("n3", "first", 1);
     await n3.end("SIGTERM");
     await using bare = await Up.start(["lin-kv", "--only", "n3", ...at.nats]);
     await bare.line(/has rejoined/);
@@ -72,6 +72,7 @@ test("a start without a journal and a lost disk: gyre status says why, and --rec
     await up.line(/^n2 .* is set aside as .*n2\.old$/);
     assertEquals(await Deno.readTextFile(`${at.directory}/n3.old`), n3);
     for (const id of ["n1", "n2", "n3"]) {
+      assertEquals(await at.read(id, "first"), 1);
       assertEquals(await at.read(id, "x"), 2);
       await at.write(id, "y", 3);
     }

@@ -179,8 +179,12 @@ Deno.test("founding: one peer of another cluster makes no member refuse", async 
   await write(cluster, "n1", 2);
   await cluster.kill("n2");
   await cluster.advance(1000);
+  const refusals = new Set<unknown>();
+  cluster.loses = ({ type, refusal }) => {
+    if (type === "raft_status") refusals.add(refusal);
+    return false;
+  };
   cluster.resume("n3"); // it still believes in its leader
-  await cluster.advance(50);
-  const { text } = await cluster.ask("n1", READ);
-  assertEquals(text, "no leader is known");
+  await cluster.advance(1000);
+  assertEquals([...refusals], [undefined]);
 });
