@@ -182,8 +182,22 @@ Deno.test("a message that was held back until init gets a hint, which passes --s
   assertStringIncludes(early.hints[0]!, 'had answered "init". Gyre held it');
   assert(early.passed);
   assertEquals((await test(line, greeting(100))).hints, []);
-  const restarts = `${line} --nemesis kill --nemesis-interval 1`;
-  assertEquals((await test(restarts, greeting(100))).hints, []);
+});
+
+Deno.test("a message that was held back after a restart gets no hint", async () => {
+  const { result } = await test(
+    "-w echo --node-count 3 --time-limit 1 --nemesis kill --nemesis-interval 0.2",
+    (node) => {
+      node.sleep(100).then(async () => {
+        for (;; await node.sleep(1)) {
+          for (const peer of node.peers) node.call(peer, { type: "echo" });
+        }
+      });
+      return handlerOf();
+    },
+  );
+  assert(result.causedFaults.length > 0);
+  assertEquals(result.heldBack, undefined);
 });
 
 Deno.test("a msg_id above 2^53 keeps its digits", async () => {
