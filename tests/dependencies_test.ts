@@ -52,6 +52,8 @@ const PACKAGES: Record<string, string[]> = {
   ],
   "./sim": [],
   "./sim/cli": [
+    "node:buffer",
+    "node:child_process",
     "node:console",
     "node:fs",
     "node:net",
@@ -65,6 +67,7 @@ const PACKAGES: Record<string, string[]> = {
     "node:v8",
     "node:vm",
     "node:worker_threads",
+    "node:zlib",
     "sucrase",
   ],
   "./stdio": [

@@ -74,6 +74,18 @@ export function runScript(script: URL, ...args: string[]): Promise<Outcome> {
   return runCaptured(() => import(`${script.href}?run=${++runs}`), args);
 }
 
+/** Runs a script as {@linkcode runScript} does, with a directory as `process.cwd()`. */
+export function runScriptIn(
+  cwd: string,
+  script: URL,
+  ...args: string[]
+): Promise<Outcome> {
+  return runCaptured(async () => {
+    const restore = replace(process, { cwd: () => cwd });
+    await import(`${script.href}?run=${++runs}`).finally(restore);
+  }, args);
+}
+
 /** Runs one of Gyre's commands in this process, as {@linkcode runScript} does. */
 export function runMain(main: Command, ...args: string[]): Promise<Outcome> {
   const self = { typed: ["gyre"], version: "0.0.0", file: "gyre", args: [] };

@@ -7,7 +7,7 @@
 export const COMMANDS = {
   test: "tests nodes in any language with Maelstrom's exercises",
   serve: "lists the runs of gyre test in your browser",
-  sim: "simulates clusters with faults, seed by seed",
+  sim: "finds bugs in many short runs with faults",
   new: "creates a project with a node, its tests and types",
   playground: "shows a simulated cluster in your browser",
   up: "runs a cluster over NATS, on one or several machines",

@@ -1,46 +1,133 @@
-/** `gyre sim`: simulates clusters with faults, seed by seed. */
-import { runCommand } from "../util/command_line.ts";
-import { moduleUrl } from "../util/installation.ts";
-import { quoted } from "../util/shell.ts";
+/** `gyre sim`: searches many short runs for a failure. */
+import process from "node:process";
+import { StoreError } from "../report/store.ts";
+import type { Engine } from "../search/engine.ts";
+import { NodeEngine } from "../search/nodes/engine.ts";
+import { errorText } from "../search/nodes/load.ts";
+import { prepareNode } from "../search/nodes/prepare.ts";
+import type { Task as NodeTask } from "../search/nodes/tasks.ts";
+import { ProgramEngine } from "../search/programs/engine.ts";
+import { playIn, type Task } from "../search/programs/tasks.ts";
+import { Search, type SearchPlan } from "../search/search.ts";
+import { WorkerError } from "../search/watched_worker.ts";
+import { Workers } from "../search/workers.ts";
+import { runCommand, UsageError } from "../util/command_line.ts";
 import type { Self } from "./commands.ts";
-import { settingsOf, SIM } from "./sim/options.ts";
-import { simulate } from "./sim/run.ts";
+import { argumentsWith, type Parsed, SIM } from "./sim/flags.ts";
+import { nodeSearchOf } from "./sim/node_options.ts";
+import { programSearchOf } from "./sim/program_options.ts";
+import { typedCommand } from "./typed.ts";
 
-/** The module of `gyre sim --bin`. */
-interface Programs {
-  simBin(args: readonly string[], program: string): Promise<number>;
+/** Signals that end the search, and its nodes. */
+const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+/** The flags that the command for a single run leaves out. */
+const NOT_REPEATED = Object.fromEntries(
+  "seeds minutes json sometimes log-level trace diagram from to"
+    .split(" ").map((name) => [name, undefined]),
+);
+
+/** A search, ready to start. */
+interface Prepared {
+  plan: SearchPlan;
+  workers: Pick<Workers<unknown>, "size" | "end">;
+  /** Returns the engine, or an exit code. It adds a function for each thing to clean up. */
+  start(cleanUps: (() => void)[]): Promise<Engine | number>;
 }
 
 /** Runs `gyre sim`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
-  return sim(args, [...self.typed, "sim"].map(quoted).join(" "));
+  return sim(args, [...self.typed, "sim"]);
 }
 
 /**
- * Runs the simulator's command, and returns its exit code.
+ * Runs the command, and returns its exit code.
  *
- * @param program The command as the user types it, for the lines that repeat a run.
+ * @param typed The command as the user types it, for the lines that repeat a run.
  */
-export async function sim(
+export function sim(
+  args: readonly string[],
+  typed: readonly string[],
+): Promise<number> {
+  const isHelp = args.join(" ") === "--bin --help";
+  return runCommand(SIM, isHelp ? ["--help"] : args, async (parsed) => {
+    const prepare = parsed.given.includes("bin") ? forProgram : forNodes;
+    return await search(await prepare(parsed, args), args, typedCommand(typed));
+  });
+}
+
+function forProgram(parsed: Parsed, args: readonly string[]): Prepared {
+  const { plan, space, ignored } = programSearchOf(parsed, args);
+  for (const name of ignored) {
+    console.error(`gyre sim: --${name} has no effect`);
+  }
+  const stallSeconds = parsed.values["stall-seconds"];
+  const workers = new Workers<Task>("search/programs/worker", stallSeconds);
+  const engine = new ProgramEngine(space, playIn(workers));
+  return { plan, workers, start: () => Promise.resolve(engine) };
+}
+
+async function forNodes(
+  parsed: Parsed,
+  args: readonly string[],
+): Promise<Prepared> {
+  const { plan, settings } = await nodeSearchOf(parsed, args);
+  const stallSeconds = parsed.values["stall-seconds"];
+  const workers = new Workers<NodeTask>("search/nodes/worker", stallSeconds);
+  const start = async (cleanUps: (() => void)[]) => {
+    const first = { ...settings.choices, seed: plan.firstSeed };
+    try {
+      const choices = await prepareNode(first, workers, cleanUps);
+      return new NodeEngine({ ...settings, choices }, workers);
+    } catch (error) {
+      console.error(`gyre sim: --node: ${(error as Error).message}`);
+      return 2;
+    }
+  };
+  return { plan, workers, start };
+}
+
+async function search(
+  { plan, workers, start }: Prepared,
   args: readonly string[],
   program: string,
 ): Promise<number> {
-  if (isForProgram(args)) {
-    // Not a literal: a project that simulates its own node needs none of these modules.
-    const { simBin }: Programs = await import(
-      moduleUrl("commands/sim/programs/main")
-    );
-    return await simBin(args, program);
+  const controller = new AbortController();
+  const interrupt = () => {
+    controller.abort();
+    workers.end();
+  };
+  const cleanUps = [() => workers.end()];
+  for (const name of SIGNALS) {
+    process.once(name, interrupt);
+    cleanUps.push(() => process.off(name, interrupt));
   }
-  return await runCommand(
-    SIM,
-    args,
-    async (parsed) => await simulate(await settingsOf(parsed, program)),
-  );
-}
-
-/** Whether a command line starts with a challenge, or has a flag of `gyre sim --bin`. */
-function isForProgram(args: readonly string[]): boolean {
-  return /^\d[a-z]?$/i.test(args[0] ?? "") ||
-    args.some((arg) => /^(--bin(=|$)|-w$)/.test(arg));
+  try {
+    const engine = await start(cleanUps);
+    if (typeof engine === "number") return engine;
+    if (plan.playsAll && plan.seeds > 1 && !plan.json) {
+      // The first seed is random, so say how to get the same ones again.
+      const seed = String(plan.firstSeed);
+      const seeds = plan.maxMs === Infinity && { seeds: String(plan.seeds) };
+      const again = argumentsWith(args, { seed, ...seeds });
+      console.log(`Seeds from ${seed}: ${program} ${again}`);
+    }
+    return await new Search(plan, {
+      engine,
+      width: workers.size,
+      commandWith: (flags) =>
+        `${program} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`,
+      signal: controller.signal,
+      print: (line) => console.log(line),
+      directory: process.cwd(),
+    }).run();
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    const { kind, message } = error as WorkerError;
+    if (kind === "usage") throw new UsageError(message);
+    const isKnown = error instanceof WorkerError || error instanceof StoreError;
+    console.error(`gyre sim: ${isKnown ? message : errorText(error)}`);
+    return plan.noVerdictCode;
+  } finally {
+    for (const cleanUp of cleanUps) cleanUp();
+  }
 }

@@ -252,11 +252,13 @@ export function readArguments(args: readonly string[]): TestCommand | "help" {
 /**
  * Checks the flags that depend on each other or on files.
  *
+ * @param program Replaces `--bin` and its arguments.
  * @throws {UsageError} An argument is wrong.
  */
 export function testCommandOf(
   parsed: Parsed,
   args: readonly string[],
+  program?: Pick<TestOptions, "bin" | "args">,
 ): TestCommand {
   const { given, rest } = parsed;
   const id = challengeOf(parsed, args);
@@ -282,7 +284,7 @@ export function testCommandOf(
     ignored: given.filter((name) => name in IGNORED),
     options: {
       workload: values.workload,
-      ...commandOf(programOf(values.bin), [...positionals, ...rest]),
+      ...program ?? commandOf(programOf(values.bin), [...positionals, ...rest]),
       pace: values["virtual-time"] ? USUAL_PACE : undefined,
       date: values.date ?? firstOfMonth(),
       nodeIds,

@@ -40,7 +40,7 @@ const RISKS: readonly AnyCause["kind"][] = [
 ];
 
 const SYNC =
-  "seq-kv may return old values: before each read, write a new value, such as a counter, to a spare key. Gyre's read(key, { sync: true }) does that";
+  "seq-kv may return old values: before each read, write a value that no node has written before to a spare key, such as the node's id with a counter";
 const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
   "value-lost": "repeat a message until its receiver acknowledges it",
   "value-forgotten": "send a restarted node all values again",
@@ -72,10 +72,19 @@ export function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }
 
+/** The reader's situation. */
+export interface CauseContext {
+  /** Whether a timeline of the whole run has shown the evidence. */
+  hasTimeline?: boolean;
+  /** Whether the nodes are written with Gyre's library. */
+  usesLibrary?: boolean;
+}
+
 /** Returns the lines for the causes of a run that did not pass. */
 export function causeLines(
   causes: readonly AnyCause[],
   timeOf: TimeFormat,
+  { hasTimeline = false, usesLibrary = false }: CauseContext = {},
 ): string[] {
   // The bare operations belong to the problem above them.
   const rank = ({ kind }: AnyCause) => kind === "operations" ? 0 : 1;
@@ -83,12 +92,12 @@ export function causeLines(
     const { kind } = cause;
     if (RISKS.includes(kind)) return `Hint: ${hintOf(cause, timeOf)}`;
     const sentence = sentenceOf(cause, timeOf);
-    const fix = fixOf(cause);
+    const fix = fixOf(cause, usesLibrary);
     return [
       ...kind === "operations"
         ? []
         : [`${FACTS.includes(kind) ? "Seen" : "Cause"}: ${sentence}.`],
-      ...timeline(cause, timeOf),
+      ...hasTimeline ? [] : timeline(cause, timeOf),
       ...fix === undefined ? [] : [`  Fix: ${fix}.`],
     ];
   });
@@ -104,13 +113,19 @@ function sentenceOf(cause: AnyCause, timeOf: TimeFormat): string {
     textOf(phrasesOf(cause as Cause), timeOf);
 }
 
-function fixOf({ kind, messages: [first] }: AnyCause): string | undefined {
+function fixOf(
+  { kind, messages: [first] }: AnyCause,
+  usesLibrary = false,
+): string | undefined {
   if (kind === "slow" && first!.body.type === "init") {
     return "the program starts too slowly: build it before the test, instead of using a command such as cargo run";
   }
   const isLossy = first?.dest === "lww-kv" &&
     (kind === "overwrite" || kind === "stale-read");
-  return isLossy ? "lww-kv loses writes: use lin-kv or seq-kv" : FIXES[kind];
+  if (isLossy) return "lww-kv loses writes: use lin-kv or seq-kv";
+  return kind === "stale-read" && usesLibrary
+    ? "seq-kv may return old values: use read(key, { sync: true })"
+    : FIXES[kind];
 }
 
 function programSentence(

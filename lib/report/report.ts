@@ -5,7 +5,7 @@ import type { TestResult } from "../runner/result.ts";
 import { playerPart } from "./player.ts";
 import { type Focus, focusOf } from "./focus.ts";
 import { escape, page } from "./html.ts";
-import { timeline } from "./timeline.ts";
+import { conflictChart } from "./conflict_chart.ts";
 import { gradeOf, type Summary } from "./summary.ts";
 import { causesOfTest } from "./test_causes.ts";
 import { traceOf } from "../runner/trace.ts";
@@ -80,7 +80,7 @@ function conflictPart(result: TestResult): string {
   return `<h2>The operations that conflict</h2>
 <p>Each operation must take effect at one moment between its request and its reply.
 No such moment explains the red one. Time is not to scale.</p>
-${timeline(conflict.operations)}`;
+${conflictChart(conflict.operations)}`;
 }
 
 /** Draws the messages that show a cause. */

@@ -5,12 +5,17 @@ import type { TestResult } from "../runner/result.ts";
 import { reportPage } from "./report.ts";
 import { logsOf, type StoredResults, writeResults } from "./store.ts";
 
-/** Writes the results, the history and the report. The directory already has the nodes' logs. */
+/**
+ * Writes the results, the history and the report. The directory already has the nodes' logs.
+ *
+ * @param verdict The lines at the top of the report.
+ */
 export function saveTest(
   directory: string,
   stored: StoredResults,
   result: TestResult,
   nodeIds: readonly string[],
+  verdict: readonly string[] = stored.text,
 ): void {
   writeResults(directory, stored, result.history);
   writeFileSync(
@@ -18,7 +23,7 @@ export function saveTest(
     reportPage(result, {
       summary: stored,
       nodeIds,
-      verdict: stored.text,
+      verdict,
       logs: logsOf(directory),
     }),
   );

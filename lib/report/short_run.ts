@@ -1,128 +1,117 @@
-/** A short run of `gyre sim --bin` in words. */
+/** The text of a run of `gyre sim`, for both engines. */
 import type { HistoryEntry } from "../checkers/history.ts";
-import { isInternal, type TracedMessage, Traffic } from "../explain/traffic.ts";
-import type { Difference } from "../runner/difference.ts";
+import { STORM_PER_REQUEST } from "../explain/storm.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
-import type { Script } from "../runner/script.ts";
-import { eventsOf } from "../runner/trace.ts";
-import { describeFault, type Fault } from "../sim/trace/fault.ts";
 import { plural } from "../util/plural.ts";
-import {
-  bodyText,
-  causeLines,
-  operationText,
-  stepLine,
-} from "./cause_lines.ts";
+import { causeLines } from "./cause_lines.ts";
 import { MAX_LINE } from "./hints.ts";
-import { causesOfTest } from "./test_causes.ts";
+import { causesOfTest, messagesPerRequest, problemsOf } from "./test_causes.ts";
+import { type LogLine, preciseSeconds, timelineOf } from "./timeline.ts";
 import { problemLines } from "./verdict.ts";
 
-/** A timeline with more lines is left to the report page. */
-const MAX_STEPS = 20;
-
-/** Formats a time in seconds, with whole ms. */
-function timeOf(ms: number): string {
-  return `${(ms / 1000).toFixed(3)} s`;
+/** A run of `gyre sim`. */
+export interface ShortRun {
+  options: TestOptions;
+  result: TestResult;
+  logs: readonly LogLine[];
+  /** Lines of its engine, such as a link. */
+  notes?: readonly string[];
 }
 
-/** Describes the first problem of a run that failed. */
+/** Describes the first problem of a run that did not pass. */
 export function problemText(result: TestResult): string {
   return problemLines(result)[0]!;
 }
 
-/**
- * Describes the size of a run, such as "2 nodes, 3 requests, no faults".
- *
- * @param history Its history. Without it, all requests of the script count.
- */
+/** Describes the size of a run, such as "2 nodes, 3 requests, no faults". */
 export function sizeText(
-  { nodeIds, script: { requests, faults } }: TestOptions & { script: Script },
-  history?: readonly HistoryEntry[],
+  nodes: number,
+  requests: number,
+  faults: number,
 ): string {
-  const sent = history?.filter(({ final, follows }) =>
-    !final && follows === undefined
-  );
-  const counted = ({ length }: readonly unknown[], what: string) =>
-    length === 0 ? `no ${what}s` : plural(length, what);
-  return [
-    counted(nodeIds, "node"),
-    counted(sent ?? requests, "request"),
-    counted(faults, "fault"),
-  ].join(", ");
+  return Object.entries({ node: nodes, request: requests, fault: faults })
+    .map(([what, count]) => count === 0 ? `no ${what}s` : plural(count, what))
+    .join(", ");
 }
 
-/** A line of a timeline. */
-type Step = [atMs: number, text: string];
+/** Counts the requests that shrinking could remove. */
+export function requestCount(history: readonly HistoryEntry[]): number {
+  return history.filter(({ final, probe, follows }) =>
+    !final && !probe && follows === undefined
+  ).length;
+}
 
-/** Lists the requests and faults of a run that failed, and then its problems and their causes. */
+/** Describes the size of a run that was played. */
+export function sizeOfRun({ options, result }: ShortRun): string {
+  const { history, causedFaults } = result;
+  const { length } = options.nodeIds;
+  return sizeText(length, requestCount(history), causedFaults.length);
+}
+
+/** Whether the events of a run without a verdict can explain that. They can't if a program was refused. */
+export function isWorthShowing(result: TestResult): boolean {
+  return result.failure === undefined ||
+    messagesPerRequest(result) >= STORM_PER_REQUEST;
+}
+
+/**
+ * Returns the timeline of a run that did not pass, and then its problems and their causes.
+ *
+ * @param maxSteps The largest number of lines in the timeline.
+ */
 export function runLines(
-  { script }: TestOptions & { script: Script },
-  result: TestResult,
+  { result, logs, notes = [] }: ShortRun,
+  maxSteps: number,
 ): string[] {
-  const causes = causesOfTest(result);
-  const steps = [
-    ...script.faults.map((fault): Step => [fault.at, faultText(fault)]),
-    ...result.history.filter(({ final }) => !final)
-      .map((entry): Step => [entry.invokedAt, operationText(entry, timeOf)]),
-  ];
-  const isExplained = causes.some(({ messages }) => messages.some(isInternal));
-  if (!isExplained) {
-    steps.push(...messageSteps(result, MAX_STEPS - steps.length));
-  }
-  const listed = steps.length > MAX_STEPS ? [] : steps.sort(([a], [b]) => a - b)
-    .map(([ms, text]) => stepLine(ms, text, timeOf));
   const [first, ...others] = problemLines(result);
   return [
-    ...listed,
+    ...timelineOf(result, logs, maxSteps),
     `Result: ${first}.`,
     ...others.map((line) => `  ${line}`),
-    ...causeLines(causes, timeOf).filter((line) => !listed.includes(line)),
+    ...causeLines(causesOfTest(result), preciseSeconds, {
+      hasTimeline: true,
+      usesLibrary: result.causes !== undefined,
+    }),
+    ...notes,
   ];
 }
 
-function faultText(fault: Fault): string {
-  const text = describeFault(fault).replace("partition: links", "partition");
-  return `until ${timeOf(fault.until)}, ${text}`;
+/** Returns a line if the smallest run fails in another way than the run that it stems from. */
+export function changeLines(first: TestResult, small: TestResult): string[] {
+  return natureOf(first) === natureOf(small) ? [] : [
+    `Before shrinking, this seed failed in another way, which may be a second bug: ${
+      problemText(first)
+    }.`,
+  ];
 }
 
-/** Lists what nodes sent to each other and to services before the final requests, unless that is too much. */
-function messageSteps({ messages, history }: TestResult, most: number): Step[] {
-  const endMs = history.find(({ final }) => final)?.invokedAt ?? Infinity;
-  const traffic = new Traffic(eventsOf(messages, []));
-  const sent = traffic.messages.filter((one) =>
-    isInternal(one) && one.request === undefined && one.sentMs < endMs
-  );
-  const textOf = (
-    { body: { msg_id: _, in_reply_to: __, ...body } }: TracedMessage,
-  ) => bodyText(body);
-  return sent.length > most ? [] : sent.map((one) => {
-    const reply = traffic.at(one.reply);
-    const fate = one.lost
-      ? ", lost"
-      : reply
-      ? `, ${reply.lost ? "lost reply" : "reply"}: ${textOf(reply)}`
-      : "";
-    return [one.sentMs, `${one.src} sent ${textOf(one)} to ${one.dest}${fate}`];
-  });
+/** Returns the facts of a failure that don't depend on its values, nodes or operations. */
+function natureOf(result: TestResult): string {
+  const [fault] = result.faults;
+  const [finding] = problemsOf(result);
+  const { kind, detail } = fault ?? finding ?? {};
+  const crash = !finding && result.failure?.split(". Its last input")[0];
+  return JSON.stringify([crash, kind, detail?.split(/\d|, got/)[0]])
+    .replace(/0x[\da-f]+|\d+/g, "0");
 }
 
-/** Explains why the nodes of a run sent too many messages, if they did. */
-export function stormLines(result: TestResult): string[] {
-  const causes = causesOfTest(result)
-    .filter(({ kind }) => kind === "circle" || kind === "storm");
-  return causeLines(causes, timeOf);
-}
-
-/** Says that a run is not repeatable, and shows the first message that differs. */
+/** Says that a run is not repeatable, and shows the first message that differs, if a second run differed. */
 export function differenceLines(
-  difference: Difference | undefined,
+  first: TestResult,
   second: TestResult,
 ): string[] {
+  const runs = [first.messages, second.messages] as const;
+  const longer = runs[0].length < runs[1].length ? runs[1] : runs[0];
+  const index = longer.findIndex((_, i) => {
+    const [a, b] = [runs[0][i], runs[1][i]];
+    return a?.line !== b?.line || a?.sentUs !== b?.sentUs;
+  });
+  if (index < 0 && first.outcome === second.outcome) return [];
   const outcome = second.outcome === "valid"
     ? "passed"
     : `ended with "${problemText(second)}"`;
-  const messages = difference?.messages.map((message, i) =>
+  const messages = runs.map(({ [index]: message }, i) =>
     `  ${["first run: ", "second run:"][i]} ${
       message === undefined
         ? "no further message"
@@ -133,12 +122,11 @@ export function differenceLines(
   );
   return [
     `This failure is not repeatable: a second run differed, and ${outcome}.`,
-    ...messages
-      ? [
-        `Message ${difference!.index + 1} is the first that differs:`,
-        ...messages,
-      ]
-      : [],
-    "The program may depend on something that Gyre doesn't control, such as a file.",
+    ...index < 0 || runs[1].length === 0
+      ? []
+      : [`Message ${index + 1} is the first that differs:`, ...messages],
+    `The node may depend on something that Gyre doesn't control, such as ${
+      first.causes ? "Math.random() or a global variable" : "a file"
+    }.`,
   ];
 }

@@ -1,7 +1,7 @@
 /** The result of a test as plain data: the contents of `results.json`. */
 import type { Finding } from "../checkers/history.ts";
 import { CHALLENGES, type Limits } from "../maelstrom/challenges.ts";
-import { createWorkload } from "../maelstrom/workloads.ts";
+import { WORKLOADS } from "../maelstrom/workloads.ts";
 import type { Fault } from "../runner/network.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -74,7 +74,8 @@ export function summaryOf(
   durationMs: number,
 ): Summary {
   const { workload, seed, nemesis } = options;
-  const { hasStableLatencies = false } = createWorkload(workload, options);
+  const { hasStableLatencies = false } = WORKLOADS[workload]?.create(options) ??
+    {};
   const figures = figuresOf(result, hasStableLatencies);
   const isValid = result.outcome === "valid";
   const hints = isValid ? hintsOf(result) : [];

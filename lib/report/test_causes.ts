@@ -32,7 +32,15 @@ export function problemsOf({ findings, outcome }: TestResult): Finding[] {
 
 /** Returns the causes of a test's first problem, or the risks of a valid one. */
 export function causesOfTest(result: TestResult): AnyCause[] {
-  if (!explained.has(result)) explained.set(result, explainTest(result));
+  if (!explained.has(result)) {
+    const { causes = explainTest(result), isShort, outcome } = result;
+    // Shrinking raises the number of messages per request without limit.
+    const hasRatio = !isShort || outcome === "unknown";
+    explained.set(
+      result,
+      causes.filter(({ kind }) => hasRatio || kind !== "storm"),
+    );
+  }
   return explained.get(result)!;
 }
 

@@ -1,68 +1,291 @@
-/** Draws operations on a register as bars, from their requests to their replies. */
+/** The timeline of a run: its faults, requests, messages and log lines, with repetition folded. */
+import { stripVTControlCharacters } from "node:util";
 import type { HistoryEntry } from "../checkers/history.ts";
-import { clientOf } from "../explain/traffic.ts";
-import { nameOf } from "./cause_words.ts";
-import { FAILED } from "./colours.ts";
-import { escape } from "./html.ts";
+import {
+  clientOf,
+  isClient,
+  type TracedMessage,
+  Traffic,
+} from "../explain/traffic.ts";
+import { isSetUpClient } from "../maelstrom/clients.ts";
+import type { CausedFault } from "../runner/nemesis.ts";
+import type { TestResult } from "../runner/result.ts";
+import { eventsOf } from "../runner/trace.ts";
+import { describeFault } from "../sim/trace/fault.ts";
+import { listed } from "../util/listed.ts";
+import { plural } from "../util/plural.ts";
+import { bodyText, operationText, stepLine } from "./cause_lines.ts";
+import { MAX_LINE } from "./hints.ts";
+import { causesOfTest, problemsOf } from "./test_causes.ts";
 
-/** Sizes, in px. */
-const WIDTH = 900;
-const LEFT = 130;
-const RIGHT = 40;
-const ROW = 52;
-
-/**
- * Returns the timeline as SVG. The first operation contradicts the others, and is red.
- * Events are spaced evenly: only their order matters, and most take under 1 ms.
- */
-export function timeline(operations: readonly HistoryEntry[]): string {
-  const times = [
-    ...new Set(operations.flatMap((one) => [one.invokedAt, one.completedAt])),
-  ].sort((a, b) => a - b);
-  const gap = (WIDTH - LEFT - RIGHT) / Math.max(1, times.length - 1);
-  const xOf = (ms: number) => Math.round(LEFT + times.indexOf(ms) * gap);
-  const height = operations.length * ROW + 10;
-  const axis = times.map((ms, i) => {
-    const text = ms === Infinity ? "no reply" : `${(ms / 1000).toFixed(4)} s`;
-    const [x, y] = [xOf(ms), height + (gap < 70 && i % 2 === 1 ? 30 : 16)];
-    return `<line x1="${x}" x2="${x}" y1="0" y2="${height}" stroke="#e3e3e3"/><text x="${x}" y="${y}" text-anchor="middle" font-size="12">${text}</text>`;
-  });
-  const bars = operations.toSorted((a, b) => a.invokedAt - b.invokedAt)
-    .map((entry, row) =>
-      barOf(entry, xOf, (row + 1) * ROW - 20, entry === operations[0])
-    );
-  return `<svg viewBox="0 0 ${WIDTH} ${
-    height + 36
-  }" font-size="14" font-family="system-ui,sans-serif">${
-    [...axis, ...bars].join("\n")
-  }</svg>`;
+/** A line of a node's log. */
+export interface LogLine {
+  atMs: number;
+  node: string;
+  text: string;
+  /** The number of messages before it, if events may have the same time. */
+  sent?: number;
 }
 
-function barOf(
-  entry: HistoryEntry,
-  xOf: (ms: number) => number,
-  y: number,
-  isWrong: boolean,
-): string {
-  const { index, node, invokedAt, completedAt, status, error } = entry;
-  const [from, to] = [xOf(invokedAt), xOf(completedAt)];
-  const end = {
-    ok: "",
-    fail: `, refused: ${error}`,
-    info: ", outcome unknown",
+/** An event of a timeline. */
+interface Step {
+  atMs: number;
+  /** Orders the steps of the same time: the number of messages before it. */
+  order: number;
+  text: string;
+  /** Steps with the same key repeat each other: exactly, with other values, and between other nodes. */
+  keys: readonly [string, string, string];
+  /** The largest number of exact repeats that are all shown. A race needs two or three equal lines. */
+  alike: number;
+  weight: number;
+  /** The later steps that it stands for. */
+  folded?: Step[];
+}
+
+/** The weights of steps. Evidence is never folded, related steps only if they repeat exactly. */
+const EVIDENCE = 3;
+const RELATED = 2;
+const UNUSUAL = 1;
+const PLAIN = 0;
+/** The largest number of messages of a cause, and of operations of a problem, that count as evidence. */
+const MAX_EVIDENCE = 6;
+/** The largest number of log lines that a node writes in a row, as for a stack trace. */
+const MAX_BURST = 8;
+/** The date and time at the start of a log line. */
+const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;
+/** The words around a message in a log line that add nothing to it. */
+const FILLER =
+  /\b(received?|receiving|recv|got|sent|send(ing)?|in|out|from|to|message|msg|request|reply|info|debug|trace|[nc]\d+|\w+-kv)\b|[\W\d]/gi;
+
+/** Formats a time in seconds, with whole ms. */
+export function preciseSeconds(ms: number): string {
+  return `${(ms / 1000).toFixed(3)} s`;
+}
+
+/** Returns at most `most` lines about the events of a run, and one about those that it leaves out. */
+export function timelineOf(
+  result: TestResult,
+  logs: readonly LogLine[],
+  most: number,
+): string[] {
+  const own = logs.filter(({ text }) => !repeatsMessage(text));
+  const all = [
+    ...result.causedFaults.map(faultStep),
+    ...trafficSteps(result),
+    ...logSteps(own, result.history[0]?.invokedAt ?? -Infinity),
+  ].sort((a, b) => a.atMs - b.atMs || a.order - b.order);
+  let steps = folded(all, 0);
+  for (const level of [1, 2]) {
+    if (steps.length > most) steps = folded(all, level);
+  }
+  const kept = new Set(
+    steps.toSorted((a, b) => b.weight - a.weight).slice(0, most),
+  );
+  const repeats = [...kept].reduce(
+    (sum, { folded = [] }) => sum + folded.length,
+    0,
+  );
+  const cut = all.length - kept.size - repeats + result.messageCount -
+    result.messages.length + own.length - all.filter(isLog).length;
+  const echoes = logs.length - own.length;
+  const leftOut = [
+    ...repeats > 0 ? [plural(repeats, "similar line")] : [],
+    ...cut > 0 ? [plural(cut, "other line")] : [],
+    ...echoes > 0 ? [`${plural(echoes, "log line")} with only a message`] : [],
+  ];
+  return [
+    ...steps.filter((step) => kept.has(step)).map(lineOf),
+    ...leftOut.length === 0 ? [] : [
+      `  Left out: ${listed(leftOut)}. The report has the messages and logs.`,
+    ],
+  ];
+}
+
+function isLog({ keys }: Step): boolean {
+  return keys[2].startsWith("log ");
+}
+
+/** Replaces the steps that repeat each other at a level by the first one. */
+function folded(steps: readonly Step[], level: number): Step[] {
+  const groups = new Map<string, Step[]>();
+  const levelOf = ({ weight }: Step) => weight === RELATED ? 0 : level;
+  const keyOf = (step: Step) => step.keys[levelOf(step)]!;
+  for (const step of steps.filter(({ weight }) => weight < EVIDENCE)) {
+    if (!groups.get(keyOf(step))?.push(step)) groups.set(keyOf(step), [step]);
+  }
+  return steps.flatMap((step) => {
+    const group = step.weight < EVIDENCE ? groups.get(keyOf(step))! : [step];
+    if (group.length <= step.alike) return step;
+    return step === group[0] ? { ...step, folded: group.slice(1) } : [];
+  });
+}
+
+function lineOf({ atMs, text, folded = [] }: Step): string {
+  const timeOf = (ms: number) => ms < 0 ? "set-up" : preciseSeconds(ms);
+  const lastMs = folded.at(-1)?.atMs ?? -1;
+  const until = lastMs < 0 ? "" : `, until ${timeOf(lastMs)}`;
+  const more = folded.length === 0
+    ? ""
+    : ` (${folded.length} more like this${until})`;
+  // Nodes choose this text, so it must not control the terminal.
+  const plain = stripVTControlCharacters(text).replace(/\p{Cc}/gu, " ");
+  return stepLine(atMs, plain + more, timeOf);
+}
+
+function faultStep({ fromUs, untilUs, scripted }: CausedFault): Step {
+  const what = describeFault(scripted!).replace(
+    "partition: links",
+    "partition",
+  );
+  const end = untilUs < Infinity ? untilUs / 1000 : scripted!.until;
+  const text = `until ${preciseSeconds(end)}, ${what}`;
+  const { kind } = scripted!;
+  const keys = [text, what, kind] as const;
+  const weight = kind === "pause" ? UNUSUAL : RELATED;
+  return { atMs: fromUs / 1000, order: -1, text, keys, alike: 3, weight };
+}
+
+/** Returns a step for each operation, and for each other message with its reply. */
+function trafficSteps(result: TestResult): Step[] {
+  const traffic = new Traffic(eventsOf(result.messages, []));
+  const causes = causesOfTest(result);
+  const named = [result.faults[0], problemsOf(result)[0]]
+    .flatMap((facts) => facts?.operations ?? []);
+  const suspects = [
+    ...result.history.filter(({ index }) => named.includes(index)),
+    ...causes.flatMap(({ operations = [] }) => operations),
+  ].slice(0, MAX_EVIDENCE);
+  const evidence = new Set(
+    causes.flatMap(({ messages }) => messages.slice(0, MAX_EVIDENCE))
+      .map(({ m, request }) => request ?? m),
+  );
+  const weightOf = ({ m, src, sentMs, lost, body, reply }: TracedMessage) => {
+    if (evidence.has(m)) return EVIDENCE;
+    const isDuring = suspects.some(({ node, invokedAt, completedAt }) =>
+      node === src && invokedAt <= sentMs && sentMs <= completedAt &&
+      completedAt < Infinity
+    );
+    if (isDuring) return RELATED;
+    const { type } = traffic.at(reply)?.body ?? body;
+    return lost || type === "error" ? UNUSUAL : PLAIN;
   };
-  const label = `operation ${index}: ${nameOf(entry)}${end[status]}`;
-  const [x, anchor] = from < WIDTH / 2 ? [from, "start"] : [to, "end"];
-  const colour = isWrong ? FAILED : "#1f6fb4";
-  return `<text x="0" y="${y + 13}">${
-    escape(`${clientOf(entry)} → ${node}`)
-  }</text>
-<rect data-operation="${index}" x="${from}" y="${y}" width="${
-    Math.max(2, to - from)
-  }" height="16" rx="3" fill="${colour}" opacity="${
-    status === "info" ? 0.4 : 1
-  }"/>
-<text x="${x}" y="${y - 6}" text-anchor="${anchor}" fill="${colour}">${
-    escape(label)
-  }</text>`;
+  const operations = operationsOf(result.history, traffic);
+  return traffic.messages.flatMap((message) => {
+    const { m, src, dest, request } = message;
+    const entry = operations.get(m);
+    if (entry) {
+      const isSuspect = suspects.some(({ index }) => index === entry.index);
+      return operationStep(entry, message, isSuspect);
+    }
+    const asked = operations.get(request!);
+    const isSetUp = result.history.length > 0 &&
+      (isSetUpClient(src) || isSetUpClient(dest));
+    // The line of a request has its first reply, unless a client did not accept that.
+    const isCovered = traffic.at(request)?.reply === m &&
+      (!asked || asked.status !== "info" || asked.code !== undefined);
+    return isSetUp || isCovered
+      ? []
+      : messageStep(message, traffic.at(message.reply), weightOf(message));
+  });
+}
+
+/** Returns the operations by the number of their request. */
+function operationsOf(
+  history: readonly HistoryEntry[],
+  { messages }: Traffic,
+): Map<number, HistoryEntry> {
+  const keyOf = (client: string, ms: number) =>
+    `${client} ${Math.round(ms * 1000)}`;
+  const waiting = new Map<string, HistoryEntry[]>();
+  for (const entry of history) {
+    const key = keyOf(clientOf(entry), entry.invokedAt);
+    waiting.set(key, [...waiting.get(key) ?? [], entry]);
+  }
+  return new Map(messages.flatMap(({ m, src, sentMs }) => {
+    const entry = isClient(src) && waiting.get(keyOf(src, sentMs))?.shift();
+    return entry ? [[m, entry] as const] : [];
+  }));
+}
+
+function operationStep(
+  entry: HistoryEntry,
+  message: TracedMessage,
+  isSuspect: boolean,
+): Step {
+  const { node, request, result, error, status, final, probe } = entry;
+  const fate = fateOf(message);
+  const phase = final ? "final " : probe ? "probing " : "";
+  const shape = `${phase}${request?.type} ${status} ${entry.code} ${fate}`;
+  const values = bodyText({ type: shape, ...{ request, result, error } });
+  return {
+    atMs: entry.invokedAt,
+    order: message.m,
+    text: phase + operationText(entry, preciseSeconds) +
+      (fate && `; request ${fate}`),
+    keys: [`${node} ${values}`, `${node} ${shape}`, shape],
+    alike: phase ? 1 : 3,
+    weight: isSuspect ? EVIDENCE : phase ? PLAIN : UNUSUAL,
+  };
+}
+
+function messageStep(
+  message: TracedMessage,
+  reply: TracedMessage | undefined,
+  weight: number,
+): Step {
+  const { m, src, dest, body, sentMs } = message;
+  const textOf = (
+    { body: { msg_id: _, in_reply_to: __, ...body } }: TracedMessage,
+  ) => bodyText(body);
+  const fate = fateOf(message).replace(/./, ", $&");
+  const answer = reply?.lost && reply.arrivals === 0 ? "lost reply" : "reply";
+  const text = `${src} sent ${textOf(message)} to ${dest}${fate}${
+    reply ? `, ${answer}: ${textOf(reply)}` : ""
+  }`;
+  const shape = `${body.type}${fate} ${answer} ${reply?.body.type} ${
+    (reply?.body ?? body)["code"]
+  }`;
+  const keys = [text, `${src} ${dest} ${shape}`, shape] as const;
+  return { atMs: sentMs, order: m, text, keys, alike: 3, weight };
+}
+
+/** Describes what the network did to a message; "" if it delivered it once. */
+function fateOf({ lost, arrivals }: TracedMessage): string {
+  if (arrivals > 1) return "delivered twice";
+  return lost && arrivals === 0 ? `lost (${lost})` : "";
+}
+
+/** @param startMs The time of the first request. */
+function logSteps(logs: readonly LogLine[], startMs: number): Step[] {
+  let burst = 0;
+  return logs.flatMap(({ atMs, node, text: whole, sent = 0 }, i) => {
+    const before = logs[i - 1];
+    const isInRow = before?.node === node && atMs - before.atMs < 0.5 &&
+      sent === (before.sent ?? 0);
+    burst = isInRow ? burst + 1 : 0;
+    if (burst >= MAX_BURST) return [];
+    const words = whole.replace(STAMP, "").slice(0, MAX_LINE);
+    const text = `${node} logged: ${words}`;
+    const shape = `log ${words.replace(/[[{].*[\]}]|\d+/g, "0")}`;
+    const isSetUp = atMs < startMs && sent > 0 || atMs <= Math.min(0, startMs);
+    return {
+      atMs: isSetUp && atMs <= 0 ? -1 : atMs,
+      order: sent - 0.5,
+      text,
+      keys: isSetUp ? [shape, shape, shape] : [text, `${node} ${shape}`, shape],
+      alike: isSetUp ? 1 : 3,
+      weight: /error|panic|exception|fail|warn|^\s+at /i.test(words)
+        ? UNUSUAL
+        : PLAIN,
+    };
+  });
+}
+
+/** Whether a log line only says that a message was sent or received. */
+function repeatsMessage(line: string): boolean {
+  const [start, end] = [line.indexOf("{"), line.lastIndexOf("}")];
+  const message = line.slice(start, end < start ? undefined : end);
+  const around = line.slice(0, start) + (end < start ? "" : line.slice(end));
+  return start >= 0 && /\b(type|src)\b/i.test(message) &&
+    around.replace(STAMP, "").replace(FILLER, "") === "";
 }

@@ -21,8 +21,8 @@ export interface SentMessage {
   arrivedUs?: number;
   /** When a duplicate arrived, in µs. */
   againUs?: number;
-  /** Why it got lost. */
-  lost?: "partition" | "down" | "loss";
+  /** Why it got lost, such as "partition", "down" or "loss". */
+  lost?: string;
   /** The sender's id. */
   src: string;
   /** The receiver's id. */

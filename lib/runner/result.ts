@@ -1,6 +1,7 @@
 /** The result of a test. */
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import type { Message } from "../rpc/message.ts";
+import type { Cause } from "../explain/cause.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { Fault, SentMessage } from "./network.ts";
@@ -33,6 +34,10 @@ export interface TestResult {
   messageCount: number;
   /** The number of messages between nodes, and with services, during the whole test. */
   messagesBetweenNodes: number;
+  /** Whether it is a run of `gyre sim`. Its few requests make counts per request meaningless. */
+  isShort?: boolean;
+  /** The causes of a simulation's problem. Those of a program are found in `messages`. */
+  causes?: readonly Cause[];
   /** The duration of the load, in ms. */
   loadMs: number;
   /** The duration of the whole test in its own time, real or virtual, in ms. */

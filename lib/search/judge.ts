@@ -17,24 +17,40 @@ export interface Demands {
  * one if a node is stuck at the end, or prints a line that Maelstrom rejects.
  */
 export function judged(result: TestResult, demands: Demands): TestResult {
-  if (result.failure !== undefined) return result;
-  const counts = ({ outcome, kind, type }: Finding) =>
-    kind === "none-succeeded"
-      ? type === demands.mustSucceed
-      : outcome !== "unknown";
-  const findings = [
+  if (result.failure !== undefined) return { ...result, isShort: true };
+  const isRejected = result.faults.some(({ kind }) =>
+    kind === "invalid-output"
+  );
+  // A node whose output is ignored only seems to be stuck.
+  const findings = judgedFindings(result, demands)
+    .filter(({ kind }) => !isRejected || kind !== "no-progress");
+  const fails = isRejected ||
+    findings.some(({ outcome }) => outcome === "fail");
+  return {
+    ...result,
+    isShort: true,
+    outcome: fails ? "invalid" : "valid",
+    findings,
+    hints: result.hints.filter((hint) => counts(hint, demands)),
+  };
+}
+
+/** Returns the findings of a history that hold for a run of any length. */
+export function judgedFindings(
+  result: Pick<TestResult, "history" | "findings" | "hints">,
+  demands: Demands,
+): Finding[] {
+  return [
     ...stuckNodes(result.history),
     ...result.findings,
     ...demands.strict ? result.hints : [],
-  ].filter(counts);
-  const fails = findings.some(({ outcome }) => outcome === "fail") ||
-    result.faults.some(({ kind }) => kind === "invalid-output");
-  return {
-    ...result,
-    outcome: fails ? "invalid" : "valid",
-    findings,
-    hints: result.hints.filter(counts),
-  };
+  ].filter((finding) => counts(finding, demands));
+}
+
+function counts({ outcome, kind, type }: Finding, demands: Demands): boolean {
+  return kind === "none-succeeded"
+    ? type === demands.mustSucceed
+    : outcome !== "unknown";
 }
 
 /** Finds the first final request without a reply. All faults had ended by then. */

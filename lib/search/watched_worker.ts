@@ -6,8 +6,8 @@ import { startThread, type Thread } from "./threads.ts";
 export type Answer =
   /** It makes progress. For `follow`, this describes the next step. */
   | { alive: string | undefined }
-  /** The progress of `shrink`. */
-  | { runs: number; left: string }
+  /** The size of the smallest run, during `shrink`. */
+  | { left: string }
   /** The task's result. */
   | { done: unknown }
   /** The library refuses the options. `usage` is set if a flag names something that the seed doesn't have. */

@@ -69,6 +69,7 @@ const SIMULATION_OPTIONS: Checks<SimulationOptions> = {
   operations: whole(0),
   burst: whole(1),
   clients: whole(1, 100_000),
+  clientsPerNode: whole(1, 1000),
   durationMs: DURATION,
   clientTimeoutMs: DURATION,
   quietMs: DURATION,

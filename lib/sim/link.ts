@@ -15,6 +15,7 @@ export interface LinkedOptions extends
     | "services"
     | "bytes"
     | "crashes"
+    | "clientsPerNode"
     | "workload"
     | "checks"
     | "onTrace"

@@ -114,6 +114,8 @@ export interface SimulationOptions {
    * @default the number of nodes
    */
   clients?: number;
+  /** Replaces `clients`: each node gets this many clients of its own, as in Maelstrom. */
+  clientsPerNode?: number;
   /**
    * The time during which clients send requests and faults occur, in ms. A quiet
    * period follows.

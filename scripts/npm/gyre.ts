@@ -7,10 +7,13 @@ import { dispatch } from "../../lib/commands/dispatcher.ts";
 const code: number = await dispatch(process.argv.slice(2), {
   version: config.version,
   main: import.meta.url,
-  self: () => ({
-    typed: ["npx", "gyre"],
-    file: process.execPath,
-    args: [process.argv[1]!],
-  }),
+  self() {
+    const [file, script] = [process.execPath, process.argv[1]!];
+    if (!("Deno" in globalThis)) {
+      return { typed: ["npx", "gyre"], file, args: [script] };
+    }
+    const args = ["run", "-A", script];
+    return { typed: ["deno", ...args], file, args };
+  },
 });
 process.exit(code);

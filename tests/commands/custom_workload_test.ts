@@ -1,7 +1,7 @@
 /** `deno task sim --node` with a module that defines its workload: the example of docs/custom-workloads.md. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { root } from "../process.ts";
-import { runScript } from "../script.ts";
+import { runScriptIn } from "../script.ts";
 
 const directory = Deno.makeTempDirSync();
 globalThis.addEventListener("unload", () => {
@@ -14,7 +14,8 @@ const LOCKS = /^```ts\n(\/\/ locks\.ts\n.*?)^```$/ms.exec(docs)![1]!;
 function sim(name: string, text: string, ...args: string[]) {
   const file = `${directory}/${name}.ts`;
   Deno.writeTextFileSync(file, text);
-  return runScript(
+  return runScriptIn(
+    directory,
     new URL("lib/commands/sim/cli.ts", root),
     "--node",
     file,
@@ -45,21 +46,22 @@ Deno.test("custom workload: a lock service without mutual exclusion fails, also 
   );
   assertEquals(code, 1, stdout);
   assert(
-    /^Seed 1: workload custom, .*\n\nexclusive: lock \d was held by /
-      .test(stdout),
+    /^Seed 1 fails: exclusive: lock \d was held by /m.test(stdout),
     stdout,
   );
-  const [, shrunk] = stdout.split("\nSmallest failing run found, ");
-  assert(/c\d asks n\d: acquire "lock \d" → "c\d \d+"/.test(shrunk!), shrunk);
-  const [, again] = /^Run it: deno task sim --seed 1 --node \S+ (.*)$/m
-    .exec(shrunk!)!;
+  const [, shrunk] = stdout.split("\nSmallest failing run: ");
+  assert(
+    /c\d sent acquire \{"lock":"lock \d"\} to n\d, .*: "c\d \d+"/.test(shrunk!),
+    shrunk,
+  );
+  const [, again] = /Repeat: .* sim --node \S+ (.*)$/m.exec(shrunk!)!;
   const second = await sim(
     "open again",
     wrong.replace("throw new RpcError", "new RpcError"),
-    ...["--seed", "1", ...again!.split(" "), "--shrink-seconds", "0"],
+    ...again!.split(" "),
   );
   assertEquals(second.code, 1, second.stdout);
-  assertStringIncludes(second.stdout, "\nexclusive: lock ");
+  assertStringIncludes(second.stdout, "\nResult: exclusive: lock ");
 });
 
 /** A module whose check fails if its operations don't start at 0 in each run. */

@@ -1,69 +1,11 @@
 /** `gyre sim --bin`, with nodes that are functions. */
-import {
-  assert,
-  assertEquals,
-  assertStringIncludes,
-  assertThrows,
-} from "@std/assert";
-import { existsSync } from "node:fs";
+import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { fileURLToPath } from "node:url";
-import { searchOf, SIM_BIN } from "../../lib/commands/sim/programs/options.ts";
-import { Session } from "../../lib/commands/sim/programs/session.ts";
-import type { Player } from "../../lib/search/workers.ts";
-import { playRun } from "../../lib/search/programs/play_run.ts";
-import { parseFlags, UsageError } from "../../lib/util/command_line.ts";
+import { UsageError } from "../../lib/util/command_line.ts";
 import { outcome } from "../command.ts";
 import { root } from "../process.ts";
-import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
-
-function assertMatch(text: string, pattern: RegExp): void {
-  assert(pattern.test(text), `${pattern} does not match:\n${text}`);
-}
-
-function read(line: string) {
-  const args = line.split(" ").map((arg) =>
-    arg === "BIN" ? Deno.execPath() : arg
-  );
-  const parsed = parseFlags(SIM_BIN, args);
-  assert(parsed !== "help");
-  return { args, search: searchOf(parsed, args) };
-}
-
-/** Runs the command. It is interrupted before the run with the number `interruptAt`. */
-async function sim(line: string, program: FakeProgram, interruptAt = Infinity) {
-  const { args, search } = read(line);
-  const controller = new AbortController();
-  const { signal } = controller;
-  let runs = 0;
-  const player: Player = {
-    size: 2,
-    async play(run, demands) {
-      if (++runs === interruptAt) controller.abort();
-      signal.throwIfAborted();
-      return await playRun(run, demands, fakeMachine(program));
-    },
-  };
-  const lines: string[] = [];
-  const print = (line: string) =>
-    lines.push(line.replace(/\p{Cc}\[\d+m/gu, ""));
-  const directory = Deno.makeTempDirSync();
-  try {
-    const context = { player, program: "sim", args, signal, print, directory };
-    const code = await new Session(search, context).run();
-    const files = [
-      "index.html",
-      "history.jsonl",
-      "results.json",
-      "node-logs/n0.log",
-    ]
-      .map((name) => `${directory}/store/latest/${name}`)
-      .filter(existsSync).map((path) => Deno.readTextFileSync(path));
-    const text = lines.join("\n").replace(Deno.execPath(), "BIN");
-    return { code, text, files };
-  } finally {
-    Deno.removeSync(directory, { recursive: true });
-  }
-}
+import type { FakeProgram } from "../runner/fake_machine.ts";
+import { assertMatch, read, sim } from "./fake_sim.ts";
 
 /** A counter in lin-kv. Without `cas`, it loses additions. */
 const counter =
@@ -152,7 +94,7 @@ Deno.test("sim --bin: shrinking keeps the kind of failure", async () => {
 
 Deno.test("sim --bin: a node fails if it is stuck, or if a type of request never succeeds", async () => {
   const stuck = await sim("4 --bin BIN", () => () => new Promise(() => {}));
-  assertMatch(stuck.text, /^Seed 1 of 100 fails: n0 is stuck/);
+  assertMatch(stuck.text, /^Seed 1 fails: n0 is stuck/);
   const refusing: FakeProgram = () => ({ type }) =>
     type === "add" ? { type: "error", code: 10 } : { value: 0 };
   const { code, text } = await sim("4 --bin BIN --seeds 4 --ops 100", refusing);
@@ -189,7 +131,7 @@ Deno.test("sim --bin: there is no verdict on a node that can't be simulated, or 
       return { messages: [] };
     },
   );
-  assertMatch(storm.text, /^No verdict.*too many to simulate\.\nCause: /);
+  assertMatch(storm.text, /^No verdict.*too many to simulate\.\n.*\nCause: /s);
 });
 
 Deno.test("sim --bin: an interruption ends the search, or reports the smallest run so far", async () => {
@@ -206,7 +148,9 @@ Deno.test("sim --bin: wrong arguments are named", () => {
       ["4", "--bin is missing"],
       ["--bin BIN", "name a challenge or a workload"],
       ["4 --bin BIN --node a.ts", "--bin or --node"],
-      ["4 --bin BIN --json", "--json is only for gyre test"],
+      ["4 --bin BIN --log-stderr", "--log-stderr is only for gyre test"],
+      ["4 --bin BIN --twice", "--twice can't be used with --bin"],
+      ["-w kafka-raft --bin BIN", "--workload must be"],
       ["4 --bin BIN --faults throw", "--faults must be"],
       ["4 --bin BIN --only-ops 1", "needs one seed"],
       ["4 --bin BIN --seed 1 --only-nodes 3", "the run has 3 nodes"],
@@ -214,6 +158,48 @@ Deno.test("sim --bin: wrong arguments are named", () => {
       ["-w callbacks --bin BIN --faults all", "can't be checked with --faults"],
     ]
   ) assertThrows(() => read(line!), UsageError, message);
+});
+
+Deno.test("sim --bin: a single number after --nodes is a count", async () => {
+  const ids = (line: string) => read(`${line} --bin BIN`).space.test.nodeIds;
+  assertEquals(ids("3b --nodes 2"), ["n0", "n1"]);
+  assertEquals(ids("-w echo --nodes 1,2"), ["1", "2"]);
+  const neverGossips: FakeProgram = () => {
+    const messages: unknown[] = [];
+    return ({ type, message }) =>
+      type === "read" ? { messages } : (messages.push(message), {});
+  };
+  const line = "-w broadcast --bin BIN --nodes 3 --seeds 3";
+  assertEquals((await sim(line, neverGossips)).code, 1);
+});
+
+Deno.test("sim --bin: a search stops after 500 seeds or 30 s, unless a flag sets its length", () => {
+  const limits = ["", " --seeds 9", " --minutes 2", " --seed 7"].map(
+    (flags) => {
+      const { firstSeed, seeds, maxMs } = read(`4 --bin BIN${flags}`).plan;
+      return [firstSeed, seeds, maxMs];
+    },
+  );
+  assertEquals(limits, [
+    [1, 500, 30_000],
+    [1, 9, Infinity],
+    [1, Infinity, 120_000],
+    [7, 1, Infinity],
+  ]);
+});
+
+Deno.test("sim --bin: --json prints one line, with the stored run of a failure", async () => {
+  const failed = await sim("4 --bin BIN --json", counter("write"));
+  const { verdict, passed, seeds, text, run } = JSON.parse(failed.text);
+  assertEquals([failed.code, verdict, passed], [1, "invalid", false]);
+  assertEquals([run.seed, run.challenge.id], [seeds.failed[0], "4"]);
+  assertStringIncludes(text[0], run.findings[0].text);
+  const valid = await sim("4 --bin BIN --json --seeds 3", counter("cas"));
+  assertEquals(JSON.parse(valid.text).seeds, {
+    first: 1,
+    passed: 3,
+    failed: [],
+  });
 });
 
 Deno.test("sim --bin: a worker's error is one line", async () => {

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { diagram } from "../../lib/sim/mod.ts";
 import { outcome } from "../command.ts";
-import { runScript } from "../script.ts";
+import { runScriptIn } from "../script.ts";
 
 const script = new URL("../../lib/commands/sim/cli.ts", import.meta.url);
 const directory = Deno.makeTempDirSync();
@@ -10,14 +10,13 @@ globalThis.addEventListener("unload", () => {
   Deno.removeSync(directory, { recursive: true });
 });
 
-const sim = (...args: string[]) => runScript(script, ...args);
+const sim = (...args: string[]) => runScriptIn(directory, script, ...args);
 
-/** Runs the task in a process, with the permissions of `deno task sim`. */
+/** Runs the task in a process. */
 const simProcess = (...args: string[]) =>
-  outcome([
-    ...[Deno.execPath(), "run", "--allow-env", "--allow-read"] as const,
-    ...[`--allow-write=${directory}`, script.href, ...args],
-  ]);
+  outcome([Deno.execPath(), "run", "-A", script.href, ...args], {
+    cwd: directory,
+  });
 
 const lib = new URL("../../lib/", import.meta.url).href;
 const ECHO = ["--seed", "1", "--workload", "echo", "--faults", "none"];
@@ -66,7 +65,12 @@ Deno.test("sim: --seeds prints the totals of all seeds", async () => {
     ...["--seeds", "6", "--ops", "100", "--faults", "loss,pause"],
   );
   assertEquals(code, 0, stdout);
-  assert(/^Seeds from \d+: deno task sim --seed \d+/.test(stdout), stdout);
+  assert(
+    /^Seeds from (\d+): .* task sim --ops 100 .* --seed \1 --seeds 6\n/.test(
+      stdout,
+    ),
+    stdout,
+  );
   assert(/^loss +6 +\d+/m.test(stdout), stdout);
   assert(/^all +6 +\d+/m.test(stdout), stdout);
   assertStringIncludes(stdout, "6 seeds in ");
@@ -168,13 +172,13 @@ Deno.test("sim: --twice detects a seed that gives different runs", async () => {
   const { code, stdout } = await sim(...options, "--twice");
   assertEquals(code, 1);
   assert(
-    /^repeatable: the traces of two runs differ from event \d+ on:\n +first +\{.*"id":0.*\n +second \{.*"id":0/m
+    /^Result: repeatable: the traces of two runs differ from event \d+ on:\n +first +\{.*"id":0.*\n +second \{.*"id":0/m
       .test(stdout),
     stdout,
   );
 });
 
-Deno.test("sim: a failure that doesn't repeat is not shrunk, and the output suggests --twice", async () => {
+Deno.test("sim: a failure that doesn't repeat is not shrunk", async () => {
   const { code, stdout, stderr } = await simFile(
     "first time",
     `let nodes = 0;
@@ -185,9 +189,10 @@ Deno.test("sim: a failure that doesn't repeat is not shrunk, and the output sugg
     ...["--nodes", "2"],
   );
   assertEquals(code, 1, stderr);
+  assertStringIncludes(stdout, "\nThe run: ");
   assertStringIncludes(
     stdout,
-    "The same seed gave two different results: --twice shows where they differ",
+    "not repeatable: a second run differed, and passed.",
   );
 });
 
@@ -280,18 +285,11 @@ Deno.test("sim: an error in the module of --node is printed with its file and li
   );
   assertEquals([settingUp.code, handling.code], [1, 1]);
   assert(
-    /^n\d at .* ms: the handler of "echo" failed: Error: oops\n +at .*\/handling.ts:2:9$/m
+    / n\d logged: the handler of "echo" failed: Error: oops.*\n.* logged: +at .*\/handling.ts:2:9/
       .test(handling.stdout),
     handling.stdout,
   );
-  assertEquals(
-    many.stdout.match(
-      /^ {2}n0 at .* ms: the handler of "echo" failed: Error: oops\n +at .*:2:9$/mg,
-    )
-      ?.length,
-    2,
-    many.stdout,
-  );
+  assertStringIncludes(many.stdout, 'logged: the handler of "echo" failed');
 });
 
 Deno.test("sim: an unhandled rejection is a violation, with --seed and --seeds", async () => {
@@ -304,18 +302,15 @@ Deno.test("sim: an unhandled rejection is a violation, with --seed and --seeds",
     simFile("forgetful", forgetful),
     simFile("forgetful many", forgetful, "--seeds", "2"),
   ]);
-  const finding =
-    /^unhandled: a promise was rejected that nobody handles: Error: oops; .*\n {2}n\d, [\d.]+ ms, event \d+$/mg;
   assertEquals([one.code, many.code], [1, 1], one.stderr + many.stderr);
-  const [found] = one.stdout.match(finding)!;
-  assertEquals(many.stdout.match(finding)![0], found);
   for (const { stdout } of [one, many]) {
-    assert(/^ *Run it: .* --only-ops 3$/m.test(stdout), stdout);
-    assert(
-      /^ *n\d at .* ms: a promise that nobody handles failed: Error: oops\n +at .*forgetful.*:3:\d+$/m
-        .test(stdout),
-      stdout,
-    );
+    for (
+      const line of [
+        /^Seed 1( of 2)? fails: unhandled: a promise was rejected that nobody handles: Error: oops; .* \(n\d, [\d.]+ ms, event \d+\)\.$/m,
+        / logged: a promise that nobody handles failed: Error: oops\n.* +at .*forgetful.*:3:\d+$/m,
+        /Repeat: .* --only-ops 3$/m,
+      ]
+    ) assert(line.test(stdout), stdout);
   }
 });
 
@@ -395,10 +390,10 @@ Deno.test("sim: an endless loop is ended after --stall-seconds, and the output n
   ) {
     assertEquals(code, 1, stderr);
     const text =
-      `^Seed 1: hangs\n${begins}${began}${request}\nRun it: deno task sim --seed 1 `;
+      `^Seed 1( of 2)? fails: ${begins}${began}${request}\n.*Repeat: .* --seed 1$`;
     assert(RegExp(text, "m").test(stdout), stdout);
   }
-  assertStringIncludes(many.stdout, "\nSeed 2: hangs\n");
+  assertStringIncludes(many.stdout, "\nOther seeds that did not pass: 2\n");
   assertEquals(loading.code, 2);
   assertStringIncludes(
     loading.stderr,
@@ -414,7 +409,7 @@ Deno.test("sim: --log-level prints the nodes' log lines of that level", async ()
   assert(/^[\d.]+ ms n0 info: initialized as n0 of n0$/m.test(info), info);
 });
 
-Deno.test("sim: --shrink-seconds limits shrinking, which reports its progress, and 0 disables it", async () => {
+Deno.test("sim: --shrink-seconds limits shrinking, and 0 disables it", async () => {
   const options = ["--seed", "1", "--workload", "pn-counter"];
   const wrong = [...options, "--faults", "duplication"];
   const [one, none, short] = await Promise.all([
@@ -422,19 +417,14 @@ Deno.test("sim: --shrink-seconds limits shrinking, which reports its progress, a
     sim(...wrong, "--shrink-seconds", "0"),
     sim(...wrong, "--shrink-seconds", "0.001"),
   ]);
-  assert(
-    /^Looking for a smaller run that fails at counter, for at most 30 s: \d+ s, \d+ runs, \d+ nodes?, /m
-      .test(one.stderr),
-    one.stderr,
-  );
-  assertStringIncludes(one.stdout, "\nSmallest failing run found, after ");
+  assertStringIncludes(one.stdout, "\nSmallest failing run: 1 node, ");
+  assert(!one.stdout.includes("may exist"), one.stdout);
   assertEquals(none.code, 1);
   assert(!none.stdout.includes("Smallest"), none.stdout);
   assertEquals(none.stderr, "");
-  assert(
-    /^Smallest failing run found, after 1 run: .*\n\(The search stopped at 0.001 s: see --shrink-seconds.\)$/m
-      .test(short.stdout),
+  assertStringIncludes(
     short.stdout,
+    "A smaller run may exist: --shrink-seconds",
   );
 });
 
@@ -510,11 +500,11 @@ Deno.test("sim: a violation exits with 1 and prints a command that runs the shru
     ...["--seed", "1", "--workload", "pn-counter", "--faults", "duplication"],
   );
   assertEquals(code, 1, stdout);
-  assertStringIncludes(stdout, "counter: n");
-  const again = /^Run it: deno task sim (.* --only-ops .*)$/m.exec(stdout)!;
+  assertStringIncludes(stdout, "fails: n0's final read");
+  const again = /Repeat: .* task sim (.* --only-ops .*)$/m.exec(stdout)!;
   const shrunk = await sim(...again[1]!.split(" "));
   assertEquals(shrunk.code, 1);
-  const left = /^Smallest .*, (\d+) operations?$/m.exec(stdout)!;
+  const left = /^Smallest .*, (\d+) requests?, /m.exec(stdout)!;
   assert(Number(left[1]) <= 10, stdout);
 });
 
@@ -529,6 +519,15 @@ Deno.test("sim: an invalid option prints one line that names it and exits with 2
       "'crash': separate faults by commas, without spaces",
     ],
     [["--nodes", "0"], "--nodes must be a whole number from 1 to 100, not '0'"],
+    [["3c"], "--bin is missing"],
+    [["--latency", "5"], "--latency needs a challenge or --bin"],
+    [["--timing", "5"], "--timing needs --bin"],
+    [["9", "--node", "x.ts"], "there is no challenge '9'"],
+    [["3c", "--node", "x.ts", "-w", "echo"], "has the workload broadcast"],
+    [
+      ["4", "--node", "x.ts", "-w", "echo"],
+      "use challenge 4 or -w echo, not both",
+    ],
     [["--ops", "x"], "--ops must be"],
     [["--faults", "loss,fire"], "not 'fire'"],
     [["--workload", "brodcast"], "'brodcast': did you mean broadcast?"],
@@ -596,15 +595,17 @@ Deno.test("sim: an invalid option prints one line that names it and exits with 2
 Deno.test("sim: --help prints the usage", async () => {
   const { code, stdout } = await sim("--help");
   assertEquals(code, 0);
-  assertStringIncludes(stdout, "Usage: gyre sim [options]");
+  assertStringIncludes(stdout, "Usage: gyre sim CHALLENGE --bin PROGRAM");
+  assertEquals((await sim("--bin", "--help")).stdout, stdout);
 });
 
 Deno.test("sim: --replay repeats a failing run from its link, with the same hash", async () => {
   const failing = ["--seed", "5", "--workload", "pn-counter"];
-  const first = await sim(...failing, "--faults", "duplication");
+  const wrong = [...failing, "--faults", "duplication"];
+  const first = await sim(...wrong);
   assertEquals(first.code, 1);
-  const [whole, shrunk] = [...first.stdout.matchAll(/^Its link: (#\S+)$/gm)]
-    .map(([, link]) => link!);
+  const [whole, shrunk] = [await sim(...wrong, "--shrink-seconds", "0"), first]
+    .map(({ stdout }) => /^Its link: (#\S+)$/m.exec(stdout)![1]!);
   const last = (text: string) => /^fail; \d+ events, hash \w+$/m.exec(text)![0];
   const again = await sim("--replay", whole!);
   assertEquals([again.code, again.stderr], [1, ""]);
@@ -621,6 +622,7 @@ Deno.test("sim: --replay repeats a failing run from its link, with the same hash
   const smaller = await sim("--replay", `https://example.org/play${shrunk}`);
   assertEquals(smaller.code, 1);
   assertStringIncludes(smaller.stdout, "Seed 5: workload pn-counter, 1 node");
+  assertStringIncludes(smaller.stdout, "\nSeed 5 fails: ");
   assertStringIncludes(first.stdout, "n0's final read returned -");
   assertStringIncludes(smaller.stdout, "n0's final read returned -");
 });
@@ -635,4 +637,85 @@ Deno.test("sim: --replay rejects an invalid link and options that the link defin
     both.stderr,
     "--replay can't be combined with --nodes: the link defines the run",
   );
+});
+
+Deno.test("sim: --node takes -w, and a challenge with Maelstrom's checks and faults", async () => {
+  const own = (name: string) =>
+    write(`own ${name}`, `export { ${name} as setUp } from "${lib}mod.ts";`);
+  const echo = await sim("--node", own("echo"), "-w", "echo", "--seed", "1");
+  assertStringIncludes(echo.stdout, "Seed 1: workload echo, ");
+  for (
+    const [id, name] of [["3c", "broadcast"], ["5b", "kafka"], [
+      "6c",
+      "txnRwRegister",
+    ]]
+  ) {
+    const { code, stdout } = await sim(
+      "--node",
+      own(name!),
+      id!,
+      "--seeds",
+      "6",
+    );
+    assert(/^All 6 seeds passed in /.test(stdout), stdout);
+    assertEquals(code, 0);
+  }
+  const tellsOnce = write(
+    "tells once",
+    `export function setUp(node: any) {
+      const messages = new Set();
+      node.on("topology", () => ({}));
+      node.on("tell", ({ body }: any) => void messages.add(body.message));
+      node.on("broadcast", ({ body: { message } }: any) => {
+        for (const id of node.nodeIds) node.send(id, { type: "tell", message });
+        return {};
+      });
+      node.on("read", () => ({ messages: [...messages] }));
+    }`,
+  );
+  assertEquals((await sim("3b", "--node", tellsOnce, "--seeds", "6")).code, 0);
+  const { code, stdout } = await sim("3c", "--node", tellsOnce);
+  assertEquals(code, 1);
+  assert(
+    /^Seed \d+ fails: n\d is missing 1 of 1 .*\nSmallest failing run: \d nodes, 1 request, 1 fault\n/
+      .test(stdout),
+    stdout,
+  );
+  assert(
+    /sent tell \{"message":\d+\} to n\d, lost \(partition\)/.test(stdout),
+    stdout,
+  );
+  assertStringIncludes(
+    Deno.readTextFileSync(`${directory}/store/latest/index.html`),
+    "lost (partition)",
+  );
+  const [, flags] = /Repeat: .* 3c --node '.*' (.*)$/m.exec(stdout)!;
+  const again = await sim(
+    "3c",
+    "--node",
+    tellsOnce,
+    ...flags!.split(" "),
+    "--json",
+  );
+  assertEquals(JSON.parse(again.stdout).text[0], stdout.split("\n")[0]);
+});
+
+Deno.test("sim: --node with a challenge says if a failure needs more clients on a node", async () => {
+  const file = write(
+    "own key",
+    `export function setUp(node: any) {
+      const kv = node.kv("lin-kv");
+      node.on("add", async ({ body: { delta } }: any) => {
+        await kv.write(node.nodeId, await kv.readOr(node.nodeId, 0) + delta);
+        return {};
+      });
+      node.on("read", async () => {
+        let value = 0;
+        for (const id of node.nodeIds) value += await kv.readOr(id, 0);
+        return { value };
+      });
+    }`,
+  );
+  const { stdout } = await sim("4", "--node", file, "--ops", "20");
+  assertStringIncludes(stdout, "This failure needs 2 clients on one node.");
 });

@@ -39,8 +39,8 @@ const LUCK =
 
 /** Removes what may differ from the output: the program's name, and the columns of stack frames. */
 function comparable({ code, stdout }: Outcome): [number, string] {
-  const text = stdout.replace(/(?<=Run it: ).*(?= sim )/g, "gyre")
-    .replace(/^ +at .*\/(\w+\.ts:\d+):\d+\)?$/gm, "at $1");
+  const text = stdout.replace(/(?<=Repeat: ).*(?= sim )/g, "gyre")
+    .replace(/ +at .*\/(\w+\.ts:\d+):\d+\)?$/gm, " at $1");
   return [code, text];
 }
 
@@ -71,7 +71,7 @@ for (const [name, gyre] of Object.entries(BUILT)) {
     assertEquals(built, source);
     const [code, text] = built!;
     assertEquals(code, 1);
-    assertStringIncludes(text, "failed: Error: oops\nat node.ts:7\n");
+    assert(/failed: Error: oops\n.* at node.ts:7\n/.test(text), text);
     assertStringIncludes(text, "--only-ops 1\n");
   });
 

@@ -3,8 +3,14 @@
  *
  * @module
  */
+import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { sim } from "../sim.ts";
 
-const program = "Deno" in globalThis ? "deno task sim" : "npx gyre sim";
-process.exit(await sim(process.argv.slice(2), program));
+const hasTask = existsSync("deno.json") &&
+  /"sim":/.test(readFileSync("deno.json", "utf8"));
+const typed = !("Deno" in globalThis) ? ["npx", "gyre", "sim"] : [
+  "deno",
+  ...hasTask ? ["task", "sim"] : ["run", "-A", "@gyre/node/sim/cli"],
+];
+process.exit(await sim(process.argv.slice(2), typed));

@@ -5,6 +5,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { SimulationOptions } from "../../sim/mod.ts";
 import { currentProcess } from "../../stdio/current_process.ts";
 import { LIB } from "../../util/installation.ts";
+import { OptionError } from "../../util/option_error.ts";
 
 /** The exports of a node's module. */
 export interface NodeModule {
@@ -91,3 +92,17 @@ const IN_COPY = RegExp(`file://\\S*?/${COPIES}\\w+(/\\S+)\\.mjs`);
 const FRAME = /^\s+at /;
 /** Parts of the names of modules that are not the user's. */
 const NOT_THEIRS = ["ext:", "node:", LIB];
+
+/** The flags of options that only the library can check, because they depend on the seed or the trace. */
+const FLAGS: Readonly<Record<string, string>> = {
+  onlyFaults: "--only-faults",
+  onlyOperations: "--only-ops",
+  lanes: "--only-nodes",
+};
+
+/** Describes the library's error about such an option, with its flag. */
+export function usageText(error: unknown): string | undefined {
+  return error instanceof OptionError
+    ? `${FLAGS[error.option]} ${error.problem}`
+    : undefined;
+}

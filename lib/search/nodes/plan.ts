@@ -12,11 +12,7 @@ import {
   type SimulationResult,
   TOPOLOGY_SHAPES,
   type TopologyShape,
-  type Violation,
 } from "../../sim/mod.ts";
-import { latenciesOf } from "../../checkers/metrics.ts";
-import { workloadOf } from "../../maelstrom/workload.ts";
-import { byImportance } from "../../sim/shrink.ts";
 import { optionsOf, withFewerKinds } from "../../sim/scenarios/linked_run.ts";
 import { REPLICATED, seededReplicas } from "../../sim/scenarios/replicas.ts";
 import type { Scenario } from "../../sim/scenarios/scenario.ts";
@@ -24,6 +20,8 @@ import {
   SCENARIOS,
   WITHOUT_DUPLICATION,
 } from "../../sim/scenarios/scenarios.ts";
+import type { Demands } from "../judge.ts";
+import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
 import { load, type NodeModule, urlOf } from "./load.ts";
 
 /** The maximum length of a message in bytes, by workload. The default is 1,024. */
@@ -41,10 +39,12 @@ const LONG_MESSAGES: Readonly<Record<string, number>> = {
 
 /** The user's choices. The seed chooses the rest. */
 export interface Choices {
-  /** The command as the user types it, for the lines that repeat a run. */
-  program?: string;
   seed: number;
   workload?: string | undefined;
+  /** The challenge. It replaces most of the seed's choices. */
+  challenge?: ChallengeChoices | undefined;
+  /** The demands on the runs of a challenge. */
+  demands?: Demands;
   /** The path or URL of a module with the nodes' code. By default, the workload's own nodes run. */
   node?: string | undefined;
   /** The URL to load instead of `node`, if the runtime needs a translation. */
@@ -73,30 +73,6 @@ export interface Planned {
   workload: string;
   faults: readonly FaultKind[];
   options: SimulationOptions;
-}
-
-/** A violation as it is reported. */
-export interface ReportedViolation extends Violation {
-  /** Whether the workload's checker found it in the history. */
-  byWorkload: boolean;
-}
-
-/** The result of a seed, without its history. */
-export interface SeedResult extends
-  Pick<
-    SimulationResult,
-    "outcome" | "seed" | "hash" | "events" | "counts" | "sometimes" | "metrics"
-  > {
-  workload: string;
-  faults: readonly FaultKind[];
-  /** The violations. Those that the workload's checker found come first. */
-  violations: ReportedViolation[];
-  /** The explanation of the first violation, as lines. */
-  causes: string[];
-  /** The undecided checks, with the reasons. */
-  undecided: string[];
-  /** The latencies behind `metrics` by type of request, in ms. */
-  latencies: Record<string, number[]>;
 }
 
 /**
@@ -146,6 +122,7 @@ export async function plan(choices: Choices): Promise<Planned> {
   const node = choices.node === undefined
     ? undefined
     : await load(choices.nodeUrl ?? urlOf(choices.node));
+  if (choices.challenge) return planChallenge(choices, node!);
   const own = node === undefined || choices.workload !== undefined
     ? undefined
     : workloadOfModule(node);
@@ -223,6 +200,25 @@ export async function plan(choices: Choices): Promise<Planned> {
       checks: scenario.checks,
       topology: choices.topology ?? topology,
       nodeOptions: { rpcTimeoutMs, reapIntervalMs, inputGraceMs, maxPending },
+      onlyFaults: choices.onlyFaults,
+      onlyOperations: choices.onlyOperations,
+    },
+  };
+}
+
+function planChallenge(choices: Choices, node: NodeModule): Planned {
+  const { challenge, seed, faults = [], demands = { strict: false } } = choices;
+  const chosen = challengeOptions(challenge!, seed, faults, demands);
+  return {
+    workload: challenge!.test.workload,
+    faults: chosen.faults,
+    options: {
+      ...chosen,
+      setUp: node.setUp,
+      crashes: node.crashes,
+      nodes: choices.nodes ?? chosen.nodes!,
+      operations: choices.operations ?? chosen.operations!,
+      bytes: choices.bytes ? {} : undefined,
       onlyFaults: choices.onlyFaults,
       onlyOperations: choices.onlyOperations,
     },
@@ -310,36 +306,5 @@ export async function runPlanned(
     outcome: "fail",
     reasons: [...result.reasons, `${violation.check}: ${violation.text}`],
     violations: [...result.violations, violation],
-  };
-}
-
-/** Returns a result without its history. */
-export function seedResult(
-  { workload, faults, options }: Planned,
-  result: SimulationResult,
-  causes: string[],
-): SeedResult {
-  const { outcome, seed, hash, events, counts, sometimes, metrics } = result;
-  const { history, findings } = result;
-  const named = history.map((entry) => ({
-    ...entry,
-    f: entry.request?.type ?? entry.f,
-  }));
-  return {
-    ...{ outcome, seed, hash, events, counts, sometimes, metrics },
-    workload,
-    faults,
-    causes,
-    violations: byImportance(result).map((violation) => ({
-      ...violation,
-      byWorkload: findings.some(({ check }) => check === violation.check),
-    })),
-    undecided: findings.filter(({ outcome }) => outcome === "unknown")
-      .map(({ check, text }) => `${check}: ${text}`),
-    latencies: {
-      ...latenciesOf(named),
-      ...options.workload &&
-        workloadOf(options.workload).latencies?.(history),
-    },
   };
 }

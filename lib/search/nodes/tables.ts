@@ -1,27 +1,17 @@
-/** Formats the output of `gyre sim`. */
-import { OptionError } from "../../util/option_error.ts";
-import { quoted } from "../../util/shell.ts";
-import { plural } from "../../util/plural.ts";
-import { LOG_LEVELS, type LogLevel } from "../../node/options.ts";
+/** The tables of simulations: counts, messages per operation, latencies and rare events. */
+import { latenciesOf, summarize } from "../../checkers/metrics.ts";
+import { workloadOf } from "../../maelstrom/workload.ts";
 import {
   describeFault,
-  type Fault,
-  type HistoryEntry,
+  type FaultKind,
   type LatencySummary,
-  type LogEntry,
   type MessageCounts,
-  type Shrunk,
-  type SimulationOptions,
   type SimulationResult,
   SOMETIMES,
   type Sometimes,
-  type Violation,
 } from "../../sim/mod.ts";
-import { summarize } from "../../checkers/metrics.ts";
-import { byImportance } from "../../sim/shrink.ts";
-import { framesOf } from "./load.ts";
-import type { Choices, SeedResult } from "./plan.ts";
-import { StatusLine } from "../status_line.ts";
+import { plural } from "../../util/plural.ts";
+import type { Planned } from "./plan.ts";
 
 const COLUMNS = [
   "seeds",
@@ -45,8 +35,6 @@ const TITLES: Readonly<Partial<Record<typeof COLUMNS[number], string>>> = {
   failed: "ops failed",
   unknown: "ops unknown",
 };
-/** The interval of progress lines if stderr is not a terminal, in ms. */
-const SHRINK_LINE_MS = 5000;
 type Row = Record<typeof COLUMNS[number], number>;
 
 /** The measurements of a workload. */
@@ -56,16 +44,79 @@ interface Measured {
   latencies: Record<string, number[]>;
 }
 
+/** The figures of a seed. */
+export interface SeedResult
+  extends
+    Pick<SimulationResult, "outcome" | "counts" | "sometimes" | "metrics"> {
+  workload: string;
+  faults: readonly FaultKind[];
+  /** The latencies behind `metrics` by type of request, in ms. */
+  latencies: Record<string, number[]>;
+  /** The lines above and below the tables, if it is the only seed. */
+  above: string[];
+  below: string[];
+}
+
+/** Returns the figures of a simulation. */
+export function seedResult(
+  { workload, faults, options }: Planned,
+  result: SimulationResult,
+): SeedResult {
+  const { outcome, seed, hash, events, counts, sometimes, metrics } = result;
+  const { nodes = 3, operations = 100, onlyFaults } = options;
+  const named = result.history.map((entry) => ({
+    ...entry,
+    f: entry.request?.type ?? entry.f,
+  }));
+  return {
+    ...{ outcome, counts, sometimes, metrics, workload, faults },
+    latencies: {
+      ...latenciesOf(named),
+      ...options.workload &&
+        workloadOf(options.workload).latencies?.(result.history),
+    },
+    above: [
+      `Seed ${seed}: workload ${workload}, ${plural(nodes, "node")}, ${
+        plural(operations, "operation")
+      }`,
+      ...result.faults.map((fault, i) =>
+        `  fault ${i}: ${fault.at} to ${fault.until} ms: ${
+          describeFault(fault)
+        }`
+      ).filter((_, i) => onlyFaults?.includes(i) ?? true),
+    ],
+    below: [
+      ...result.findings.filter(({ outcome }) => outcome === "pass")
+        .map(({ check, text }) => `pass: ${check}: ${text}`),
+      `${outcome}; ${events} events, hash ${hash}`,
+    ],
+  };
+}
+
 /** Sums over simulations: by fault, by workload, and in total. */
-export class Summary {
-  seeds = 0;
+export class Tables {
+  /** The number of seeds in the tables. */
+  #seeds = 0;
+  #last: SeedResult | undefined;
+  readonly #outcomes = { pass: 0, fail: 0, undecided: 0 };
   readonly #rows: Map<string, Row> = new Map();
   readonly #measured: Map<string, Measured> = new Map();
   readonly #sometimes: Map<Sometimes, number> = new Map();
 
+  get isEmpty(): boolean {
+    return this.#seeds === 0;
+  }
+
+  /** Counts a seed that did not end. */
+  addHanging(): void {
+    this.#outcomes.fail++;
+  }
+
   add(result: SeedResult): void {
+    this.#last = result;
+    this.#outcomes[result.outcome]++;
     const { workload, faults, counts, sometimes } = result;
-    this.seeds++;
+    this.#seeds++;
     const kinds = faults.length === 0 ? ["(no fault)"] : [...faults];
     for (const name of [`workload ${workload}`, ...kinds, "all"]) {
       const row = this.#rows.get(name) ??
@@ -101,36 +152,69 @@ export class Summary {
     }
   }
 
-  /** The rare events that never happened. */
-  get missing(): Sometimes[] {
-    return [...this.#sometimes].filter(([, count]) => count === 0)
-      .map(([what]) => what);
+  /** Returns the lines about the only seed. */
+  ofOne(withRareEvents: boolean): string[] {
+    const { above = [], below = [] } = this.#last ?? {};
+    return [...above, ...this.#tables(withRareEvents), ...below];
+  }
+
+  /** Returns the lines about several seeds. */
+  ofMany(withRareEvents: boolean, seconds: number, twice: boolean): string[] {
+    const { pass, fail, undecided } = this.#outcomes;
+    return [
+      ...this.#tables(withRareEvents),
+      `${plural(pass + fail + undecided, "seed")} in ${seconds.toFixed(1)} s${
+        twice ? ", each twice" : ""
+      }: ${fail} failed, ${undecided} undecided`,
+    ];
+  }
+
+  /** Returns a line about the rare events that never happened, if there are any. */
+  missing(): string[] {
+    const names = [...this.#sometimes].filter(([, count]) => count === 0)
+      .map(([what]) => `${what} (${SOMETIMES[what]})`);
+    return names.length === 0 ? [] : [
+      `Rare events that never happened in ${plural(this.#seeds, "seed")}: ${
+        names.join("; ")
+      }`,
+    ];
+  }
+
+  #tables(withRareEvents: boolean): string[] {
+    if (this.isEmpty) return [];
+    const rare = table([
+      ["rare events", "count"],
+      ...[...this.#sometimes].map(([what, count]) => [what, String(count)]),
+    ]);
+    const tables = [this.#counts(), this.#metrics()];
+    if (withRareEvents) tables.push(rare);
+    return `\n${tables.join("\n\n")}\n`.split("\n");
   }
 
   /** Returns a table of the counts, with a row for each workload and fault, and the total. For a single seed, it has only the total. */
-  counts(): string {
+  #counts(): string {
     const order = (name: string) =>
       name === "all" ? 2 : name.startsWith("workload") ? 0 : 1;
-    const names = this.seeds === 1
+    const names = this.#seeds === 1
       ? ["all"]
       : [...this.#rows.keys()].sort((a, b) =>
         order(a) - order(b) || (a < b ? -1 : 1)
       );
-    const columns = COLUMNS.slice(this.seeds === 1 ? 1 : 0);
+    const columns = COLUMNS.slice(this.#seeds === 1 ? 1 : 0);
     return table([
       [
-        this.seeds === 1 ? "counted" : "",
+        this.#seeds === 1 ? "counted" : "",
         ...columns.map((column) => TITLES[column] ?? column),
       ],
       ...names.map((name) => [
-        this.seeds === 1 ? "" : name,
+        this.#seeds === 1 ? "" : name,
         ...columns.map((column) => String(this.#rows.get(name)![column])),
       ]),
     ]);
   }
 
   /** Returns tables of the messages per operation and of the latencies. */
-  metrics(): string {
+  #metrics(): string {
     const names = [...this.#measured.keys()].sort();
     const each = names.flatMap((workload) => {
       const { operations, messages } = this.#measured.get(workload)!;
@@ -153,14 +237,6 @@ export class Summary {
       [["latency in ms", "count", "median", "p99", "max"], ...latencies],
     ].filter(({ length }) => length > 1).map(table).join("\n\n");
   }
-
-  /** Returns a table of the rare events. */
-  sometimes(): string {
-    return table([
-      ["rare events", "count"],
-      ...[...this.#sometimes].map(([what, count]) => [what, String(count)]),
-    ]);
-  }
 }
 
 function latencyRow(
@@ -181,241 +257,4 @@ function table(lines: readonly (readonly string[])[]): string {
       i === 0 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!)
     ).join("  ").trimEnd()
   ).join("\n");
-}
-
-/** Returns the command that repeats a run. */
-export function command(choices: Choices): string {
-  const { program = "gyre sim", replay } = choices;
-  if (replay !== undefined) return `${program} --replay ${quoted(replay)}`;
-  const { seed, workload, node, nodes, operations, faults, bytes } = choices;
-  const options: [string, string | number | undefined][] = [
-    ["seed", seed],
-    ["workload", workload],
-    ["node", node && quoted(node)],
-    ["nodes", nodes],
-    ["needs", choices.needs],
-    ["ops", operations],
-    ["topology", choices.topology],
-    ["faults", faults && (faults.join(",") || "none")],
-    ["bytes", bytes === undefined ? undefined : bytes ? "yes" : "no"],
-    ["only-faults", list(choices.onlyFaults)],
-    ["only-ops", list(choices.onlyOperations)],
-  ];
-  return program +
-    options.filter(([, value]) => value !== undefined)
-      .map(([name, value]) => ` --${name} ${value}`).join("") +
-    (choices.twice ? " --twice" : "");
-}
-
-/** Formats a list of numbers, with ranges such as 3-7. */
-function list(numbers: readonly number[] | undefined): string | undefined {
-  if (numbers === undefined) return undefined;
-  const ranges: [from: number, to: number][] = [];
-  for (const number of numbers) {
-    const last = ranges.at(-1);
-    if (last && number === last[1] + 1) last[1] = number;
-    else ranges.push([number, number]);
-  }
-  return ranges.map(([from, to]) => from === to ? from : `${from}-${to}`)
-    .join(",") || "none";
-}
-
-/** Describes a violation, with its place if it has one. */
-function violationText(
-  { check, text, event, atMs, node }: Violation,
-  byWorkload: boolean,
-): string {
-  if (byWorkload) return `${check}: ${text}`;
-  const where = node === undefined ? "" : `${node}, `;
-  return `${check}: ${text}\n  ${where}${atMs} ms, event ${event}`;
-}
-
-/** Describes why a seed did not pass: the violations, their causes, and the undecided checks. */
-export function problemsText(
-  { violations, undecided, causes }: SeedResult,
-): string {
-  return [
-    ...violations.map((violation) =>
-      violationText(violation, violation.byWorkload)
-    ),
-    ...causes,
-    ...undecided.map((text) => `undecided: ${text}`),
-  ].join("\n");
-}
-
-/** Shows the progress of the search for a smaller failing run, on stderr. */
-export class ShrinkProgress {
-  readonly #status: StatusLine = new StatusLine(SHRINK_LINE_MS);
-  readonly #title: string;
-  readonly #startedAt: number = performance.now();
-
-  constructor(failingCheck: string, maxSeconds: number) {
-    this.#title =
-      `Looking for a smaller run that fails at ${failingCheck}, for at most ${maxSeconds} s`;
-    this.#status.show(this.#title);
-  }
-
-  /** @param left Describes the smallest failing run so far. */
-  show(runs: number, left: string): void {
-    const seconds = Math.round((performance.now() - this.#startedAt) / 1000);
-    this.#status.show(`${this.#title}: ${seconds} s, ${runs} runs, ${left}`);
-  }
-
-  end(): void {
-    this.#status.end();
-  }
-}
-
-/** Describes the size of a run. */
-export function sizeText(
-  { nodes, onlyFaults }: SimulationOptions,
-  { faults, history }: SimulationResult,
-): string {
-  const operations = history.filter(({ final, probe }) => !final && !probe);
-  return [
-    plural(nodes!, "node"),
-    plural(onlyFaults?.length ?? faults.length, "fault"),
-    plural(operations.length, "operation"),
-  ].join(", ");
-}
-
-/** The maximum number of operations to list. */
-const LISTED = 20;
-/** The maximum length of a reply. */
-const REPLY_CHARS = 60;
-
-/** Describes the smallest failing run, and how to repeat it. */
-export function shrunkText(
-  { options, result, runs, cutShort }: Shrunk,
-  choices: Choices,
-  causes: readonly string[],
-): string {
-  const { onlyFaults, onlyOperations } = options;
-  const left = result.faults.filter((_, i) => onlyFaults?.includes(i) ?? true);
-  const { history, findings } = result;
-  const operations = history.filter(({ final, probe }) => !final && !probe);
-  const probes = history.filter(({ probe }) => probe);
-  const list = (entries: readonly HistoryEntry[]) => [
-    ...entries.slice(0, LISTED).map((entry) => `  ${operationText(entry)}`),
-    ...entries.length > LISTED ? [`  and ${entries.length - LISTED} more`] : [],
-  ];
-  return [
-    `Smallest failing run found, after ${plural(runs, "run")}: ${
-      sizeText(options, result)
-    }`,
-    ...cutShort === undefined
-      ? []
-      : [`(The search stopped at ${cutShort}: see --shrink-seconds.)`],
-    ...left.map((fault) =>
-      `  ${faultText(fault)}${
-        fault.kind === "crash"
-          ? ", which loses its memory and then gets only 'init'"
-          : ""
-      }`
-    ),
-    ...list(operations),
-    ...probes.length === 0 ? [] : [
-      "After the faults, each node is probed until it succeeds:",
-      ...list(probes),
-    ],
-    "Result:",
-    ...byImportance(result).map((violation) => {
-      const byWorkload = findings.some(({ check }) =>
-        check === violation.check
-      );
-      return `  ${violationText(violation, byWorkload).replace("\n", "\n  ")}`;
-    }),
-    ...causes.map((line) => `  ${line}`),
-    `Run it: ${
-      command({ ...choices, nodes: options.nodes, onlyFaults, onlyOperations })
-    }`,
-  ].join("\n");
-}
-
-/** Describes an operation, and its reply. */
-function operationText(
-  { f, request: body, process, node, invokedAt, status, result, error, code }:
-    HistoryEntry,
-): string {
-  const { type, ...fields } = body ?? { type: f };
-  const [first, ...others] = Object.entries(fields);
-  const request = first === undefined
-    ? type
-    : others.length === 0
-    ? `${type} ${JSON.stringify(first[1])}`
-    : `${type} ${
-      [first, ...others].map(([name, value]) =>
-        `${name} ${JSON.stringify(value)}`
-      ).join(", ")
-    }`;
-  const reply = status === "ok"
-    ? JSON.stringify(result) ?? "ok"
-    : code === undefined
-    ? error
-    : `error ${error}`;
-  const client = process.replace(/\..*/, "");
-  return `${invokedAt} ms: ${client} asks ${node}: ${request} → ${
-    shortened(reply ?? "no reply")
-  }`;
-}
-
-function shortened(text: string): string {
-  return text.length <= REPLY_CHARS ? text : `${text.slice(0, REPLY_CHARS)}…`;
-}
-
-/** The log of the nodes. It prints lines at once, and collects errors for the report of a failed run. */
-export class NodesLog {
-  readonly #level: LogLevel | undefined;
-  /** The errors by text, with the node, the time and the stack of the first one. */
-  readonly #errors: Map<string, string> = new Map();
-  /** The error whose stack may be in the next line. */
-  #thrown: string | undefined;
-
-  /** @param level The lowest level to print; `undefined` to print nothing. */
-  constructor(level: LogLevel | undefined) {
-    this.#level = level;
-  }
-
-  add({ atMs, node, level, text, kind, type }: LogEntry): void {
-    const rank = LOG_LEVELS.indexOf(level);
-    if (this.#level && rank <= LOG_LEVELS.indexOf(this.#level)) {
-      console.error(`${atMs} ms ${node} ${level}: ${text}`);
-    }
-    const thrown = this.#thrown;
-    this.#thrown = undefined;
-    if (level === "debug" && thrown !== undefined) {
-      const places = framesOf(text).map((frame) => `\n${frame}`).join("");
-      this.#errors.set(thrown, this.#errors.get(thrown) + places);
-    }
-    const isError = level === "error" && kind !== "planned-failure";
-    if (!isError && kind !== "no-reply" && kind !== "early-read") return;
-    const what = isError ? text : `${kind} ${type}`;
-    if (this.#errors.has(what)) return;
-    this.#errors.set(what, `${node} at ${atMs} ms: ${text}`);
-    if (isError) this.#thrown = text;
-  }
-
-  /** Returns the first five different errors and likely mistakes in the nodes' code. */
-  errors(): string[] {
-    return [...this.#errors.values()].slice(0, 5);
-  }
-}
-
-/** Describes a fault, with its times. */
-export function faultText(fault: Fault): string {
-  return `${fault.at} to ${fault.until} ms: ${describeFault(fault)}`;
-}
-
-/** The flags of options that only the library can check, because they depend on the seed or the trace. */
-const FLAGS: Readonly<Record<string, string>> = {
-  onlyFaults: "--only-faults",
-  onlyOperations: "--only-ops",
-  lanes: "--only-nodes",
-};
-
-/** Describes the library's error about such an option, with its flag. */
-export function usageText(error: unknown): string | undefined {
-  return error instanceof OptionError
-    ? `${FLAGS[error.option]} ${error.problem}`
-    : undefined;
 }

@@ -1,29 +1,25 @@
-/** The worker of `gyre sim`: loads nodes and runs simulations, one after the other. */
-import { causeLines } from "../../report/cause_lines.ts";
-import { milliseconds } from "../../report/cause_words.ts";
-import {
-  explain,
-  shrink,
-  Simulation,
-  type SimulationResult,
-} from "../../sim/mod.ts";
-import { byImportance } from "../../sim/shrink.ts";
+/** The simulator's worker: loads nodes and runs simulations, one after the other. */
+import { LOG_LEVELS } from "../../node/options.ts";
+import { requestCount, sizeText } from "../../report/short_run.ts";
+import type { LogLine } from "../../report/timeline.ts";
+import { type LogEntry, shrink, Simulation } from "../../sim/mod.ts";
 import { nextTurn } from "../../testing/macrotask.ts";
-import { beating, followed } from "./followed_node.ts";
-import { errorText, forbidProcess } from "./load.ts";
-import type { Ask, Ran } from "./pool.ts";
-import { NodesLog, shrunkText, sizeText, usageText } from "./tables.ts";
-import { linkOf, plan, type Planned, runPlanned, seedResult } from "./plan.ts";
 import { joinParent } from "../threads.ts";
 import type { Answer } from "../watched_worker.ts";
+import { beating, followed } from "./followed_node.ts";
+import { errorText, forbidProcess, framesOf, usageText } from "./load.ts";
+import { linkOf, plan, type Planned, runPlanned } from "./plan.ts";
+import { seedResult } from "./tables.ts";
+import type { Ran, Shrank, Task } from "./tasks.ts";
+import { EMPTY_RESULT, testResultOf } from "./test_result.ts";
 
-/** The maximum number of trace lines that are kept to explain a failure. */
+/** The maximum number of lines of the trace, and of the log, that are kept to explain a failure. */
 const MAX_EXPLAINED = 500_000;
 
-const say = joinParent<Ask, Answer>(async (ask) => {
+const say = joinParent<Task, Answer>(async (task) => {
   try {
     await forbidden;
-    say({ done: await answer(ask) });
+    say({ done: await answer(task) });
   } catch (error) {
     say(
       error instanceof RefusedError
@@ -50,7 +46,7 @@ function check({ options }: Planned): void {
 }
 
 /** Plans a seed's run, with nodes that report their progress. */
-async function planFollowed({ choices, task }: Ask): Promise<Planned> {
+async function planFollowed({ choices, task }: Task): Promise<Planned> {
   const { options, ...planned } = await plan(choices);
   const nodeClass = task === "follow"
     ? followed((what) => say({ alive: what }))
@@ -58,81 +54,98 @@ async function planFollowed({ choices, task }: Ask): Promise<Planned> {
   return { ...planned, options: { ...options, nodeClass } };
 }
 
-async function run(ask: Ask & { task: "run" }): Promise<Ran> {
-  const planned = await planFollowed(ask);
+async function run(task: Task & { task: "run" }): Promise<Ran> {
+  const { choices, inFull, logLevel } = task;
+  const planned = await planFollowed(task);
   check(planned);
-  const log = new NodesLog(ask.logLevel);
   const trace: string[] = [];
-  const result = await runPlanned(planned, ask.choices, {
-    onLog: (entry) => log.add(entry),
+  const logs: LogLine[] = [];
+  let sent = 0;
+  const simulated = await runPlanned(planned, choices, {
+    onLog(entry) {
+      const { atMs, node, level, text } = entry;
+      if (LOG_LEVELS.indexOf(level) <= LOG_LEVELS.indexOf(logLevel!)) {
+        console.error(`${atMs} ms ${node} ${level}: ${text}`);
+      }
+      if (logs.length < MAX_EXPLAINED) logs.push(...logLines(entry, sent));
+    },
     onTrace(line) {
-      if (ask.keepsTrace || trace.length < MAX_EXPLAINED) trace.push(line);
+      if (line.includes('"e":"send"')) sent++;
+      if (inFull || trace.length < MAX_EXPLAINED) trace.push(line);
     },
   });
-  const { nodes = 3, operations = 100 } = planned.options;
-  const { faults, findings } = result;
-  const errors = result.outcome === "pass" ? [] : log.errors();
+  const { workload, options } = planned;
+  // A challenge's run passes even if it had nothing to check.
+  const outcome = choices.challenge && simulated.outcome === "undecided"
+    ? "pass"
+    : simulated.outcome;
+  const result = { ...simulated, outcome };
+  const isShown = outcome !== "pass" || inFull && !!choices.challenge;
+  const history = choices.challenge ? result.history : [];
+  const hasLink = outcome !== "pass" && choices.node === undefined &&
+    choices.replay === undefined;
   return {
-    result: seedResult(planned, result, causesOf(result, trace)),
-    nodes,
-    operations,
-    faults,
-    findings,
-    errors,
-    trace: ask.keepsTrace ? trace : [],
+    result: isShown
+      ? testResultOf(result, options, trace.slice(0, MAX_EXPLAINED))
+      : { ...EMPTY_RESULT, outcome: "valid", history },
+    logs: isShown ? logs : [],
+    seed: options.seed,
+    nodes: options.nodes ?? 3,
+    counted: seedResult(planned, result),
+    link: hasLink ? await linkOf(workload, options) : undefined,
+    trace: inFull ? trace : [],
   };
 }
 
-/** Explains the first violation of a run, or else its undecided checks. */
-function causesOf(
-  result: SimulationResult,
-  trace: readonly string[],
-): string[] {
-  const { outcome, history, events } = result;
-  if (outcome === "pass") return [];
-  const findings = outcome === "fail" ? byImportance(result) : result.findings;
-  const isTruncated = trace.length < events;
-  return causeLines(
-    explain({ findings, history, trace, isTruncated }),
-    milliseconds,
-  );
+/**
+ * Returns the lines of a log entry. Of a stack, only the user's frames are left.
+ *
+ * @param sent The number of messages before it.
+ */
+function logLines(
+  { atMs, node, level, text }: LogEntry,
+  sent: number,
+): LogLine[] {
+  const isStack = level === "debug" && /\n\s+at /.test(text);
+  const texts = isStack ? framesOf(text) : text.split("\n");
+  return texts.map((text) => ({ atMs, node, text, sent }));
 }
 
-/** Finds a smaller failing run, and describes it. */
-async function shrunk(ask: Ask & { task: "shrink" }): Promise<string> {
-  const { workload, options } = await planFollowed(ask);
+/** Finds a smaller failing run. */
+async function shrank(task: Task & { task: "shrink" }): Promise<Shrank> {
+  const { options } = await planFollowed(task);
   const small = await shrink(options, {
-    maxMs: ask.seconds * 1000,
-    onRun: ({ runs, options, result }) =>
-      say({ runs, left: sizeText(options, result) }),
-  });
-  const log = new NodesLog(undefined);
-  const trace: string[] = [];
-  const result = await new Simulation({
-    ...small.options,
-    onLog: (entry) => log.add(entry),
-    onTrace: (line) => trace.length < MAX_EXPLAINED && trace.push(line),
-  }).run();
-  const lines = [shrunkText(small, ask.choices, causesOf(result, trace))];
-  if (ask.choices.node === undefined) {
-    lines.push(`Its link: #${await linkOf(workload, small.options)}`);
-  }
-  if (ask.showsErrors) lines.push(...log.errors().map((error) => `  ${error}`));
-  return lines.join("\n");
+    maxMs: task.maxMs,
+    onRun: ({ options: { nodes, onlyFaults }, result: { faults, history } }) =>
+      say({
+        left: sizeText(
+          nodes!,
+          requestCount(history),
+          (onlyFaults ?? faults).length,
+        ),
+      }),
+  }).catch(() => undefined); // the seed did not fail again
+  const { nodes, onlyFaults, onlyOperations } = small?.options ?? {};
+  const cut = small && {
+    nodes: [...Array(nodes).keys()],
+    faults: onlyFaults,
+    requests: onlyOperations,
+  };
+  return { cut, isCutShort: small?.cutShort !== undefined };
 }
 
-async function answer(ask: Ask): Promise<unknown> {
-  switch (ask.task) {
+async function answer(task: Task): Promise<unknown> {
+  switch (task.task) {
     case "load":
-      await plan(ask.choices);
+      await plan(task.choices);
       return await nextTurn(); // a module may go on after it has been loaded
     case "run":
-      return await run(ask);
+      return await run(task);
     case "follow":
-      return await runPlanned(await planFollowed(ask), ask.choices)
+      return await runPlanned(await planFollowed(task), task.choices)
         .then(() => undefined);
     case "shrink":
-      return await shrunk(ask);
+      return await shrank(task);
   }
 }
 

@@ -1,22 +1,9 @@
 /** Cuts a drawn run down to some of its nodes, requests, faults and time. */
 import type { Fault } from "../../sim/trace/fault.ts";
 import { Random } from "../../util/random.ts";
+import type { Cut } from "../engine.ts";
 import { MAX_BUSY_MS, type ScriptedRun } from "./draw_run.ts";
 import type { Script } from "../../runner/script.ts";
-
-/** The parts of a run that are left. Numbers count from 0, and a missing field leaves everything. */
-export interface Cut {
-  /** The numbers of the nodes. They get the first ids, because programs expect those. */
-  nodes?: readonly number[] | undefined;
-  requests?: readonly number[] | undefined;
-  faults?: readonly number[] | undefined;
-  /** The longest wait for a request or the start of a fault, in ms. */
-  maxGapMs?: number | undefined;
-  /** The longest wait for the end of a fault, in ms. */
-  maxFaultMs?: number | undefined;
-  /** Selects other latencies, thread switches and random numbers. 0 is the seed's own. */
-  timing?: number | undefined;
-}
 
 /** The load ends this long after the last request or fault, in ms. */
 const END_MS = 1;

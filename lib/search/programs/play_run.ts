@@ -1,5 +1,6 @@
 /** Plays one short run, and keeps what a search needs of it. */
 import type { Machine } from "../../process/machine.ts";
+import type { LogLine } from "../../report/timeline.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import { type Demands, judged } from "../judge.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -10,14 +11,14 @@ const MAX_MESSAGES = 5000;
 const MAX_MESSAGES_PER_SECOND = 2000;
 /** The interval of that check, in µs. */
 const CHECK_US = 50_000;
-/** The number of lines that are kept of each node's log, at least. */
+/** The number of log lines that are kept for each node, at least. */
 const KEPT_LINES = 10_000;
 
 /** The result of a short run, and its logs. */
 export interface PlayedRun {
   result: TestResult;
-  /** By node: the last lines of its log. */
-  logs: Record<string, string[]>;
+  /** The last lines of the nodes' logs. */
+  logs: LogLine[];
   /** The requests that the first problem names, by their place in the script. */
   suspects: number[];
 }
@@ -34,12 +35,13 @@ export async function playRun(
   onProgress: () => void = () => {},
 ): Promise<PlayedRun> {
   const { time } = machine;
-  const logs: PlayedRun["logs"] = {};
+  const logs: LogLine[] = [];
+  const kept = KEPT_LINES * run.nodeIds.length;
   const test = new TestRun(run, machine, {
     print() {},
-    onLog(node, line) {
-      const lines = logs[node] ??= [];
-      if (lines.push(line) > 2 * KEPT_LINES) lines.splice(0, KEPT_LINES);
+    onLog(node, text) {
+      const line = { atMs: time.nowUs() / 1000, node, text };
+      if (logs.push(line) > 2 * kept) logs.splice(0, kept);
     },
   });
   const check = () => {
@@ -58,6 +60,12 @@ export async function playRun(
   };
   time.schedule(CHECK_US, check);
   const result = judged(await test.run(), demands);
+  // Times count from the first request, if there was one.
+  const { nowMs } = test.progress;
+  const startMs = nowMs && time.nowUs() / 1000 - nowMs;
+  for (const line of logs) {
+    line.atMs = Math.round((line.atMs - startMs) * 1000) / 1000;
+  }
   const suspects = namedOperations(result)
     .flatMap((index) => test.originOf(index) ?? [])
     .map((request) => run.script.requests.indexOf(request));

@@ -1,6 +1,7 @@
 /** Reduces a failing run of a program to a smaller one. */
 import { fewer } from "../../sim/shrink.ts";
-import { type Cut, cutRun, partsOf } from "./cut_run.ts";
+import type { Cut } from "../engine.ts";
+import { cutRun, partsOf } from "./cut_run.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import type { PlayedRun } from "./play_run.ts";
 

@@ -4,7 +4,7 @@ import { openMachine } from "../../process/open_machine.ts";
 import { playRun } from "./play_run.ts";
 import type { Answer } from "../watched_worker.ts";
 import { joinParent } from "../threads.ts";
-import { packed, type Task } from "../workers.ts";
+import { packed, type Task } from "./tasks.ts";
 
 /** The shortest time between two signs of life, in ms. */
 const ALIVE_MS = 50;

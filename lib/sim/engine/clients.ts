@@ -134,7 +134,10 @@ export class Clients {
     const { options, timeline, nodeIds, recoveryMs } = this.#parts;
     const { operations, burst, seed, onlyOperations, durationMs, quietMs } =
       options;
-    const { clients = nodeIds.length } = options;
+    const { clientsPerNode } = options;
+    const clients = clientsPerNode === undefined
+      ? options.clients ?? nodeIds.length
+      : clientsPerNode * nodeIds.length;
     for (let i = 1; i <= clients; i++) this.#create(`c${i}`);
     const all = this.all;
     const stepUs = durationMs * 1000 / Math.max(1, operations);
@@ -153,7 +156,9 @@ export class Clients {
             )
           : workload.generate(random, index, nodeIds);
         const node = random.pick(nodeIds);
-        const client = random.pick(all);
+        const client = clientsPerNode === undefined ? random.pick(all) : all[
+          random.int(clientsPerNode) * nodeIds.length + nodeIds.indexOf(node)
+        ]!;
         const us = Math.floor((index - index % burst) * stepUs) +
           random.int(burst === 1 ? Math.ceil(stepUs) : 1000);
         if (onlyOperations && !onlyOperations.includes(index)) continue;

@@ -1,0 +1,262 @@
+/** The flags of `gyre sim`, for both engines. */
+import { LOG_LEVELS } from "../../node/options.ts";
+import { SCRIPT_FAULTS } from "../../runner/script.ts";
+import type { SearchPlan } from "../../search/search.ts";
+import { FAULT_KINDS } from "../../sim/mod.ts";
+import { SCENARIOS } from "../../sim/scenarios/scenarios.ts";
+import {
+  type Arguments,
+  type CommandLine,
+  type Flag,
+  type Flags,
+  numberIn,
+  oneOf,
+  type Parser,
+  UsageError,
+} from "../../util/command_line.ts";
+import { quoted } from "../../util/shell.ts";
+import { COMMANDS } from "../commands.ts";
+import { TEST } from "../test_options.ts";
+
+/** The limits of a search, unless the user sets one. */
+const DEFAULT_SEEDS = 500;
+const DEFAULT_MS = 30_000;
+const TIME = numberIn({ min: 0, whole: false });
+export const NODE_COUNT: Parser<number> = numberIn({ min: 1, max: 100 });
+
+/** Accepts a comma-separated list, or "none" for the empty one. */
+export function listOrNone<T>(parse: Parser<T | T[]>): Parser<T[]> {
+  return (text, name) =>
+    text === "none"
+      ? []
+      : text.replace(/,$/, "").split(",").flatMap((item) => parse(item, name));
+}
+
+/** Accepts a number, or a range such as 4-7. */
+function range(text: string, name: string): number[] {
+  const [, from, to = from] = /^(\d{1,6})(?:-(\d{1,6}))?$/.exec(text) ?? [];
+  const length = Number(to) - Number(from) + 1;
+  if (length > 0) return Array.from({ length }, (_, i) => Number(from) + i);
+  throw new UsageError(`--${name} must be like 1,4-7 or none, not '${text}'`);
+}
+
+/** Accepts a list of numbers and ranges, or "none". */
+export const NUMBERS: Parser<number[]> = listOrNone<number>(range);
+
+/** The flags that only the simulator has. */
+export const SIMULATOR_FLAGS = {
+  replay: {
+    section: "Only without --bin",
+    value: "LINK",
+    help:
+      "run a link of the playground or of a failed seed: the whole URL, or the part from # on",
+  },
+  bytes: {
+    value: "yes|no",
+    help:
+      "whether messages pass through the code that reads stdin and writes stdout",
+    parse: (text, name) => oneOf(["yes", "no"])(text, name) === "yes",
+  },
+  needs: {
+    value: "N",
+    help:
+      "number of healthy nodes that must make progress after the faults (default: a majority)",
+    parse: NODE_COUNT,
+  },
+  twice: { help: "run each seed twice: both runs must be identical" },
+  sometimes: { help: "count rare events, and fail if one never happened" },
+  "log-level": {
+    value: "LEVEL",
+    help: `print the nodes' log: ${LOG_LEVELS.join(", ")}`,
+    parse: oneOf(LOG_LEVELS),
+  },
+  trace: {
+    value: "FILE",
+    help: "write everything that happens, as JSON lines",
+  },
+  diagram: { value: "FILE", help: "draw what happens, as SVG" },
+  from: { value: "MS", help: "start the diagram at this time", parse: TIME },
+  to: { value: "MS", help: "end the diagram at this time", parse: TIME },
+} as const satisfies Flags;
+
+/** The flags that mean different things to the engines have no parser here. */
+const OWN_FLAGS = {
+  bin: { ...TEST.flags.bin, section: "What to run" },
+  node: {
+    value: "FILE",
+    help:
+      'a node of Gyre\'s library: FILE exports a function "setUp", and may export "workload". Without --bin and --node, Gyre\'s own nodes run',
+    repeat: "last", // a project's task has one already
+  },
+  workload: {
+    short: "w",
+    value: "NAME",
+    help:
+      `the clients' requests: ${TEST.flags.workload.help}. Without --bin also ${
+        Object.keys(SCENARIOS).filter((name) => /-(raft|proxy)$/.test(name))
+          .join(", ")
+      }`,
+  },
+  nodes: { value: "N", help: "number of nodes. With --bin also a list of ids" },
+  ops: {
+    value: "N",
+    help: "number of requests in a run (default: chosen by the seed)",
+    parse: numberIn({ min: 0, max: 1_000_000 }),
+  },
+  faults: {
+    value: "A,B,…",
+    help: `all, none, or some of ${
+      SCRIPT_FAULTS.join(", ")
+    }; without --bin also ${
+      [...FAULT_KINDS, "wipe"].filter((kind) =>
+        !SCRIPT_FAULTS.some((other) => other === kind)
+      ).join(", ")
+    }. They are added to those of a challenge or of --nemesis`,
+  },
+  seed: {
+    section: "How long to search",
+    value: "N",
+    help: "the first seed (default: 1)",
+    parse: numberIn({ min: 0, max: 2 ** 52 }),
+  },
+  seeds: {
+    value: "N",
+    help:
+      `number of seeds (default: 1 with --seed, else ${DEFAULT_SEEDS}, for at most ${
+        DEFAULT_MS / 1000
+      } s)`,
+    parse: numberIn({ min: 1, max: 1e9 }),
+  },
+  minutes: {
+    value: "N",
+    help: "run seeds for N minutes, instead of --seeds",
+    parse: numberIn({ min: 0.01, max: 10_000, whole: false }),
+  },
+  "shrink-seconds": {
+    value: "N",
+    help:
+      "how long to look for a smaller failing run; 0 to skip it (default: 45 with --bin, else 30)",
+    parse: numberIn({ min: 0, max: 1e6, whole: false }),
+  },
+  "stall-seconds": {
+    value: "N",
+    help:
+      "stop a seed that makes no progress for N seconds, as in an endless loop",
+    default: 30,
+    parse: numberIn({ min: 0.1, max: 1e6, whole: false }),
+  },
+  json: { help: "print the result as one line of JSON" },
+  "only-ops": {
+    section: "To repeat a smaller run, with --seed",
+    value: "I,…",
+    help: "only the requests with these numbers, like 1,4-7, or none",
+    parse: NUMBERS,
+  },
+  "only-faults": {
+    value: "I,…",
+    help: "only the faults with these numbers",
+    parse: NUMBERS,
+  },
+  "only-nodes": {
+    value: "I,…",
+    help:
+      "with --bin, only the nodes with these numbers. Otherwise the lanes of --diagram, like n0,c1",
+  },
+  "max-gap": {
+    value: "MS",
+    help: "with --bin, the longest wait for the next request or fault",
+    parse: TIME,
+  },
+  "max-fault": {
+    value: "MS",
+    help: "with --bin, the longest wait for the end of a fault",
+    parse: TIME,
+  },
+  timing: {
+    value: "N",
+    help: "with --bin, other latencies, thread switches and random numbers",
+    parse: numberIn({ min: 0 }),
+  },
+  "must-succeed": {
+    value: "TYPE",
+    help: "fail if no request of this type succeeds",
+  },
+  ...SIMULATOR_FLAGS,
+} as const satisfies Flags;
+
+/** The other flags of `gyre test`. Its own help describes them. */
+const TEST_FLAGS = Object.fromEntries(
+  Object.entries<Flag>(TEST.flags).filter(([name]) => !(name in OWN_FLAGS))
+    .map(([name, { help: _, ...flag }]) => [name, flag]),
+) as Omit<typeof TEST.flags, keyof typeof OWN_FLAGS>;
+
+const FLAGS = { ...TEST_FLAGS, ...OWN_FLAGS } as const;
+
+export type Name = keyof typeof FLAGS;
+export type Parsed = Arguments<typeof FLAGS>;
+
+/** The syntax and help of `gyre sim`. */
+export const SIM: CommandLine<typeof FLAGS> = {
+  name: "gyre sim",
+  does: COMMANDS.sim,
+  about:
+    "Tries many short, different runs in virtual time. Shrinks the first one that fails, shows it, and stores it in store/latest.",
+  usage: [
+    "CHALLENGE --bin PROGRAM [options] [-- ARGUMENTS]",
+    "CHALLENGE --node FILE [options]",
+    "[options]",
+  ],
+  flags: FLAGS,
+  notes: [
+    "The challenges and the other options are those of gyre test. The seed chooses --concurrency and --key-count, unless you do. --time-limit is an upper limit, and --rate has no effect.",
+    "Without --bin and without a challenge, the seed also chooses the nodes, the latencies and faults of all kinds, and --faults replaces its choice. Then 100 seeds run, from a random one, and a failure doesn't stop them.",
+    "Exit code: 0 all seeds passed, 1 one failed, 2 wrong arguments, 3 no verdict, 130 interrupted. Without --bin and without a challenge, no verdict is 1.",
+  ],
+  positionals: true,
+  repeats: true,
+};
+
+/** Returns the seeds that the flags ask for. */
+export function seedsOf(
+  { values: { seed, seeds, minutes } }: Parsed,
+): Pick<SearchPlan, "firstSeed" | "seeds" | "maxMs"> {
+  if (minutes !== undefined && seeds !== undefined) {
+    throw new UsageError("use --minutes or --seeds, not both");
+  }
+  const firstSeed = seed ?? 1;
+  if (minutes !== undefined) {
+    return { firstSeed, seeds: Infinity, maxMs: minutes * 60_000 };
+  }
+  return seed === undefined && seeds === undefined
+    ? { firstSeed, seeds: DEFAULT_SEEDS, maxMs: DEFAULT_MS }
+    : { firstSeed, seeds: seeds ?? 1, maxMs: Infinity };
+}
+
+/** Throws if one of some flags was given. `problem` follows its name. */
+export function refuse(
+  { given }: Parsed,
+  names: readonly string[],
+  problem: string,
+): void {
+  const name = given.find((name) => names.includes(name));
+  if (name !== undefined) throw new UsageError(`--${name} ${problem}`);
+}
+
+/** Returns arguments with other values for some flags, for a shell. `undefined` removes a flag. */
+export function argumentsWith(
+  args: readonly string[],
+  flags: Readonly<Record<string, string | undefined>>,
+): string {
+  const end = args.includes("--") ? args.indexOf("--") : args.length;
+  const isReplaced = (arg = "") =>
+    arg.startsWith("--") && Object.hasOwn(flags, arg.slice(2));
+  const isValue = (i: number) =>
+    isReplaced(args[i - 1]) && "value" in FLAGS[args[i - 1]!.slice(2) as Name];
+  const kept = args.slice(0, end)
+    .filter((arg, i) => !isReplaced(arg.split("=", 1)[0]) && !isValue(i));
+  const added = Object.entries(flags)
+    .flatMap(([name, value]) =>
+      value === undefined ? [] : [`--${name}`, value]
+    );
+  return [...kept, ...added, ...args.slice(end)].map(quoted).join(" ");
+}

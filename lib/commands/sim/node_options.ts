@@ -1,0 +1,225 @@
+/** Reads the flags of `gyre sim` without `--bin`. */
+import { closeSync, openSync } from "node:fs";
+import type { NodeSettings } from "../../search/nodes/engine.ts";
+import { replayed } from "../../search/nodes/plan.ts";
+import type { SearchPlan } from "../../search/search.ts";
+import { FAULT_KINDS } from "../../sim/mod.ts";
+import { SCENARIOS } from "../../sim/scenarios/scenarios.ts";
+import { oneOf, parseFlags, UsageError } from "../../util/command_line.ts";
+import {
+  listOrNone,
+  type Name,
+  NODE_COUNT,
+  type Parsed,
+  refuse,
+  seedsOf,
+  SIM,
+  SIMULATOR_FLAGS,
+} from "./flags.ts";
+import { addedFaults, challengeOf, testOf } from "./test_flags.ts";
+
+const SHRINK_SECONDS = 30;
+/** The number of seeds without a challenge, unless the user sets a limit. */
+const SEEDS = 100;
+const WORKLOADS = Object.keys(SCENARIOS);
+/** The faults that a seed may choose, and one that must be named. */
+const FAULTS = [...FAULT_KINDS, "wipe"] as const;
+
+/** Flags whose values a link defines. */
+const IN_LINK: readonly Name[] = [
+  ...["workload", "seed", "seeds", "minutes", "nodes", "node-count"] as const,
+  ...["ops", "faults", "topology", "bytes", "needs"] as const,
+  ...["only-faults", "only-ops"] as const,
+];
+const NEED_CHALLENGE: readonly Name[] = [
+  ...["concurrency", "latency", "latency-dist", "nemesis", "strict"] as const,
+  ...["nemesis-interval", "recovery-time", "availability"] as const,
+  ...["consistency-models", "must-succeed"] as const,
+];
+const NEED_ONE_SEED: readonly Name[] = [
+  ...["trace", "diagram", "only-faults", "only-ops", "log-level"] as const,
+];
+const NEED_DIAGRAM: readonly Name[] = ["from", "to", "only-nodes"];
+/** All flags that the simulator understands. */
+const KNOWN: readonly string[] = [
+  ...[...IN_LINK, ...NEED_CHALLENGE, ...NEED_DIAGRAM],
+  ...Object.keys(SIMULATOR_FLAGS),
+  ...["node", "shrink-seconds", "stall-seconds", "json"],
+];
+
+/**
+ * Checks the flags that depend on each other or on files.
+ *
+ * @throws {UsageError} An argument is wrong.
+ */
+export async function nodeSearchOf(
+  parsed: Parsed,
+  args: readonly string[],
+): Promise<{ plan: SearchPlan; settings: NodeSettings }> {
+  const { values, given } = parsed;
+  const { replay, "only-faults": onlyFaults, "only-ops": requests } = values;
+  const id = parsed.positionals.find((word) => /^\d[a-z]?$/i.test(word));
+  if (id === undefined) parseFlags({ ...SIM, repeats: false }, args);
+  const count = values.nodes ?? values["node-count"]?.toString();
+  const nodes = count === undefined ? undefined : NODE_COUNT(count, "nodes");
+  const seeds = seedsFor(parsed, id !== undefined);
+  checkCombination(parsed, id, seeds.seeds === 1, nodes);
+  for (const name of ["trace", "diagram"] as const) {
+    checkWritable(name, values[name]);
+  }
+  if (replay !== undefined) await checkReplay(replay, values.node);
+  const workload = values.workload === undefined
+    ? undefined
+    : oneOf(WORKLOADS)(values.workload, "workload");
+  const ofTest = id === undefined
+    ? { ...parsed, values: { ...values, workload: undefined }, given: [] }
+    : parsed;
+  const command = testOf(ofTest, [id ?? ""], { bin: "", args: [] });
+  const { options: test } = command;
+  if (id !== undefined && command.challenge === undefined) {
+    throw new UsageError(`use challenge ${id} or -w ${workload}, not both`);
+  }
+  const faults = addedFaults(parsed, FAULTS, FAULT_KINDS);
+  const challenge = challengeOf(command, faults ?? []);
+  const clientsPerNode = given.includes("concurrency")
+    ? challenge?.clientsPerNode
+    : undefined;
+  const lanes = values["only-nodes"];
+  const isCut = onlyFaults || requests || replay !== undefined;
+  return {
+    plan: {
+      ...seeds,
+      playsAll: !challenge,
+      demands: { strict: values.strict, mustSucceed: values["must-succeed"] },
+      cut: isCut ? { faults: onlyFaults, requests } : undefined,
+      shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
+      challenge,
+      noVerdictCode: challenge ? 3 : 1,
+      json: values.json,
+    },
+    settings: {
+      choices: {
+        workload: challenge ? test.workload : workload,
+        challenge: challenge && { test, clientsPerNode },
+        node: replay === undefined ? values.node : undefined,
+        nodes,
+        needs: values.needs,
+        operations: values.ops,
+        faults,
+        topology: given.includes("topology") ? values.topology : undefined,
+        bytes: values.bytes,
+        replay,
+        twice: values.twice,
+      },
+      test,
+      isSingle: seeds.seeds === 1,
+      logLevel: values["log-level"],
+      traceFile: values.trace,
+      diagramFile: values.diagram,
+      diagram: {
+        fromMs: values.from,
+        toMs: values.to,
+        lanes: lanes === undefined
+          ? undefined
+          : listOrNone<string>((id) => id)(lanes, "only-nodes"),
+      },
+      countsRareEvents: values.sometimes,
+    },
+  };
+}
+
+/** Without a challenge, the seeds start at a random one, so that each search tries new ones. */
+function seedsFor(
+  parsed: Parsed,
+  hasChallenge: boolean,
+): ReturnType<typeof seedsOf> {
+  const { seed, seeds, minutes, replay } = parsed.values;
+  const asked = seedsOf(parsed);
+  if (hasChallenge || seed !== undefined) return asked;
+  const firstSeed = crypto.getRandomValues(new Uint32Array(1))[0]!;
+  return (seeds ?? minutes) !== undefined
+    ? { ...asked, firstSeed }
+    : { firstSeed, seeds: replay === undefined ? SEEDS : 1, maxMs: Infinity };
+}
+
+function checkCombination(
+  parsed: Parsed,
+  id: string | undefined,
+  isSingle: boolean,
+  nodes: number | undefined,
+): void {
+  const { values: { from, to, needs, node, replay, diagram }, given } = parsed;
+  const extra = [...parsed.positionals, ...parsed.rest].find((one) =>
+    one !== id
+  );
+  if (extra !== undefined) {
+    throw new UsageError(`Unexpected argument '${extra}'${hintFor(extra)}`);
+  }
+  if (id !== undefined && node === undefined) {
+    throw new UsageError(
+      `--bin is missing: name the program that runs a node, such as --bin ./node, or use --node FILE`,
+    );
+  }
+  refuse(parsed, given.filter((name) => !KNOWN.includes(name)), "needs --bin");
+  if (id === undefined) {
+    refuse(parsed, NEED_CHALLENGE, "needs a challenge or --bin");
+  } else refuse(parsed, ["replay", "needs"], "can't be used with a challenge");
+  const defined = given.find((name) => IN_LINK.includes(name));
+  if (replay !== undefined && defined !== undefined) {
+    throw new UsageError(
+      `--replay can't be combined with --${defined}: the link defines the run`,
+    );
+  }
+  if (!isSingle) refuse(parsed, NEED_ONE_SEED, "needs one seed: add --seed N");
+  if (diagram === undefined) {
+    refuse(parsed, NEED_DIAGRAM, "needs --diagram FILE");
+  }
+  if (from! > to!) {
+    throw new UsageError(
+      `--from must not be after --to: ${from} is after ${to}`,
+    );
+  }
+  if (needs! > nodes!) {
+    throw new UsageError(
+      `--needs must be at most --nodes (${nodes}), not ${needs}`,
+    );
+  }
+}
+
+/** Suggests the flag that an argument belongs to. */
+function hintFor(argument: string): string {
+  if (WORKLOADS.includes(argument)) {
+    return `: did you mean --workload ${argument}?`;
+  }
+  if (/\.m?[jt]sx?$/.test(argument)) {
+    return `: did you mean --node ${argument}?`;
+  }
+  const isFault = FAULTS.some((kind) => kind === argument);
+  return isFault ? ": separate faults by commas, without spaces" : "";
+}
+
+/** Fails before a long run instead of after it. */
+function checkWritable(name: string, file: string | undefined): void {
+  try {
+    if (file !== undefined) closeSync(openSync(file, "a"));
+  } catch (error) {
+    const { message } = error as Error;
+    throw new UsageError(`--${name} can't be written to '${file}': ${message}`);
+  }
+}
+
+async function checkReplay(
+  link: string,
+  node: string | undefined,
+): Promise<void> {
+  if (node !== undefined) { // no error, because a project's task always has it
+    console.error(
+      "gyre sim: --node is ignored: --replay runs the link's nodes",
+    );
+  }
+  try {
+    await replayed(link);
+  } catch (error) {
+    throw new UsageError(`--replay: ${(error as Error).message}`);
+  }
+}

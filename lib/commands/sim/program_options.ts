@@ -1,0 +1,121 @@
+/** Reads the flags of `gyre sim --bin`. */
+import { WORKLOADS } from "../../maelstrom/workloads.ts";
+import { SCRIPT_FAULTS } from "../../runner/script.ts";
+import type { Cut } from "../../search/engine.ts";
+import { drawRun, type RunSpace } from "../../search/programs/draw_run.ts";
+import { CUT_FLAGS, faultsOf } from "../../search/programs/engine.ts";
+import type { SearchPlan } from "../../search/search.ts";
+import { numberIn, UsageError } from "../../util/command_line.ts";
+import {
+  NUMBERS,
+  type Parsed,
+  refuse,
+  seedsOf,
+  SIMULATOR_FLAGS,
+} from "./flags.ts";
+import { addedFaults, challengeOf, testOf } from "./test_flags.ts";
+
+const SHRINK_SECONDS = 45;
+const REQUESTS = numberIn({ min: 1, max: 100_000 });
+/** The flags of `gyre test` that have no effect. */
+const IGNORED = ["rate", "virtual-time"];
+
+/** The search for a program. `ignored` has the flags that were given and have no effect. */
+export interface ProgramSearch {
+  plan: SearchPlan;
+  space: RunSpace;
+  ignored: readonly string[];
+}
+
+/**
+ * Checks the flags that depend on each other or on files.
+ *
+ * @throws {UsageError} An argument is wrong.
+ */
+export function programSearchOf(
+  parsed: Parsed,
+  args: readonly string[],
+): ProgramSearch {
+  const { values, given } = parsed;
+  if (given.includes("node")) {
+    throw new UsageError("use --bin or --node, not both");
+  }
+  refuse(parsed, Object.keys(SIMULATOR_FLAGS), "can't be used with --bin");
+  const seeds = seedsOf(parsed);
+  if (values.seed === undefined || seeds.seeds > 1) {
+    refuse(parsed, Object.values(CUT_FLAGS), "needs one seed: add --seed N");
+  }
+  const command = testOf(parsed, args);
+  if (command.hasDefaultWorkload) {
+    throw new UsageError(
+      "name a challenge or a workload: gyre sim 3b --bin …, or gyre sim -w broadcast --bin …",
+    );
+  }
+  const added = addedFaults(parsed, SCRIPT_FAULTS, SCRIPT_FAULTS) ?? [];
+  const space = spaceOf(parsed, command.options, added);
+  return {
+    plan: {
+      ...seeds,
+      playsAll: false,
+      demands: { strict: values.strict, mustSucceed: values["must-succeed"] },
+      cut: cutOf(parsed, space),
+      shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
+      challenge: challengeOf(command, added),
+      noVerdictCode: 3,
+      json: values.json,
+    },
+    space,
+    ignored: [
+      ...command.ignored,
+      ...given.filter((name) => IGNORED.includes(name)),
+    ],
+  };
+}
+
+function spaceOf(
+  { values: { ops }, given }: Parsed,
+  test: RunSpace["test"],
+  added: readonly string[],
+): RunSpace {
+  const { refused = [] } = WORKLOADS[test.workload]!;
+  if (added.length > 0 && refused.includes("nemesis")) {
+    throw new UsageError(
+      `-w ${test.workload} can't be checked with --faults: leave it out`,
+    );
+  }
+  return {
+    test,
+    faults: faultsOf(test, added),
+    fixed: {
+      requests: ops === undefined ? undefined : REQUESTS(String(ops), "ops"),
+      concurrency: given.includes("concurrency") ? test.concurrency : undefined,
+      keyCount: given.includes("key-count") ? test.keyCount : undefined,
+    },
+  };
+}
+
+function cutOf({ values }: Parsed, space: RunSpace): Cut | undefined {
+  const entries = Object.entries(CUT_FLAGS).flatMap(([field, flag]) => {
+    const value = values[flag];
+    if (value === undefined) return [];
+    return [[field, typeof value === "string" ? NUMBERS(value, flag) : value]];
+  });
+  if (entries.length === 0) return undefined;
+  const cut: Cut = Object.fromEntries(entries);
+  if (cut.nodes?.length === 0) {
+    throw new UsageError("--only-nodes must leave at least one node");
+  }
+  const { nodeIds, script } = drawRun(space, values.seed!);
+  const lists = { nodes: nodeIds, ...script };
+  for (const part of ["nodes", "requests", "faults"] as const) {
+    const { length } = lists[part];
+    const wrong = cut[part]?.find((number) => number >= length);
+    if (wrong === undefined) continue;
+    throw new UsageError(
+      `--${
+        CUT_FLAGS[part]
+      } has the number ${wrong}, but the run has ${length} ${part}, counted from 0`,
+    );
+  }
+  return cut;
+}

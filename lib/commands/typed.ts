@@ -1,0 +1,11 @@
+/** Commands that Gyre prints for the user to run. */
+import process from "node:process";
+import { quoted } from "../util/shell.ts";
+
+/** Joins the words of a command for a shell. A Deno that npx has started may not be installed. */
+export function typedCommand([program, ...args]: readonly string[]): string {
+  const words = program === "deno" && process.env["npm_command"] === "exec"
+    ? ["npx", "-y", `deno@${process.versions["deno"]}`]
+    : [quoted(program!)];
+  return [...words, ...args.map(quoted)].join(" ");
+}

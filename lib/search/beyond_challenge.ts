@@ -1,0 +1,69 @@
+/** Tells whether a failure needs something that its challenge never does. */
+import type { HistoryEntry } from "../checkers/history.ts";
+import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
+import { listed } from "../util/listed.ts";
+import { plural } from "../util/plural.ts";
+import type { Engine, Played } from "./engine.ts";
+import { Seeds } from "./seeds.ts";
+
+/** The limits of the search that stays within the challenge. */
+const SEEDS = 60;
+const MAX_MS = 10_000;
+
+/** The challenge of a search. */
+export interface SearchedChallenge {
+  /** Its number, such as "3c". */
+  id: string;
+  clientsPerNode: number;
+  /** The kinds of faults that the user has added. */
+  addedFaults: readonly string[];
+}
+
+/**
+ * Returns a line if a run has more clients or faults than its challenge, and runs
+ * without them pass. The smallest run alone proves nothing: a race between two clients
+ * of one node may also happen between two nodes.
+ *
+ * @param width The number of seeds that run at once.
+ */
+export async function beyondChallenge(
+  { result, demands }: Played,
+  { id, clientsPerNode, addedFaults }: SearchedChallenge,
+  engine: Engine,
+  width: number,
+): Promise<string[]> {
+  const clients = mostAtOnce(result.history);
+  const faults = addedFaults.filter((kind) =>
+    result.causedFaults.some(({ scripted }) => scripted?.kind === kind)
+  );
+  const isCrowded = clients > clientsPerNode;
+  if (!isCrowded && faults.length === 0) return [];
+  const limits = { firstSeed: 1, seeds: SEEDS, maxMs: MAX_MS, playsAll: false };
+  const plan = { ...limits, demands, cut: undefined };
+  const seeds = new Seeds(plan, engine.withinChallenge());
+  const last = await seeds.run(width, () => {});
+  if (last.result.outcome !== "valid") return [];
+  const needs = [...isCrowded ? [`${clients} clients on one node`] : []];
+  const has = isCrowded ? [`${plural(clientsPerNode, "client")} per node`] : [];
+  return [
+    `This failure needs ${listed([...needs, ...faults])}. Challenge ${id} has ${
+      listed([...has, ...faults.map((kind) => `no ${kind}`)])
+    }, and ${plural(seeds.passed, "seed")} passed that way. ${
+      faults.length === 0 ? "It is a bug, but " : ""
+    }Maelstrom will probably pass it.`,
+  ];
+}
+
+/** Returns the largest number of clients that wait for one node at the same time. */
+function mostAtOnce(history: readonly HistoryEntry[]): number {
+  const entries = history.filter(({ final }) => !final);
+  const waitsAt = (ms: number, { invokedAt, completedAt }: HistoryEntry) =>
+    invokedAt <= ms &&
+    ms < Math.min(completedAt, invokedAt + CLIENT_TIMEOUT_MS - 1);
+  return entries.reduce((most, { node, invokedAt }) =>
+    Math.max(
+      most,
+      entries.filter((one) => one.node === node && waitsAt(invokedAt, one))
+        .length,
+    ), 0);
+}

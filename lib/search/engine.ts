@@ -1,0 +1,74 @@
+/** The interface between the search and the two ways to run nodes. */
+import type { ShortRun } from "../report/short_run.ts";
+import type { Demands } from "./judge.ts";
+
+/** The parts of a run that are left. Numbers count from 0, and a missing field leaves everything. */
+export interface Cut {
+  /** The numbers of the nodes. They get the first ids, because programs expect those. */
+  nodes?: readonly number[] | undefined;
+  requests?: readonly number[] | undefined;
+  faults?: readonly number[] | undefined;
+  /** The longest wait for a request or the start of a fault, in ms. */
+  maxGapMs?: number | undefined;
+  /** The longest wait for the end of a fault, in ms. */
+  maxFaultMs?: number | undefined;
+  /** Selects other latencies, thread switches and random numbers. 0 is the seed's own. */
+  timing?: number | undefined;
+}
+
+/** A run to play. */
+export interface Trial {
+  seed: number;
+  cut: Cut;
+  demands: Demands;
+}
+
+/** A trial and its result. */
+export interface Played extends Trial, ShortRun {
+  /** Whether it was stopped because a node hung. Playing it again would only cost time. */
+  hangs?: boolean;
+}
+
+/** The limits and the progress of shrinking. */
+export interface ShrinkLimits {
+  maxMs: number;
+  signal: AbortSignal;
+  /** Called after each attempt, with the size of the smallest run so far. */
+  onAttempt(size: string): void;
+}
+
+/** The smallest failing run that was found. */
+export interface Smallest {
+  small: Played;
+  /** Whether a limit ended the shrinking. */
+  isCutShort: boolean;
+}
+
+/** Runs nodes: programs in virtual time, or Gyre's nodes in the simulator. */
+export interface Engine {
+  /** The types of requests that need not ever succeed. */
+  readonly optional: readonly string[];
+  /** Calls may overlap. */
+  play(trial: Trial): Promise<Played>;
+  shrink(found: Played, limits: ShrinkLimits): Promise<Smallest>;
+  /** Returns the flags that repeat a trial, besides its seed and demands. `undefined` removes a flag. */
+  flagsOf(trial: Trial): Record<string, string | undefined>;
+  /** Returns an engine whose runs have only the clients and faults of the challenge. */
+  withinChallenge(): Engine;
+  /** Describes the seeds so far, in place of the usual line. `passes` is false if that reveals a failure. */
+  statistics?(
+    seconds: number,
+  ): { lines: string[]; passes: boolean } | undefined;
+}
+
+/** Formats numbers for a flag, with ranges such as 3-7. */
+export function rangesText(numbers: readonly number[]): string {
+  const ranges: [from: number, to: number][] = [];
+  for (const number of numbers) {
+    const last = ranges.at(-1);
+    if (last && number === last[1] + 1) last[1] = number;
+    else ranges.push([number, number]);
+  }
+  return ranges.map(([from, to]) => from === to ? from : `${from}-${to}`)
+    .join(",") || "none";
+}

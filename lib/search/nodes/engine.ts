@@ -1,0 +1,211 @@
+/** The engine for `--node` and for Gyre's own nodes: an adapter for the simulator. */
+import { writeFileSync } from "node:fs";
+import { createWorkload } from "../../maelstrom/workloads.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import { type DiagramOptions, diagrams, type LogLevel } from "../../sim/mod.ts";
+import { UsageError } from "../../util/command_line.ts";
+import {
+  type Engine,
+  type Played,
+  rangesText,
+  type ShrinkLimits,
+  type Smallest,
+  type Trial,
+} from "../engine.ts";
+import type { WatchedWorker, WorkerError } from "../watched_worker.ts";
+import type { Workers } from "../workers.ts";
+import { usageText } from "./load.ts";
+import type { Choices } from "./plan.ts";
+import { Tables } from "./tables.ts";
+import type { Ran, Shrank, Task } from "./tasks.ts";
+import { EMPTY_RESULT } from "./test_result.ts";
+
+/** The time after which a step counts as hanging when a stalled seed runs again, in s. */
+const FOLLOW_SECONDS = 5;
+
+/** The simulations that a command line asks for. */
+export interface NodeSettings {
+  choices: Omit<Choices, "seed">;
+  /** The options of the challenge, or else the defaults of `gyre test`. */
+  test: Omit<TestOptions, "seed">;
+  /** Whether only one seed runs. The other outputs need that. */
+  isSingle: boolean;
+  logLevel: LogLevel | undefined;
+  traceFile: string | undefined;
+  diagramFile: string | undefined;
+  diagram: DiagramOptions;
+  countsRareEvents: boolean;
+}
+
+/** Plays and shrinks simulations in workers. */
+export class NodeEngine implements Engine {
+  readonly optional: readonly string[];
+  readonly #settings: NodeSettings;
+  readonly #workers: Workers<Task>;
+  readonly #tables = new Tables();
+  /** The lines about the diagram's pages. */
+  #pages: string[] = [];
+
+  constructor(settings: NodeSettings, workers: Workers<Task>) {
+    const { test } = settings;
+    this.optional =
+      createWorkload(test.workload, { ...test, seed: 0 }).optional ?? [];
+    this.#settings = settings;
+    this.#workers = workers;
+  }
+
+  async play(trial: Trial): Promise<Played> {
+    const { isSingle, logLevel, test } = this.#settings;
+    const choices = this.#choicesOf(trial);
+    const isFirst = isSingle && this.#tables.isEmpty;
+    const task = { task: "run", choices, inFull: isFirst } as const;
+    const ran = await this.#workers.use((worker) =>
+      worker.ask<Ran>({ ...task, logLevel: isFirst ? logLevel : undefined })
+        .catch((error: WorkerError) => follow(worker, choices, error))
+    );
+    const { cut, demands } = trial;
+    const { seed } = typeof ran === "string" ? trial : ran; // a link has its own
+    const optionsOf = (length: number, workload: string): TestOptions => {
+      const nodeIds = Array.from({ length }, (_, i) => `n${i}`);
+      return { ...test, seed, workload, nodeIds };
+    };
+    if (typeof ran === "string") {
+      this.#tables.addHanging();
+      const result = { ...EMPTY_RESULT, failure: ran };
+      const options = optionsOf(0, choices.workload ?? "custom");
+      return { seed, cut, demands, result, logs: [], options, hangs: true };
+    }
+    const { result, logs, nodes, counted, trace } = ran;
+    this.#tables.add(counted);
+    if (isFirst) this.#write(trace);
+    const options = optionsOf(nodes, counted.workload);
+    const notes = this.#notesOn(ran);
+    return { seed, cut, demands, result, logs, options, notes };
+  }
+
+  async shrink(
+    found: Played,
+    { maxMs, onAttempt }: ShrinkLimits,
+  ): Promise<Smallest> {
+    const choices = this.#choicesOf(found);
+    const { cut, isCutShort } = await this.#workers.use((worker) =>
+      worker.ask<Shrank>(
+        { task: "shrink", choices, maxMs },
+        (answer) => "left" in answer && onAttempt(answer.left),
+      )
+    ).catch((error: WorkerError): Shrank => {
+      // A smaller run that stalls is no reason to lose the failure.
+      if (error.kind !== "stalled") throw error;
+      return { cut: undefined, isCutShort: false };
+    });
+    const small = cut && await this.play({ ...found, cut });
+    const fails = small !== undefined && small.result.outcome !== "valid";
+    return { small: fails ? small : found, isCutShort };
+  }
+
+  flagsOf({ cut }: Trial): Record<string, string | undefined> {
+    const { nodes, requests, faults } = cut;
+    const { replay, challenge: { clientsPerNode } = {} } =
+      this.#settings.choices;
+    return {
+      ...replay !== undefined && { seed: undefined },
+      ...clientsPerNode && { concurrency: `${clientsPerNode}n` },
+      ...nodes && { "node-count": undefined, nodes: String(nodes.length) },
+      "only-nodes": undefined,
+      "only-faults": faults && rangesText(faults),
+      "only-ops": requests && rangesText(requests),
+    };
+  }
+
+  withinChallenge(): Engine {
+    const { choices, test } = this.#settings;
+    const clientsPerNode = Math.ceil(test.concurrency / test.nodeIds.length);
+    const challenge = { ...choices.challenge!, clientsPerNode };
+    return new NodeEngine({
+      ...this.#settings,
+      isSingle: false,
+      choices: { ...choices, challenge, faults: undefined },
+    }, this.#workers);
+  }
+
+  statistics(
+    seconds: number,
+  ): { lines: string[]; passes: boolean } | undefined {
+    const { choices, countsRareEvents, isSingle } = this.#settings;
+    if (choices.challenge && !countsRareEvents) return undefined;
+    const tables = this.#tables;
+    const missing = countsRareEvents ? tables.missing() : [];
+    const lines = isSingle
+      ? tables.ofOne(countsRareEvents)
+      : tables.ofMany(countsRareEvents, seconds, choices.twice ?? false);
+    return {
+      lines: [...this.#pages, ...lines, ...missing],
+      passes: missing.length === 0,
+    };
+  }
+
+  #choicesOf({ seed, cut, demands }: Trial): Choices {
+    const { choices } = this.#settings;
+    return {
+      ...choices,
+      seed,
+      demands,
+      nodes: cut.nodes?.length ?? choices.nodes,
+      onlyFaults: cut.faults,
+      onlyOperations: cut.requests,
+    };
+  }
+
+  /** Returns the link of a run, or a way to leave out faults that Maelstrom doesn't cause. */
+  #notesOn({ link, result }: Ran): string[] {
+    const { node, faults, challenge } = this.#settings.choices;
+    if (link !== undefined) return [`Its link: #${link}`];
+    const isHard = result.causedFaults.some(({ kind }) => kind !== "partition");
+    return isHard && node !== undefined && !faults && !challenge
+      ? [
+        "These runs have all kinds of faults. Maelstrom's challenges have only partitions: --faults partition",
+      ]
+      : [];
+  }
+
+  /** Writes the trace and the diagram. A long diagram continues in further files. */
+  #write(trace: string[]): void {
+    const { traceFile, diagramFile: file, diagram } = this.#settings;
+    if (traceFile) writeFileSync(traceFile, trace.join("\n") + "\n");
+    if (!file) return;
+    let pages;
+    try {
+      pages = diagrams(trace, diagram);
+    } catch (error) {
+      const usage = usageText(error);
+      throw usage === undefined ? error : new UsageError(usage);
+    }
+    pages.forEach((svg, i) => {
+      const name = i === 0 ? file : file.replace(/(\.\w+)?$/, `-${i + 1}$1`);
+      writeFileSync(name, svg);
+      if (pages.length > 1) this.#pages.push(`Diagram ${i + 1}: ${name}`);
+    });
+  }
+}
+
+/** Runs a stalled seed again, and describes the step that hangs. Throws all other errors. */
+async function follow(
+  worker: WatchedWorker<Task>,
+  choices: Choices,
+  error: WorkerError,
+): Promise<string> {
+  if (error.kind === "forbidden") error.message = `the node ${error.message}`;
+  if (error.kind !== "stalled") throw error;
+  let last = "none: no node had started";
+  const seconds = Math.min(worker.stallSeconds, FOLLOW_SECONDS);
+  try {
+    await worker.ask({ task: "follow", choices }, (answer) => {
+      if ("alive" in answer) last = answer.alive ?? last;
+    }, seconds);
+    last =
+      "unknown, as it did not hang again. Two runs of the seed differ: see --twice";
+  } catch (error) {
+    if ((error as WorkerError).kind !== "stalled") throw error;
+  }
+  return `${error.message}. Last step: ${last}`;
+}

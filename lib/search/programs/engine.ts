@@ -1,0 +1,123 @@
+/** The engine for `--bin`: programs in any language, in virtual time. */
+import { createWorkload } from "../../maelstrom/workloads.ts";
+import { sizeText } from "../../report/short_run.ts";
+import { SCRIPT_FAULTS } from "../../runner/script.ts";
+import {
+  type Cut,
+  type Engine,
+  type Played,
+  rangesText,
+  type ShrinkLimits,
+  type Smallest,
+  type Trial,
+} from "../engine.ts";
+import { type Demands, failureKind } from "../judge.ts";
+import type { WorkerError } from "../watched_worker.ts";
+import { cutRun, partsOf } from "./cut_run.ts";
+import { drawRun, type RunSpace, type ScriptedRun } from "./draw_run.ts";
+import type { PlayedRun } from "./play_run.ts";
+import { shrinkRun } from "./shrink_run.ts";
+
+/** The flag of each field of a cut. */
+export const CUT_FLAGS = {
+  nodes: "only-nodes",
+  requests: "only-ops",
+  faults: "only-faults",
+  maxGapMs: "max-gap",
+  maxFaultMs: "max-fault",
+  timing: "timing",
+} as const satisfies Record<keyof Cut, string>;
+
+/** Plays a run on some machine. */
+export type Play = (run: ScriptedRun, demands: Demands) => Promise<PlayedRun>;
+
+/** Draws, plays and shrinks the runs of a program. */
+export class ProgramEngine implements Engine {
+  readonly optional: readonly string[];
+  readonly #space: RunSpace;
+  readonly #play: Play;
+
+  constructor(space: RunSpace, play: Play) {
+    const { test } = space;
+    this.optional =
+      createWorkload(test.workload, { ...test, seed: 0 }).optional ?? [];
+    this.#space = space;
+    this.#play = play;
+  }
+
+  async play({ seed, cut, demands }: Trial): Promise<Played & PlayedRun> {
+    const options = cutRun(drawRun(this.#space, seed), cut);
+    const played = await this.#play(options, demands);
+    return { ...played, seed, cut, demands, options };
+  }
+
+  async shrink(
+    found: Played & PlayedRun,
+    { maxMs, signal, onAttempt }: ShrinkLimits,
+  ): Promise<Smallest> {
+    const whole = drawRun(this.#space, found.seed);
+    const kind = failureKind(found.result);
+    const untilMs = performance.now() + maxMs;
+    const isLate = () => performance.now() >= untilMs;
+    const run = async (cut: Cut) => {
+      const played = await this.play({ ...found, cut })
+        .catch((error: WorkerError) => {
+          // A smaller run that stalls is no reason to lose the failure.
+          if (error.kind !== "stalled" && !signal.aborted) throw error;
+        });
+      return played && failureKind(played.result) === kind ? played : undefined;
+    };
+    const { cut, failure } = await shrinkRun(
+      whole,
+      { cut: {}, failure: found },
+      {
+        run,
+        isOver: () => isLate() || signal.aborted,
+        onAttempt(cut) {
+          const { nodes, requests, faults } = partsOf(whole, cut);
+          onAttempt(sizeText(nodes.length, requests.length, faults.length));
+        },
+      },
+    );
+    const options = cutRun(whole, cut);
+    const small = { ...found, ...failure, cut: shortest(whole, cut), options };
+    return { small, isCutShort: isLate() };
+  }
+
+  flagsOf({ cut }: Trial): Record<string, string | undefined> {
+    const entries = Object.entries(CUT_FLAGS).map(([field, flag]) => {
+      const value = cut[field as keyof Cut];
+      const isList = typeof value === "object";
+      return [flag, isList ? rangesText(value) : value?.toString()];
+    });
+    return { date: this.#space.test.date, ...Object.fromEntries(entries) };
+  }
+
+  withinChallenge(): Engine {
+    const { test, fixed } = this.#space;
+    return new ProgramEngine({
+      test,
+      faults: faultsOf(test, []),
+      fixed: { ...fixed, concurrency: test.concurrency },
+    }, this.#play);
+  }
+}
+
+/** Returns the kinds of a test's faults, and the added ones. */
+export function faultsOf(
+  { nemesis }: RunSpace["test"],
+  added: readonly string[],
+): RunSpace["faults"] {
+  const own = nemesis.map((kind) => kind === "kill" ? "crash" : kind);
+  return SCRIPT_FAULTS.filter((kind) => [...own, ...added].includes(kind));
+}
+
+/** Returns the same cut, without the numbers of requests and faults whose nodes are gone. */
+function shortest(run: ScriptedRun, cut: Cut): Cut {
+  const { requests, faults } = partsOf(run, cut);
+  return {
+    ...cut,
+    requests: cut.requests && requests,
+    faults: cut.faults && faults,
+  };
+}

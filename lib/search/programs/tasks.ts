@@ -1,0 +1,44 @@
+/** Passes runs of programs to the workers, and their results back. */
+import { parseExact, stringifyExact } from "../../util/exact_json.ts";
+import type { Demands } from "../judge.ts";
+import type { Workers } from "../workers.ts";
+import type { ScriptedRun } from "./draw_run.ts";
+import type { Play } from "./engine.ts";
+import type { PlayedRun } from "./play_run.ts";
+
+/** A task for a worker. */
+export interface Task {
+  run: ScriptedRun;
+  demands: Demands;
+  /** The worker's number, from 0. */
+  core: number;
+}
+
+/** Returns a function that plays runs in workers. It throws a `WorkerError` if a run can't start, or stalls. */
+export function playIn(workers: Workers<Task>): Play {
+  return (run, demands) =>
+    workers.use(async (worker, core) => {
+      const played = await worker.ask<PlayedRun>({ run, demands, core });
+      return withValues(played, (text) => parseExact(text as string));
+    });
+}
+
+/** Prepares a run for another thread. A structured clone would lose numbers such as `1.0`. */
+export function packed(played: PlayedRun): PlayedRun {
+  return withValues(played, stringifyExact);
+}
+
+/** Converts the values that nodes have returned, in place. */
+function withValues(
+  played: PlayedRun,
+  convert: (value: unknown) => unknown,
+): PlayedRun {
+  const { history, findings, hints } = played.result;
+  for (const entry of history) {
+    if (entry.result !== undefined) entry.result = convert(entry.result);
+  }
+  for (const finding of new Set([...findings, ...hints])) {
+    if (finding.values) finding.values = convert(finding.values) as unknown[];
+  }
+  return played;
+}

@@ -1,0 +1,64 @@
+/** Runs `gyre sim --bin` with nodes that are functions. */
+import { assert } from "@std/assert";
+import { existsSync } from "node:fs";
+import { argumentsWith, SIM } from "../../lib/commands/sim/flags.ts";
+import { programSearchOf } from "../../lib/commands/sim/program_options.ts";
+import { ProgramEngine } from "../../lib/search/programs/engine.ts";
+import { playRun } from "../../lib/search/programs/play_run.ts";
+import { Search } from "../../lib/search/search.ts";
+import { parseFlags } from "../../lib/util/command_line.ts";
+import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
+
+const STORED = [
+  "index.html",
+  "history.jsonl",
+  "results.json",
+  "node-logs/n0.log",
+];
+
+export function assertMatch(text: string, pattern: RegExp): void {
+  assert(pattern.test(text), `${pattern} does not match:\n${text}`);
+}
+
+/** Reads a command line, in which BIN stands for a program. */
+export function read(line: string) {
+  const args = line.split(" ").map((arg) =>
+    arg === "BIN" ? Deno.execPath() : arg
+  );
+  const parsed = parseFlags(SIM, args);
+  assert(parsed !== "help");
+  return { args, ...programSearchOf(parsed, args) };
+}
+
+/** Runs the command. It is interrupted before the run with the number `interruptAt`. */
+export async function sim(
+  line: string,
+  program: FakeProgram,
+  interruptAt = Infinity,
+) {
+  const { args, plan, space } = read(line);
+  const controller = new AbortController();
+  const { signal } = controller;
+  let runs = 0;
+  const engine = new ProgramEngine(space, async (run, demands) => {
+    if (++runs === interruptAt) controller.abort();
+    signal.throwIfAborted();
+    return await playRun(run, demands, fakeMachine(program));
+  });
+  const lines: string[] = [];
+  const directory = Deno.makeTempDirSync();
+  try {
+    const code = await new Search(plan, {
+      ...{ engine, width: 2, signal, directory },
+      commandWith: (flags) =>
+        `sim ${argumentsWith(args, { seeds: undefined, ...flags })}`,
+      print: (line) => lines.push(line.replace(/\p{Cc}\[\d+m/gu, "")),
+    }).run();
+    const files = STORED.map((name) => `${directory}/store/latest/${name}`)
+      .filter(existsSync).map((path) => Deno.readTextFileSync(path));
+    const text = lines.join("\n").replace(Deno.execPath(), "BIN");
+    return { code, text, files };
+  } finally {
+    Deno.removeSync(directory, { recursive: true });
+  }
+}
