@@ -50,7 +50,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
       `${TEST} --parallel tests/virtual/wasi.ts tests/virtual/native/calls.ts tests/virtual/native/command.ts tests/virtual/native/isolation.ts tests/virtual/native/languages.ts`,
   },
   bugs: {
-    does: "whether gyre sim --bin finds and shrinks twelve learners' bugs",
+    does: "whether gyre sim --bin finds and shrinks learners' bugs",
     deno: "run -A tests/virtual/find_bugs.ts",
   },
   maelstrom: {

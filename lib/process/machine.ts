@@ -83,7 +83,7 @@ export interface Machine {
 export interface Pace {
   /** The mean time for which a node is busy before it reads new input, in ms. */
   busyMs: number;
-  /** Whether threads are also held up at their system calls, so that handlers overlap. */
+  /** Whether threads are also held up at their system calls and locks, so that handlers overlap. */
   interleaves: boolean;
 }
 

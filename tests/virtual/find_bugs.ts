@@ -13,22 +13,25 @@ import { type Bug, BUGS, programOf } from "./bugs/bugs.ts";
 
 const MAX_SECONDS = 60;
 const MAX_REQUESTS = 10;
-/** The sample has a bug in each language: two need a partition, and one is a race. */
-const SAMPLE = ["retry-gives-up", "first-write-races", "old-total-wins"];
+/** In the sample, two bugs need a partition, one is a race of nodes, and one is a race at locks in each language. */
+const SAMPLE = ["retry-gives-up", "first-write-races", "old-total-wins"]
+  .concat("read-lock-twice");
+const NAMES = [...new Set(BUGS.map(({ name }) => name))];
 const SAMPLE_SEEDS = 10;
 const ALL_SEEDS = 500;
 const MAIN = fileURLToPath(new URL("../../main.ts", import.meta.url));
 
 const { values } = readTask({
   name: "deno task verify bugs",
-  does: "checks gyre sim --bin with twelve bugs; needs Go, Rust and Python",
+  does:
+    "checks gyre sim --bin with learners' bugs; needs Go, Rust, C++ and Python",
   about:
     `Each bug must be found and shrunk to at most ${MAX_REQUESTS} requests within ${MAX_SECONDS} s. Its corrected version must pass.`,
   flags: {
     only: {
       value: "A,B,…",
-      help: `the bugs: ${BUGS.map(({ name }) => name).join(", ")}`,
-      parse: listOf(oneOf(BUGS.map(({ name }) => name))),
+      help: `the bugs: ${NAMES.join(", ")}`,
+      parse: listOf(oneOf(NAMES)),
     },
     sample: { help: `only ${SAMPLE.join(", ")}, with ${SAMPLE_SEEDS} seeds` },
     seeds: {
@@ -89,11 +92,15 @@ function readStored(file: string): string {
   return Deno.readTextFileSync(join(directory, "store", "latest", file));
 }
 
+function labelOf({ name, language }: Bug): string {
+  return name.padEnd(25) + language.padEnd(11);
+}
+
 /** Prints a row, and the command's output if it failed. Returns `isOk`. */
 function report(bug: Bug, isOk: boolean, text: string, ended: Ended): boolean {
   const seconds = `${ended.seconds.toFixed(1)} s`.padStart(8);
   console.log(
-    `${isOk ? "ok  " : "FAIL"} ${bug.name.padEnd(25)}${seconds}  ${text}`,
+    `${isOk ? "ok  " : "FAIL"} ${labelOf(bug)}${seconds}  ${text}`,
   );
   if (!isOk || values.verbose) console.log(ended.output);
   return isOk;
@@ -125,7 +132,7 @@ async function countInRealTime(bug: Bug, runs: number): Promise<void> {
     if (code !== 0) found++;
     if (values.verbose) console.log(output);
   }
-  console.log(`${bug.name.padEnd(25)} ${found} of ${plural(runs, "run")}`);
+  console.log(`${labelOf(bug)} ${found} of ${plural(runs, "run")}`);
 }
 
 const names = values.only ?? (values.sample ? SAMPLE : undefined);

@@ -7,7 +7,9 @@ import type { Thread, TracedNode } from "./tasks.ts";
 const SWITCH_ONE_IN = 4;
 /** With interleaving, a thread is held up at one of this many system calls. The seed picks a number for each node. */
 const HOLD_ONE_IN = [2, 4, 8];
-/** Holds take at most one part in this many of a node's time, so that it keeps up with its input. */
+/** It is held up at one of this many locks. */
+const HOLD_AT_LOCK_ONE_IN = 2;
+/** Holds of each kind take at most one part in this many of a node's time, so that it keeps up with its input. */
 const HOLD_SHARE = 4;
 /** The period over which that share counts, in ns. */
 const HOLD_PERIOD_NS = 100e6;
@@ -16,8 +18,8 @@ export class Scheduler {
   readonly #node: TracedNode;
   readonly #pace: Pace;
   readonly #holdOneIn: number;
-  /** The time from which the holds so far no longer count. */
-  #repaidNs = 0;
+  /** The times from which the holds so far no longer count. */
+  readonly #repaidNs = { call: 0, lock: 0 };
   #turns = 0;
 
   constructor(node: TracedNode, pace: Pace) {
@@ -54,6 +56,11 @@ export class Scheduler {
     return ready.length > 1 ? this.#pick(ready) : ready[0];
   }
 
+  /** Decides on a thread that is about to take a lock. */
+  atLock(thread: Thread): void {
+    this.#mayHold(thread, "lock", HOLD_AT_LOCK_ONE_IN);
+  }
+
   /** Without interleaving, threads take turns: that is closest to a machine on which all run at once. */
   #pick(ready: readonly Thread[]): Thread {
     if (this.#pace.interleaves) return this.#node.order.pick(ready);
@@ -63,23 +70,23 @@ export class Scheduler {
   }
 
   #goesOn(thread: Thread): boolean {
-    const { tasks, order } = this.#node;
+    const { tasks, order, clock } = this.#node;
     if (thread.isGone || thread.wait || thread.hasYielded) return false;
-    if (tasks.threads.length === 1) return true;
-    if (this.#pace.interleaves && thread.isAtCall && this.#holds(thread)) {
-      return false;
+    if (this.#pace.interleaves && thread.isAtCall) {
+      this.#mayHold(thread, "call", this.#holdOneIn);
     }
-    return order.int(SWITCH_ONE_IN) > 0;
+    if (thread.heldUntilNs > clock.ns) return false;
+    return tasks.threads.length === 1 || order.int(SWITCH_ONE_IN) > 0;
   }
 
-  #holds(thread: Thread): boolean {
-    const { clock: { ns }, order } = this.#node;
-    if (this.#repaidNs > ns + HOLD_PERIOD_NS) return false;
-    if (order.int(this.#holdOneIn) > 0) return false;
+  #mayHold(thread: Thread, at: "call" | "lock", oneIn: number): void {
+    const { clock: { ns }, order, tasks } = this.#node;
+    const repaidNs = this.#repaidNs[at];
+    if (tasks.threads.length === 1 || repaidNs > ns + HOLD_PERIOD_NS) return;
+    if (order.int(oneIn) > 0) return;
     const holdNs = Math.ceil(this.#pace.busyMs * 1e6 * order.exponential());
-    this.#repaidNs = Math.max(this.#repaidNs, ns) + HOLD_SHARE * holdNs;
+    this.#repaidNs[at] = Math.max(repaidNs, ns) + HOLD_SHARE * holdNs;
     thread.heldUntilNs = ns + holdNs;
-    return true;
   }
 }
 

@@ -3,6 +3,7 @@ import type { Random } from "../../util/random.ts";
 import type { GuestHost } from "../guest.ts";
 import type { ProcessExit } from "../machine.ts";
 import type { NodeClock } from "../node_clock.ts";
+import type { Breakpoints } from "./breakpoints.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import type { Timers } from "./timers.ts";
@@ -63,6 +64,7 @@ export interface Process {
   hasLeft: boolean;
   /** Whether one of its threads may have a signal that it has not taken. */
   hasSignals: boolean;
+  breakpoints?: Breakpoints | undefined;
   exit: ProcessExit | undefined;
 }
 

@@ -5,6 +5,7 @@
 import type { Guest, GuestHost } from "../guest.ts";
 import type { Pace } from "../machine.ts";
 import { CALL_NS } from "../node_clock.ts";
+import { Breakpoints } from "./breakpoints.ts";
 import { HANDLERS } from "./calls/handlers.ts";
 import { wakeJoiners } from "./calls/futex.ts";
 import { started } from "./calls/processes.ts";
@@ -58,6 +59,7 @@ export class TracedProgram implements Guest {
   readonly #scheduler: Scheduler;
   readonly #streams: Streams;
   readonly #vdso: Vdso;
+  readonly #pace: Pace;
   readonly #root: Process;
   /** The filter, until the first process has it. */
   #filter: Uint8Array | undefined;
@@ -82,6 +84,7 @@ export class TracedProgram implements Guest {
       refused: host.refused,
     };
     this.#host = host;
+    this.#pace = pace;
     this.#filter = filter;
     this.#scheduler = new Scheduler(node, pace);
     this.#vdso = new Vdso(host.clock);
@@ -159,6 +162,7 @@ export class TracedProgram implements Guest {
       thread.set(REGISTERS.result, outcome);
       thread.storeRegisters();
     }
+    thread.process.breakpoints?.arm(thread);
     this.#vdso.publish();
     thread.resume(thread.signal, thread.after !== undefined);
     thread.signal = 0;
@@ -198,13 +202,20 @@ export class TracedProgram implements Guest {
       thread.process.hasLeft = true;
       prepare(thread, this.#vdso.path, this.#filter);
       this.#filter = undefined;
+      thread.process.breakpoints = this.#pace.interleaves
+        ? Breakpoints.atLocks(thread.tid, this.#node.order)
+        : undefined;
     } else if (event !== 0) started(thread, event);
     else if (signal === CALL_ENDED) {
       thread.loadRegisters();
       thread.set(REGISTERS.result, thread.after!(thread.get(REGISTERS.result)));
       thread.storeRegisters();
       thread.after = undefined;
-    } else {
+    } else if (
+      signal === SIGNAL.SIGTRAP &&
+      thread.process.breakpoints?.hasStopped(thread)
+    ) this.#scheduler.atLock(thread);
+    else {
       const isFault = signal === SIGNAL.SIGSEGV || signal === SIGNAL.SIGILL;
       if (!isFault || !emulateFaulting(thread)) accept(thread, signal);
     }

@@ -1,7 +1,7 @@
 /** A traced thread: its registers, its memory, and its stops. Only the thread that started it may use it. */
 import { addressOf, errno, libc } from "./libc.ts";
 import { ERRNO, getLong, PTRACE, setLong, SIGNAL, viewOf } from "./linux.ts";
-import { REGISTERS } from "./x86_64.ts";
+import { DEBUG_REGISTERS, REGISTERS } from "./x86_64.ts";
 
 /** Flags of `waitpid`: threads count, too; don't wait. */
 const [ALL_TASKS, NO_HANG] = [0x40000000, 1];
@@ -96,6 +96,15 @@ export class Tracee {
     word.set(code);
     const value = viewOf(word).getBigInt64(0, true);
     libc.ptrace(PTRACE.POKETEXT, this.tid, BigInt(address), value);
+  }
+
+  /** Makes it stop with SIGTRAP before the instructions at some addresses, and no others. */
+  setBreakpoints(addresses: readonly number[]): void {
+    const set = (at: number, value: number) =>
+      libc.ptrace(PTRACE.POKEUSER, this.tid, BigInt(at), BigInt(value));
+    addresses.forEach((one, i) => set(DEBUG_REGISTERS.addresses + 8 * i, one));
+    // Every second bit switches one on.
+    set(DEBUG_REGISTERS.control, 0b01010101 % 4 ** addresses.length);
   }
 
   /** Lets it run to its next stop, which may be the end of its system call. */

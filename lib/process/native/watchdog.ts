@@ -1,8 +1,8 @@
 /** Notices a thread that doesn't come to its next stop. */
 import { MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
+import { executableOf, type Runtime } from "./executable.ts";
 import { cString, libc, readProc, syscall } from "./libc.ts";
 import { ints, longs, SIGNAL, viewOf } from "./linux.ts";
-import { type Runtime, runtimeOf } from "./runtimes.ts";
 import { SYSCALL } from "./x86_64.ts";
 
 /** The interval at which waiting for a thread is interrupted, in ms. */
@@ -69,7 +69,7 @@ export class Watchdog {
     const cpuMs = (Number(fields[10]) + Number(fields[11])) * CPU_UNIT_MS;
     this.#firstCpuMs ??= cpuMs;
     if (cpuMs - this.#firstCpuMs > MAX_COMPUTE_MS) {
-      const runtime = runtimeOf(this.#tid);
+      const { runtime } = executableOf(this.#tid);
       throw new Unsupported(
         `computes for ${
           MAX_COMPUTE_MS / 1000

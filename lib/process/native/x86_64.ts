@@ -38,6 +38,12 @@ export const REGISTERS = {
   instruction: 128,
   stack: 152,
 } as const;
+/** The number of hardware breakpoints, and the offsets in `struct user` of their addresses and their switches. */
+export const DEBUG_REGISTERS = {
+  count: 4,
+  addresses: 848,
+  control: 904,
+} as const;
 /** The offsets of the registers in the order of their numbers in machine code. */
 // deno-fmt-ignore
 const NUMBERED = [80, 88, 96, 40, 152, 32, 104, 112, 72, 64, 56, 48, 24, 16, 8, 0];

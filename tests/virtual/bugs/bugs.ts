@@ -1,4 +1,4 @@
-/** Twelve bugs that learners make, each in a small node that also has a corrected version. */
+/** Bugs that learners make, each in a small node that also has a corrected version. */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-export type Language = "go" | "rust" | "python";
+export type Language = keyof typeof COMPILERS | "python";
 
 /** A bug. Its source is the file of its name, in the folder of its language. */
 export interface Bug {
@@ -23,7 +23,22 @@ export interface Program {
   args: string[];
 }
 
-export const BUGS: readonly Bug[] = [{
+/** Bugs between two locks, with no system call in the gap. Each compiled language has all of them. */
+const AT_LOCKS: readonly Omit<Bug, "language">[] = [{
+  name: "check-then-act",
+  description: "reads a counter in one locked section, and adds 1 in the next",
+  options: ["2"],
+}, {
+  name: "locks-in-both-orders",
+  description: "takes two locks in one order to add, and in the other to read",
+  options: ["3a"],
+}, {
+  name: "read-lock-twice",
+  description: "takes a read lock that it already holds",
+  options: ["3a"],
+}];
+
+const OF_ONE_LANGUAGE: readonly Bug[] = [{
   name: "retry-gives-up",
   language: "go",
   description: "stops resending after ten attempts",
@@ -89,7 +104,14 @@ export const BUGS: readonly Bug[] = [{
 const COMPILERS = {
   go: ["go", "build", "-buildvcs=false", "-o"],
   rust: ["rustc", "--edition=2021", "-O", "main.rs", "-o"],
+  "rust-debug": ["rustc", "--edition=2021", "main.rs", "-o"],
+  cpp: ["g++", "-std=c++17", "-O2", "-pthread", "main.cpp", "-o"],
 } as const;
+
+export const BUGS: readonly Bug[] = OF_ONE_LANGUAGE.concat(
+  (Object.keys(COMPILERS) as Language[])
+    .flatMap((language) => AT_LOCKS.map((bug) => ({ ...bug, language }))),
+);
 
 /** Returns the program of a bug, or of its corrected version. Builds it if its sources have changed. */
 export function programOf(
@@ -103,7 +125,8 @@ export function programOf(
 }
 
 function build(language: Language): string {
-  const cwd = fileURLToPath(new URL(language, import.meta.url));
+  const folder = language.replace("-debug", "");
+  const cwd = fileURLToPath(new URL(folder, import.meta.url));
   if (language === "python") return join(cwd, "main.py");
   const bin = join(tmpdir(), `gyre-bugs-${language}-${hashOfFolder(cwd)}`);
   if (existsSync(bin)) return bin;

@@ -8,6 +8,9 @@ var bugs = map[string]func(node *Node, fixed bool){
 	"lock-held-across-rpc":     lockHeldAcrossRPC,
 	"lock-released-across-rpc": lockReleasedAcrossRPC,
 	"stale-read":               staleRead,
+	"check-then-act":           checkThenAct,
+	"locks-in-both-orders":     locksInBothOrders,
+	"read-lock-twice":          readLockTwice,
 }
 
 func main() {

@@ -13,14 +13,10 @@ fn apply(store: &mut Store, operation: &Json) -> Json {
     Json::from_iter([kind.clone(), key.clone(), stored.clone()])
 }
 
-fn log(operation: &&Json) {
-    eprint!("{}", format!("applying {operation}\n"));
-}
-
 pub fn run(fixed: bool) {
     let store = Mutex::new(Store::new());
     Node::init().run(|request| {
-        let operations = request["txn"].list().iter().inspect(log);
+        let operations = request["txn"].list().iter();
         let results: Json = if fixed {
             let mut store = store.lock().unwrap();
             operations.map(|operation| apply(&mut store, operation)).collect()

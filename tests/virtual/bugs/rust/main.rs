@@ -4,9 +4,12 @@ mod json;
 mod node;
 
 mod ack_clears_too_much;
+mod check_then_act;
 mod first_write_races;
 mod ids_from_the_clock;
 mod lock_per_operation;
+mod locks_in_both_orders;
+mod read_lock_twice;
 
 fn main() {
     let args: Vec<String> = std::env::args().collect();
@@ -16,6 +19,9 @@ fn main() {
         "first-write-races" => first_write_races::run(fixed),
         "ids-from-the-clock" => ids_from_the_clock::run(fixed),
         "lock-per-operation" => lock_per_operation::run(fixed),
+        "check-then-act" => check_then_act::run(fixed),
+        "locks-in-both-orders" => locks_in_both_orders::run(fixed),
+        "read-lock-twice" => read_lock_twice::run(fixed),
         name => panic!("there is no bug named {name}"),
     }
 }
