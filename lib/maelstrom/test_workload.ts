@@ -40,6 +40,14 @@ export interface PlayedPeer {
   ): void;
 }
 
+/** The requests of `gyre leaks`. */
+export interface LeakLoad {
+  /** Returns one of the few first operations, which give the node something to tell its peers. */
+  first(index: number): Operation;
+  /** Operations that add nothing to remember. The node gets them in turn, for the rest of the run. */
+  repeated: readonly Operation[];
+}
+
 /** A workload of one test. It may have state. */
 export interface TestWorkload extends Workload {
   /**
@@ -64,6 +72,8 @@ export interface TestWorkload extends Workload {
   /** Conversations that are checked before the test. */
   samples?: readonly Sample[];
   peer?: PlayedPeer;
+  /** Missing if every request may add something to remember. */
+  leakLoad?: LeakLoad;
 }
 
 /**

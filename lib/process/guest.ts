@@ -1,6 +1,6 @@
 /** The interface of a program that runs only when it is told to: a traced process, or WebAssembly. */
 import type { Random } from "../util/random.ts";
-import type { ProcessExit, ProcessOptions } from "./machine.ts";
+import type { ProcessExit, ProcessOptions, Usage } from "./machine.ts";
 import type { NodeClock } from "./node_clock.ts";
 
 /** A program whose time, input and random numbers are all under control. */
@@ -17,6 +17,9 @@ export interface Guest {
    * @throws {Unsupported}
    */
   run(calls: number): number | undefined;
+  usage(): Usage;
+  /** Reads the executables that its processes run. */
+  executables?(): Uint8Array[];
   /** Ends it, if it still runs, and frees its resources. */
   kill(): void;
 }

@@ -43,6 +43,15 @@ export interface ClockFault {
   offsetMs: number;
 }
 
+/** The resources that a program holds, with all processes that it has started. */
+export interface Usage {
+  /** Its own memory, without the files that it has mapped. */
+  bytes: number;
+  threads: number;
+  /** Its open file descriptors. */
+  files: number;
+}
+
 /** A running program, with all processes that it has started. */
 export interface NodeProcess {
   /** Resolves when it has ended and all of its output has been read. */
@@ -60,6 +69,10 @@ export interface NodeProcess {
   signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void;
   /** Changes its clocks from now on. A real process has no such method. */
   setClock?(fault: ClockFault): void;
+  /** Measures it. A real process has no such method. */
+  usage?(): Usage;
+  /** Reads the executables that its processes run. Only a traced program has any. */
+  executables?(): Uint8Array[];
   stop(): Promise<ProcessExit>;
 }
 
@@ -85,6 +98,8 @@ export interface Pace {
   busyMs: number;
   /** Whether threads are also held up at their system calls and locks, so that handlers overlap. */
   interleaves: boolean;
+  /** Whether runtimes are told to collect garbage early, so that it doesn't look like growth. */
+  collectsEarly?: boolean;
 }
 
 /** This system or runtime can't run a program in the requested way. The message says what works instead. */

@@ -7,6 +7,7 @@ import type {
   ProcessExit,
   ProcessOptions,
   TestTime,
+  Usage,
 } from "./machine.ts";
 import { NodeClock } from "./node_clock.ts";
 import { ProcessOutput } from "./output.ts";
@@ -116,6 +117,14 @@ export class VirtualProcess implements NodeProcess {
   setClock(fault: ClockFault): void {
     this.#clock.set(this.#time.nowUs(), fault);
     this.#runAt(this.#time.nowUs()); // its timers are due at another time now
+  }
+
+  usage(): Usage {
+    return this.#guest.usage();
+  }
+
+  executables(): Uint8Array[] {
+    return this.#guest.executables?.() ?? [];
   }
 
   stop(): Promise<ProcessExit> {

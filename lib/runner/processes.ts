@@ -60,6 +60,11 @@ export class Processes {
     return this.#heldBack && JSON.parse(this.#heldBack);
   }
 
+  /** Returns the latest process of a node. */
+  get(node: string): NodeProcess | undefined {
+    return this.#processes.get(node);
+  }
+
   /** Returns how often a node has been started. */
   starts(node: string): number {
     return this.#starts.get(node) ?? 0;

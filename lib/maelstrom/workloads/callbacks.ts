@@ -149,20 +149,20 @@ export function callbacksTest(
   const random = new Random(seed, "target");
   const rpcs = new Map<unknown, SeenRpc>();
   let firstMs: number | undefined;
+  const fire = (echo: number) => ({
+    f: "fire",
+    value: { target, payload: { type: "echo", echo } },
+  });
   return {
     ...callbacksWorkload,
     generate: (random, index) =>
-      index === 0 || random.chance(0.5)
-        ? {
-          f: "fire",
-          value: { target, payload: { type: "echo", echo: index } },
-        }
-        : { f: "pending" },
+      index === 0 || random.chance(0.5) ? fire(index) : { f: "pending" },
     replies: {
       send_fire_forget: { pending: "integer" },
       pending_count: { count: "integer" },
     },
     keepsClient: () => true,
+    leakLoad: { first: fire, repeated: [fire(0)] },
     samples: samples(),
     recoveryMs: GONE_MS + 10,
     peer: {

@@ -30,6 +30,10 @@ export function echoTest(): TestWorkload {
       value: `Please echo ${random.int(128)}`,
     }),
     keepsClient: hadNoEffect,
+    leakLoad: {
+      first: (index) => ({ f: "echo", value: `Please echo ${index}` }),
+      repeated: [{ f: "echo", value: "Please echo 0" }],
+    },
     picksClientsAtRandom: true,
     // No request is garbled here, so no error code excuses a refusal.
     check: (history) =>

@@ -55,6 +55,10 @@ export function setTest(
     generate: (random) =>
       random.chance(0.5) ? { f: "read" } : { f: "add", value: next++ },
     keepsClient: () => false,
+    leakLoad: {
+      first: (value) => ({ f: "add", value }),
+      repeated: [{ f: "read" }],
+    },
     hasStableLatencies: true,
     check: checkLastReads,
     checkMore: (history) => checkSet(history, { ownWrites: true }),

@@ -168,6 +168,13 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     final: () => consumers.firstFinal(),
     finalAgain: (id) => consumers.nextFinal(id),
     keepsClient: (entry) => hadNoEffect(entry, "committed"),
+    leakLoad: {
+      first: (value) => ({ f: "send", key: "0", value }),
+      repeated: [
+        { f: "poll", value: { "0": 0 } },
+        { f: "committed", value: ["0"] },
+      ],
+    },
     optional: ["list_committed_offsets"],
     check: (history) => [
       // Maelstrom doesn't notice if a client's first poll of a log begins too late.

@@ -59,6 +59,10 @@ export function linKvTest(options: WorkloadOptions): TestWorkload {
     ...linKvWorkload,
     generate: registerOperations(options),
     keepsClient: () => true,
+    leakLoad: {
+      first: (key) => ({ f: "write", key, value: 1 }),
+      repeated: [{ f: "read", key: 0 }],
+    },
     picksClientsAtRandom: true,
     checkMore: (history) =>
       checkRegisters(history, undefined, { checkRefusals: true }),

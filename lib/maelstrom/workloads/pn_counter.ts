@@ -41,6 +41,10 @@ export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
         ? { f: "read" }
         : { f: "add", value: random.int(10) - 5 },
     keepsClient: () => false,
+    leakLoad: {
+      first: (index) => ({ f: "add", value: index + 1 }),
+      repeated: [{ f: "read" }],
+    },
     check: checkFinalSums,
     checkMore: (history) => checkCounter(history, { ownWrites: true }),
     summary(history) {

@@ -97,6 +97,10 @@ export function transactionsTest(
       ...prohibitsInternal(consistencyModels) ? [] : ["internal"],
     ]),
     keepsClient: () => true,
+    leakLoad: {
+      first: (key) => ({ f: "txn", value: [[write, key, 1]] }),
+      repeated: [{ f: "txn", value: [["r", 0, null]] }],
+    },
     summary: (history) =>
       `the history of ${plural(acknowledged(history), "transaction")} is ${
         consistencyModels.join(", ") ||

@@ -9,10 +9,16 @@ import type { Command } from "./spawn.ts";
 /** The folders of Deno's cache that hold downloads. */
 const DENO_DOWNLOADS = ["remote", "npm"];
 
+/** By default, these runtimes fill up to hundreds of MB with new objects before they collect any. */
+const SMALL_NURSERIES = {
+  JAVA_TOOL_OPTIONS: "-Xmn4m",
+  NODE_OPTIONS: "--max-semi-space-size=1",
+};
+
 /** Fills an empty directory, and returns the surroundings that use it. */
 export function environmentIn(
   directory: string,
-  { interleaves }: Pace,
+  { interleaves, collectsEarly }: Pace,
 ): Pick<Command, "cwd" | "env"> {
   const cwd = join(directory, "work");
   mkdirSync(cwd);
@@ -30,7 +36,14 @@ export function environmentIn(
     DENO_DIR: newDenoCache(join(directory, "deno")),
     NO_COLOR: "1",
   };
-  return { cwd, env };
+  return { cwd, env: collectsEarly ? withSmallNurseries(env) : env };
+}
+
+/** Puts the options before the user's own, which therefore win. */
+function withSmallNurseries(env: Command["env"]): Command["env"] {
+  const options = Object.entries(SMALL_NURSERIES)
+    .map(([name, option]) => [name, `${option} ${env[name] ?? ""}`.trim()]);
+  return { ...env, ...Object.fromEntries(options) };
 }
 
 /** Each start of Deno changes the databases in its cache, so a run gets one with only the downloads. */

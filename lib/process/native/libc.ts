@@ -18,6 +18,7 @@ interface Libc {
   syscall(call: Long, a: Int, b: Int, c: Int): Int;
   syscallInto(call: Long, a: Int, b: Pointer): Int;
   queueSignal(call: Long, pid: Int, tid: Int, signal: Int, info: Pointer): Int;
+  syscallFilling(call: Long, fd: Int, bytes: Pointer, length: Long): Int;
   open(path: Pointer, flags: Int): Int;
   read(fd: Int, bytes: Pointer, length: Long): Int;
   write(fd: Int, bytes: Pointer, length: Long): Int;
@@ -66,6 +67,7 @@ const SIGNATURES: Readonly<Record<keyof Libc, string>> = {
   syscall: "liii i",
   syscallInto: "lip i syscall",
   queueSignal: "liiip i syscall",
+  syscallFilling: "lipl i syscall",
   open: "pi i",
   read: "ipl i",
   write: "ipl i",

@@ -3,7 +3,7 @@
  * next. A thread whose system call would block stays stopped until the call can go on.
  */
 import type { Guest, GuestHost } from "../guest.ts";
-import type { Pace } from "../machine.ts";
+import type { Pace, Usage } from "../machine.ts";
 import { CALL_NS } from "../node_clock.ts";
 import { Breakpoints } from "./breakpoints.ts";
 import { HANDLERS } from "./calls/handlers.ts";
@@ -36,6 +36,7 @@ import {
   signalOf,
   type Status,
 } from "./tracee.ts";
+import { executablesOf, usageOf } from "./usage.ts";
 import { Vdso } from "./vdso.ts";
 import { Watchdog } from "./watchdog.ts";
 import { REGISTERS } from "./x86_64.ts";
@@ -130,6 +131,14 @@ export class TracedProgram implements Guest {
     this.#moveBytes();
     if (this.#root.exit !== undefined) this.#host.exited(this.#root.exit);
     return undefined;
+  }
+
+  usage(): Usage {
+    return usageOf(this.#node.tasks);
+  }
+
+  executables(): Uint8Array[] {
+    return executablesOf(this.#node.tasks);
   }
 
   kill(): void {

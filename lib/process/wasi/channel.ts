@@ -39,6 +39,10 @@ export const Value = {
   exitCode: 5,
   /** 1 if the program gets the files of the thread's previous program. */
   keepsFiles: 6,
+  /** The size of the program's memory at its latest system call. */
+  memoryBytes: 7,
+  /** The number of files that it has opened and not closed. */
+  openFiles: 8,
 } as const;
 
 /** The exit code of a program that has trapped. */

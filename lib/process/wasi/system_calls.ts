@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { Random } from "../../util/random.ts";
 import { Unsupported } from "../guest.ts";
-import type { Launch } from "./channel.ts";
+import { type Launch, Value } from "./channel.ts";
 import type { Disk } from "./disk.ts";
 import { poll } from "./poll.ts";
 import type { Scheduler } from "./scheduler.ts";
@@ -17,6 +17,8 @@ const PROGRAM_NAME = "node.wasm";
 const ENVIRONMENT = ["HOME=/tmp", "PWD=/tmp", "TMPDIR=/tmp"];
 /** The positions of two arguments of `path_open`. */
 const OPEN_ARGUMENT = { flags: 7, result: 8 };
+/** The calls that change the number of open files. */
+const OPENED: Readonly<Record<string, number>> = { path_open: 1, fd_close: -1 };
 const OK = wasi.ERRNO_SUCCESS;
 
 /**
@@ -52,18 +54,24 @@ export function runProgram(
   return system.start(instance as unknown as Parameters<WASI["start"]>[0]);
 }
 
-/** Makes each call count itself, and check the size of the program's memory. */
+/** Makes each call count itself, and measure the program's memory and open files. */
 function metered(calls: Calls, system: WASI, scheduler: Scheduler): Calls {
-  const meter = (call: Calls[string]) => (...args: unknown[]) => {
+  const { values } = scheduler.channel;
+  const meter = (call: Calls[string], opened = 0) => (...args: unknown[]) => {
     scheduler.countCall();
     const { byteLength } = system.inst.exports.memory.buffer;
     if (byteLength > MAX_MEMORY_MIB * 2 ** 20) {
       throw new Unsupported(`uses more than ${MAX_MEMORY_MIB} MiB of memory`);
     }
-    return call(...args);
+    values[Value.memoryBytes] = byteLength;
+    const error = call(...args);
+    if (error === OK) values[Value.openFiles]! += opened;
+    return error;
   };
   return Object.fromEntries(
-    Object.entries(calls).map(([name, call]) => [name, meter(call)]),
+    Object.entries(calls).map((
+      [name, call],
+    ) => [name, meter(call, OPENED[name])]),
   );
 }
 

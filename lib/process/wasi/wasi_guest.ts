@@ -1,6 +1,6 @@
 /** A WebAssembly program, as its test sees it. */
 import { type Guest, type GuestHost, Unsupported } from "../guest.ts";
-import type { ProcessExit } from "../machine.ts";
+import type { ProcessExit, Usage } from "../machine.ts";
 import { type Launch, TRAPPED, Turn, Value } from "./channel.ts";
 import { type Thread, WITHOUT_WASI } from "./thread.ts";
 
@@ -47,6 +47,12 @@ export class WasiGuest implements Guest {
     clock.ns = values[Value.nowNs]!;
     if (turn === Turn.idle) this.#reportEnd();
     return turn === Turn.busy ? undefined : values[Value.untilNs];
+  }
+
+  usage(): Usage {
+    const { values } = this.#thread.channel;
+    const bytes = values[Value.memoryBytes]!;
+    return { bytes, threads: 1, files: values[Value.openFiles]! };
   }
 
   kill(): void {

@@ -1,0 +1,43 @@
+/** Measures the processes of a traced node. */
+import { Buffer } from "node:buffer";
+import type { Usage } from "../machine.ts";
+import { cString, libc, readProc, readProcBytes } from "./libc.ts";
+import { OPEN } from "./linux.ts";
+import type { Tasks } from "./tasks.ts";
+import { SYSCALL } from "./x86_64.ts";
+
+/** The lines of `/proc/PID/status` with memory that no file backs, in KiB. */
+const OWN_MEMORY = /^(?:RssAnon|RssShmem|VmSwap):\s+(\d+)/gm;
+/** The position of an entry's length in `struct linux_dirent64`. */
+const LENGTH_AT = 16;
+const entries = Buffer.alloc(1 << 15);
+
+export function usageOf({ processes, threads }: Tasks): Usage {
+  const usage = { bytes: 0, threads: threads.length, files: 0 };
+  for (const { pid } of processes) {
+    for (const [, kib] of readProc(`${pid}/status`).matchAll(OWN_MEMORY)) {
+      usage.bytes += Number(kib) * 1024;
+    }
+    usage.files += countFiles(pid);
+  }
+  return usage;
+}
+
+export function executablesOf({ processes }: Tasks): Uint8Array[] {
+  return processes.map(({ pid }) => readProcBytes(`${pid}/exe`));
+}
+
+/** Lists `/proc/PID/fd`, for which Deno would need all permissions. */
+function countFiles(pid: number): number {
+  const fd = libc.open(cString(`/proc/${pid}/fd`), OPEN.CLOEXEC);
+  const call = BigInt(SYSCALL.getdents64);
+  const size = BigInt(entries.length);
+  let count = 0;
+  for (let end; (end = libc.syscallFilling(call, fd, entries, size)) > 0;) {
+    for (let at = 0; at < end; at += entries.readUInt16LE(at + LENGTH_AT)) {
+      count++;
+    }
+  }
+  libc.close(fd);
+  return Math.max(0, count - 2); // without . and ..
+}
