@@ -194,6 +194,8 @@ export interface Frame {
   nodes: readonly NodeView[];
   /** The clients of the workload, and others once they have sent a request. */
   clients: readonly string[];
+  /** In a recording: the node that each client sends its first request to. */
+  homes?: Readonly<Record<string, string>>;
   waitingClients: readonly WaitingClient[];
   /** The clients that have given up their latest request. */
   unanswered: readonly string[];

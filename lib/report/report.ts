@@ -27,6 +27,9 @@ const HEIGHT = 200;
 const LEFT = 60;
 /** The largest number of requests in a chart. Others are left out evenly. */
 const MAX_POINTS = 5000;
+/** The smallest number of requests in a chart, and of seconds in that of throughput. */
+const MIN_POINTS = 10;
+const MIN_SECONDS = 2;
 /** The colour of an operation. */
 const COLOURS: Readonly<Record<OperationStatus, string>> = {
   ok: "#2b8a3e",
@@ -53,17 +56,26 @@ ${conflictPart(result)}
 ${evidencePart(focus, result)}
 <h2>All messages</h2>
 ${playerPart(result, nodeIds, focus)}
-<h2>Latency</h2>
+${chartsPart(result)}
+<h2>Node logs</h2>
+${logParts.join("\n")}`,
+  );
+}
+
+/** Draws latencies and throughput, if there are enough requests and seconds to show something. */
+function chartsPart(result: TestResult): string {
+  const requests = result.history.filter(({ final }) => !final).length;
+  if (requests < MIN_POINTS) return "";
+  const throughput = result.loadMs < MIN_SECONDS * 1000
+    ? ""
+    : `<h2>Throughput</h2>\n${throughputChart(result)}`;
+  return `<h2>Latency</h2>
 <p>Each point is a request: <b style="color:${COLOURS.ok}">successful</b>,
 <b style="color:${COLOURS.fail}">refused</b> or
 <b style="color:${COLOURS.info}">without a known result</b>.
 The time of faults is grey.</p>
 ${latencyChart(result)}
-<h2>Throughput</h2>
-${throughputChart(result)}
-<h2>Node logs</h2>
-${logParts.join("\n")}`,
-  );
+${throughput}`;
 }
 
 /** Says how to repeat a test, unless its command already has the seed. */
@@ -120,7 +132,7 @@ function chart(
 ${faults.join("")}${lines.join("")}${content}
 <text x="${LEFT}" y="${HEIGHT + 20}">0 s</text>
 <text x="${WIDTH}" y="${HEIGHT + 20}" text-anchor="end">${
-    seconds.toFixed(0)
+    Number(seconds.toPrecision(3))
   } s</text></svg>`;
 }
 

@@ -20,7 +20,7 @@ export function runsPage(runs: readonly ListedRun[]): string {
   return page(
     "Stored runs",
     `<h1>Stored runs</h1><div class="wide"><table>
-<tr><th>started</th><th>test</th><th>verdict</th>${
+<tr><th>started</th><th>program</th><th>kind</th><th>test</th><th>verdict</th>${
       numbers.join("")
     }<th></th></tr>
 ${runs.map(rowOf).join("\n")}
@@ -30,15 +30,40 @@ ${runs.map(rowOf).join("\n")}
 
 function rowOf({ workload, time, results }: ListedRun): string {
   const url = `/${[workload, time].map(encodeURIComponent).join("/")}/`;
-  const name = `${results?.challenge?.id ?? ""} ${workload}`.trim();
+  const { program, kind, challenge } = factsOf(String(results?.command ?? ""));
+  const name = `${results?.challenge?.id ?? challenge} ${workload}`.trim();
   const cells = results === undefined
     ? `<td colspan="${FIGURES.length + 3}">no results.json</td>`
     : cellsOf(results);
-  return `<tr><td><a href="${url}">${
-    escape(timeText(time))
-  }</a></td><td title="${escape(String(results?.command ?? ""))}">${
+  return `<tr><td><a href="${url}">${escape(timeText(time))}</a></td>${
+    cell(program, "")
+  }${cell(kind, "")}<td title="${escape(String(results?.command ?? ""))}">${
     escape(name)
   }</td>${cells}<td><a href="${url}?files">files</a></td></tr>`;
+}
+
+/** Reads a run's command line. Every stored run has one, unlike separate fields. */
+function factsOf(
+  command: string,
+): Record<"program" | "kind" | "challenge", string> {
+  const words = [...command.matchAll(/(?:'[^']*'|"'"|\S)+/g)]
+    .map(([word]) => word.replace(/'([^']*)'|"(')"/g, "$1$2"));
+  const own = words.slice(
+    0,
+    words.includes("--") ? words.indexOf("--") : undefined,
+  )
+    .flatMap((word) => word.split(/(?<=^--\w+)=/));
+  const at = own.findIndex((word) =>
+    /^(test|sim|leaks|.*\/sim\/cli)$/.test(word)
+  );
+  const name = own[at]?.replace(/.*\/cli$/, "sim") ?? "";
+  const flag = own.lastIndexOf(own.includes("--bin") ? "--bin" : "--node");
+  const isVirtual = name === "test" && own.includes("--virtual-time");
+  return {
+    program: flag >= 0 ? own[flag + 1] ?? "" : name && "Gyre's own nodes",
+    kind: isVirtual ? "test, virtual time" : name,
+    challenge: /^\d[a-z]?$/i.exec(own[at + 1] ?? "")?.[0] ?? "",
+  };
 }
 
 function cellsOf(results: StoredResults): string {

@@ -41,6 +41,7 @@ export class RecordedSession implements Session {
   readonly #faults: PastFault[] = [];
   readonly #clients: readonly string[];
   readonly #services: readonly string[];
+  readonly #homes: Record<string, string> = {};
   #longestMs = MIN_FLIGHT_MS;
   #step = 0;
   #nowMs = 0;
@@ -64,6 +65,7 @@ export class RecordedSession implements Session {
   #read(event: TraceEvent): number {
     const { t, e, m, src, dest, body, fault } = event;
     if (e === "send") {
+      if (isClient(src!)) this.#homes[src!] ??= dest!;
       this.#messages[m!] = {
         m: m!,
         src: src!,
@@ -196,6 +198,7 @@ export class RecordedSession implements Session {
       ended: nowMs >= this.#endMs,
       nodes: this.#recording.nodes.map((id) => viewOf(id, active)),
       clients: this.#clients,
+      homes: this.#homes,
       waitingClients: [],
       unanswered: [],
       services: this.#services,

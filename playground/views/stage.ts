@@ -35,7 +35,7 @@ effect(() => {
   const next: Things = {
     nodes: at.nodes.map(({ id }) => id),
     clients: at.clients,
-    homes: homesOf(at),
+    homes: at.homes ?? homesOf(at),
     services: at.services,
     groups: groups.value.length > MOST_GROUPS ? [] : groups.value,
   };

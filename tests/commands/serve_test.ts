@@ -28,7 +28,8 @@ async function request(port: string, path: string, host = "localhost") {
 async function checkPages(port: string): Promise<void> {
   const { body: list } = await request(port, "/");
   assert(
-    /1 echo<\/td><td class="valid"[^]*>4711<[^]*no results/.test(list),
+    /deno[^<]*<\/td><td[^>]*>test<\/td><td[^>]*>1 echo<\/td><td class="valid"[^]*>4711<[^]*no results/
+      .test(list),
     list,
   );
   const [own, , other] = [...list.matchAll(/href="(.*?)"/g)]

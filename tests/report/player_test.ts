@@ -3,6 +3,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { CausedFault } from "../../lib/runner/nemesis.ts";
 import type { SentMessage } from "../../lib/runner/network.ts";
 import { traceOf } from "../../lib/runner/trace.ts";
+import { homeOf } from "../../playground/views/layout.ts";
 import { RecordedSession } from "../../playground/replay/session.ts";
 
 function message(
@@ -41,6 +42,20 @@ const session = new RecordedSession({
   nodes: ["n0", "n1", "n2"],
   trace: traceOf(messages, faults),
   startMs: 0,
+});
+
+Deno.test("player: a client is beside the node that it asks", async () => {
+  const trace = traceOf([
+    message(1, "c7", "n2", {}),
+    message(2, "c8", "n0", {}),
+  ], []);
+  const nodes = ["n0", "n1", "n2"];
+  const recorded = new RecordedSession({ nodes, trace, startMs: 0 });
+  const { homes } = await recorded.load();
+  assertEquals(["c7", "c8"].map((id) => homeOf(id, nodes, homes!)), [
+    "n2",
+    "n0",
+  ]);
 });
 
 Deno.test("player: shows the messages in flight, cut links and stopped nodes at a time", async () => {

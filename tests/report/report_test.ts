@@ -68,3 +68,30 @@ Deno.test("of 25 nodes, the diagram has the one that lacks a value, and a few se
     n24: ids.slice(0, 5),
   }]);
 });
+
+Deno.test("the report leaves out charts that would show nothing", () => {
+  const charts = (length: number, loadMs: number) => {
+    const steps = Array.from(
+      { length },
+      () => ({ f: "echo", value: 1, result: 1 }),
+    );
+    const { result, summary, lines } = testOn(["-w", "echo"], steps, {
+      loadMs,
+    });
+    const html = reportPage(result, {
+      summary,
+      nodeIds: [],
+      verdict: lines,
+      logs: {},
+    });
+    return [
+      ...html.matchAll(
+        /<h2>(Latency|Throughput)|"end">([\d.]+ s)<\/text><\/svg>/g,
+      ),
+    ]
+      .map(([, title, end]) => title ?? end);
+  };
+  assertEquals(charts(2, 3000), []);
+  assertEquals(charts(20, 40), ["Latency", "0.04 s"]);
+  assertEquals(charts(20, 3000), ["Latency", "3 s", "Throughput", "3 s"]);
+});
