@@ -45,7 +45,7 @@ export function checkCounter(
   const unknown = adds.filter(({ status }) => status === "info").length;
   const reason = unknown === 0
     ? ""
-    : `, as ${plural(unknown, "addition")} had no reply in time`;
+    : `, as ${plural(unknown, "addition")} may or may not have happened`;
   const problems: Problem[] = [];
   for (const { read, name } of readsOf(history)) {
     const { result, final, completedAt } = read;

@@ -1,4 +1,5 @@
 /** Dependencies between transactions. Their cycles are anomalies. */
+import { listed } from "../util/listed.ts";
 import {
   type Anomaly,
   type Cycle,
@@ -37,7 +38,7 @@ const ORDER_KINDS: Readonly<Record<CycleOrder, DependencyKind | undefined>> = {
 };
 
 /** The label of `process` and `realtime`. */
-const ANSWERED_BEFORE = "which had been answered before the start of";
+const ANSWERED_BEFORE = "was answered before the start of";
 
 /** A cycle of dependencies. */
 export interface CycleFound {
@@ -59,7 +60,7 @@ export class Dependencies {
   /**
    * Adds a dependency. Ignores dependencies of a transaction on itself.
    *
-   * @param label The text between the two, such as "whose 1 of key 2 was read by".
+   * @param label The text between the two, such as "wrote 1 to key 2, read by".
    * @param key The key as canonical JSON.
    */
   add(
@@ -324,11 +325,16 @@ function problemOf(cycle: readonly Dependency[]): Problem {
   // Real time is transitive, so a chain of such dependencies is shown as one.
   const isRealTime = (i: number) => cycle.at(i)!.key === undefined;
   const told = cycle.filter((_, i) => !(isRealTime(i) && isRealTime(i - 1)));
-  const name = ({ index, node }: HistoryEntry) =>
-    `operation ${index} (${node})`;
+  const steps = told.map(({ from, label }, i) =>
+    `operation ${from.index} (${from.node}) ${label} operation ${
+      told[(i + 1) % told.length]!.from.index
+    }`
+  );
+  const names = listed(told.map(({ from }) => String(from.index)));
   const text =
-    told.map(({ from, label }) => `${name(from)}, ${label}`).join(" ") +
-    ` ${name(told[0]!.from)}`;
+    `operations ${names} fit no order, as each must come before the next:\n${
+      steps.join(";\n")
+    }`;
   const keys = [...new Set(told.flatMap(({ key }) => key ?? []))].map(valueOf);
   return problem("cycle", told.map(({ from }) => from), text, { keys });
 }

@@ -378,7 +378,7 @@ function addDependencies(
     else readers.set(last, [by]);
     const writer = appendOf(last);
     if (writer !== undefined) {
-      const label = `whose ${last} of key ${name} was read by`;
+      const label = `appended ${last} to key ${name}, read by`;
       dependencies.add("wr", writer, by, label, name);
     }
   }
@@ -388,10 +388,10 @@ function addDependencies(
     const writer = appendOf(before);
     if (writer !== undefined) {
       const label =
-        `after whose ${before} of key ${name} came the ${element} of`;
+        `appended ${before} to key ${name}, followed by the ${element} of`;
       dependencies.add("ww", writer, by, label, name);
     }
-    const label = `which read key ${name} without the ${element} of`;
+    const label = `read key ${name} without the ${element} of`;
     for (const reader of readers.get(before) ?? []) {
       dependencies.add("rw", reader, by, label, name);
     }

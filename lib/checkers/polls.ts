@@ -80,9 +80,15 @@ function unseen(
     final && status !== "ok"
   );
   if (failed === undefined) {
-    const text =
-      `no poll returned ${what}: they are lost, or the last polls took more than 10 s`;
-    return [problem("missing-values", [first], text, facts)];
+    const last = polls.findLast(({ poll }) =>
+      Object.hasOwn(poll.value as object, first.key as string)
+    )?.poll;
+    const text = `no poll returned ${what}, at offset ${first.result}. ${
+      last ? pollText(last, first.key as string) : "No poll asked for that key"
+    }`;
+    return [
+      problem("missing-values", last ? [first, last] : [first], text, facts),
+    ];
   }
   const { index, request, error } = failed;
   const text =
@@ -90,4 +96,19 @@ function unseen(
       request!.type
     }", got "${error}"`;
   return [problem("missing-values", [failed, first], text, facts)];
+}
+
+/** Describes what the last poll of a log asked for, and what it got. */
+function pollText(
+  { index, node, value, result }: HistoryEntry,
+  key: string,
+): string {
+  const offsets = ((result as Polled)[key] ?? []).map(([offset]) => offset);
+  const got = offsets.length === 0
+    ? "nothing"
+    : offsets.length === 1
+    ? `offset ${offsets[0]}`
+    : `offsets ${offsets[0]} to ${offsets.at(-1)}`;
+  const from = (value as Record<string, unknown>)[key];
+  return `The last poll of that key, operation ${index}, asked ${node} for offset ${from} and got ${got}`;
 }

@@ -57,7 +57,7 @@ export function readsOf(
 
 /** Returns the finding for a history without a successful final read. */
 export function noFinalRead(check: string): Finding[] {
-  return [undecided(check, "no final read was answered", "no-final-read")];
+  return [undecided(check, "no final read succeeded", "no-final-read")];
 }
 
 /**

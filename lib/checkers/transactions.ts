@@ -143,7 +143,7 @@ export function checkTransactions(
   const asksFinally = done.some(({ final }) => final);
   const findings = Object.entries(problems).flatMap(([check, found]) =>
     check === "agreement" && !asksFinally
-      ? undecided(check, "no final read was answered", "no-final-read")
+      ? undecided(check, "no final read succeeded", "no-final-read")
       : finding(check, found, `${done.length} transactions`)
   );
   return [...findings, ...unchecked];
@@ -427,8 +427,7 @@ function addWrites(
         written.get(`[${name},${value}]`)?.by
       );
       if (before === undefined || after === undefined) continue;
-      const label =
-        `whose ${from} of key ${name} was overwritten by the ${to} of`;
+      const label = `wrote ${from} to key ${name}, overwritten with ${to} by`;
       dependencies.add(kind, before, after, label, name);
     }
   }
@@ -445,7 +444,7 @@ function addReads(
       if (read === undefined) continue;
       const writer = written.get(`[${name},${canonical(read)}]`)?.by;
       if (writer === undefined) continue;
-      const label = `whose ${canonical(read)} of key ${name} was read by`;
+      const label = `wrote ${canonical(read)} to key ${name}, read by`;
       dependencies.add("wr", writer, entry, label, name);
     }
   }
@@ -472,8 +471,7 @@ function addOverwrittenReads(
     for (const [from, to] of order.edges()) {
       const writer = written.get(`[${name},${to}]`)?.by;
       if (writer === undefined) continue;
-      const label =
-        `whose read ${from} of key ${name} was overwritten by the ${to} of`;
+      const label = `read ${from} from key ${name}, overwritten with ${to} by`;
       for (const reader of readers.get(`[${name},${from}]`) ?? []) {
         dependencies.add("rw", reader, writer, label, name);
       }

@@ -73,7 +73,7 @@ export interface StoreCause extends Evidence {
  *
  * Causes of too many messages:
  * - `circle`: each message repeats the one before it, as soon as that has arrived.
- * - `storm`: the nodes sent `perRequest` messages per request, and the first one `count` times.
+ * - `storm`: the nodes sent `perRequest` messages per request, and the first one `count` times. Replies follow their requests.
  *
  * Causes of a missing reply. The first message is the client's request:
  * - `undelivered`: the last message, the request or its reply, was lost.

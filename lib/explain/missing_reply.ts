@@ -17,8 +17,8 @@ export function unansweredRequest(
   { problem, operations: [first], history, traffic }: Subject,
 ): TracedMessage | undefined {
   if (problem.kind === "no-set-up") {
-    return traffic.messages.findLast(({ src, dest }) =>
-      isClient(src) && dest === problem.nodes?.[0]
+    return traffic.messages.findLast((one) =>
+      isClient(one.src) && isRequest(one) && one.dest === problem.nodes?.[0]
     );
   }
   const entry = problem.kind === "no-final-read"

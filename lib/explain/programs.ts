@@ -20,7 +20,6 @@ import {
  * - `buffered`: the reply came only when the program's input was closed.
  * - `slow`: the reply came after the time limit.
  * - `no-line-break`: instead of a reply, the program printed `text` without a line break.
- * - `blocked`: a client waited, but the node never reacted to a reply in less than `ms`.
  * - `reused-id`: two different requests have the same `msg_id`.
  * - `rounded-id`: a duplicate id is too large for a float.
  * - `unsynced-read`: a correct final read relied on another node's key in seq-kv.
@@ -32,7 +31,6 @@ export interface ProgramCause extends Evidence {
     | "buffered"
     | "slow"
     | "no-line-break"
-    | "blocked"
     | "reused-id"
     | "rounded-id"
     | "unsynced-read";
@@ -42,9 +40,6 @@ export interface ProgramCause extends Evidence {
 
 /** The longest time from the end of a program's input to the output that it causes, in ms. */
 const FLUSH_MS = 400;
-/** A node is blocked if it waits this long after each of several replies, in ms. */
-const BLOCKED_MS = 400;
-const BLOCKED_REPLIES = 3;
 
 /** Returns the causes that `explain` finds, and the mistakes of programs. */
 export function explainPrograms(run: ExplainedRun): (Cause | ProgramCause)[] {
@@ -58,7 +53,7 @@ export function explainPrograms(run: ExplainedRun): (Cause | ProgramCause)[] {
   const isRounded = problem.kind === "duplicate" &&
     typeof first?.result === "bigint";
   const found: (Cause | ProgramCause | false | undefined)[] = [
-    problem.kind === undefined ? unsyncedRead(subject) : blocked(subject),
+    problem.kind === undefined && unsyncedRead(subject),
     isRounded &&
     {
       kind: "rounded-id",
@@ -134,42 +129,6 @@ function lateReply(
     messages: [request, reply],
     ms,
   };
-}
-
-/** Finds a node that always stays silent for long after a reply, although a client waits. */
-function blocked({ traffic, history }: Subject): ProgramCause | undefined {
-  const pauses = new Map<string, { ms: number; messages: TracedMessage[] }[]>();
-  /** By node: the first reply since its last message. */
-  const unread = new Map<string, TracedMessage>();
-  for (const message of traffic.messages) {
-    const { src, dest, sentMs } = message;
-    const reply = unread.get(src);
-    if (reply && reply.arrivedMs <= sentMs) {
-      unread.delete(src);
-      const pause = {
-        ms: sentMs - reply.arrivedMs,
-        messages: [reply, message],
-      };
-      if (!pauses.get(src)?.push(pause)) pauses.set(src, [pause]);
-    }
-    const isReply = message.request !== undefined && message.arrivals > 0;
-    if (isReply && isInternal(message) && !unread.has(dest)) {
-      unread.set(dest, message);
-    }
-  }
-  for (const [node, all] of pauses) {
-    if (all.length < BLOCKED_REPLIES || all.some(({ ms }) => ms < BLOCKED_MS)) {
-      continue;
-    }
-    const { ms, messages } = all.reduce((a, b) => b.ms < a.ms ? b : a);
-    const atMs = all[0]!.messages[0]!.arrivedMs;
-    const isWaiting = history.some((entry) =>
-      entry.node === node && entry.invokedAt <= atMs &&
-      entry.completedAt >= atMs + BLOCKED_MS
-    );
-    if (isWaiting) return { kind: "blocked", node, atMs, messages, ms };
-  }
-  return undefined;
 }
 
 /** Finds different requests with the same `msg_id`. A retry may keep its id, and a restarted node may count from the start. */

@@ -151,6 +151,13 @@ export class Stores {
         ? undefined
         : { ...cause, seen, messages: [...cause.messages, received!] };
     }
+    const isBasis = read && !crash && this.#adds(read, access) &&
+      history.every((one) => one.f === "add" || !isDuring(read, one)) &&
+      history.some((one) => isDuring(read, one) && isDuring(access, one));
+    if (isBasis && !this.#adds(latest, access)) {
+      const messages = [...cause.messages, read.reply];
+      return { ...cause, seen: read.value, messages };
+    }
     const isOwn = latest.request.src === node && !crash;
     const hasRead = read?.latest === latest &&
       read.reply.sentMs > (crash?.fromMs ?? -1);
@@ -158,6 +165,14 @@ export class Stores {
     return isOwn || hasRead || isAsked || isSame(value, latest.value)
       ? undefined
       : cause;
+  }
+
+  /** Whether a change stored an earlier value plus the amount of an addition in progress. */
+  #adds({ value = 0 }: Access, change: Access): boolean {
+    const amount = Number(change.value) - Number(value);
+    return this.#subject.history.some((add) =>
+      add.f === "add" && add.value === amount && isDuring(change, add)
+    );
   }
 
   /** Finds an old value among the last ones that a node got before its reply. A node may keep a sum from earlier reads. */
@@ -190,15 +205,17 @@ export class Stores {
     const asked = traffic.requestOf(entry);
     const answer = traffic.at(asked?.reply);
     const read = answer &&
-      this.accesses.find(({ request, reply }) =>
-        request.after === asked!.m && request.body.type === "read" &&
-        request.m < answer.m && reply.arrivedMs > answer.sentMs
+      traffic.messages.find(({ m, dest, body, after, reply, lost }) =>
+        after === asked!.m && dest.endsWith("-kv") && body.type === "read" &&
+        m < answer.m && !lost &&
+        (traffic.at(reply)?.arrivedMs ?? Infinity) > answer.sentMs
       );
     return read &&
       {
-        ...causeOf("hasty-reply", read),
-        messages: [read.request, answer],
+        kind: "hasty-reply",
+        node: read.src,
         atMs: answer.sentMs,
+        messages: [read, answer],
       };
   }
 
@@ -209,21 +226,26 @@ export class Stores {
     return found && causeOf("null-stored", found);
   }
 
-  /** Finds an acknowledged addition during which a `cas` for its amount failed, and its node stored nothing for it. */
+  /** Finds an acknowledged addition during which a `cas` for its amount failed, and its node stored nothing after that. */
   #ignoredConflict(): StoreCause | undefined {
-    const adds = this.#subject.history.filter(({ f, status, value }) =>
-      f === "add" && status === "ok" && value !== 0
+    const adds = this.#subject.history.filter(({ f, value }) =>
+      f === "add" && value !== 0
     );
     const failed = this.accesses.filter(({ reply }) =>
       reply.body["code"] === ErrorCode.preconditionFailed
     );
     for (const access of failed.slice(0, MAX_CONFLICTS)) {
       const { from, to } = access.request.body;
-      const add = adds.find((add) =>
+      const operations = adds.filter((add) =>
         isDuring(access, add) && add.value === Number(to) - Number(from)
       );
-      if (!add || this.during(add).some(({ isStored }) => isStored)) continue;
-      return { ...causeOf("ignored-conflict", access), operations: [add] };
+      const isIgnored = (add: HistoryEntry) =>
+        add.status === "ok" &&
+        !this.during(add).some((one) =>
+          one.isStored && one.reply.m > access.reply.m
+        );
+      if (operations.length === 0 || !operations.every(isIgnored)) continue;
+      return { ...causeOf("ignored-conflict", access), operations };
     }
     return undefined;
   }

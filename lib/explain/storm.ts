@@ -19,6 +19,8 @@ const STORM_REPEATS = 5;
 const SEARCHED = 20_000;
 /** The number of times that a node passes on the same message in a circle. */
 const ROUNDS = 4;
+/** The time that a program may need to pass a message on, in ms. */
+const AT_ONCE_MS = 10;
 
 /** Returns a circle or the most repeated message, if there are too many messages. */
 export function storm(
@@ -51,7 +53,9 @@ export function storm(
     kind: "storm",
     node,
     atMs,
-    messages: most.slice(0, 3),
+    messages: most.slice(0, 2).flatMap((one) =>
+      [one, traffic.at(one.reply) ?? []].flat()
+    ),
     count: most.length,
     perRequest,
   };
@@ -69,7 +73,7 @@ export function circleEndingIn(
   const chain = [last];
   for (;;) {
     const before = traffic.at(chain[0]!.after);
-    if (before?.arrivedMs !== chain[0]!.sentMs) return undefined;
+    if (!before || before.arrivedMs + AT_ONCE_MS < chain[0]!.sentMs) return;
     if (isClient(before.src)) break;
     if (contentOf(before) !== contentOf(last)) return undefined;
     chain.unshift(before);

@@ -41,20 +41,24 @@ const RISKS: readonly AnyCause["kind"][] = [
 
 const SYNC =
   "seq-kv may return old values: before each read, write a value that no node has written before to a spare key, such as the node's id with a counter";
+const LIBRARY_SYNC = "seq-kv may return old values: read with { sync: true }";
+const LOSSY = "lww-kv loses writes: use lin-kv";
+const COUNTS =
+  "keep one count per node, and let each node send its own to all others again and again";
+/** Each has a test in which a node follows it, and passes. */
 const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
-  "value-lost": "repeat a message until its receiver acknowledges it",
-  "value-forgotten": "send a restarted node all values again",
+  "value-lost":
+    "repeat a message until its receiver acknowledges it, but don't let the client wait for that",
   "value-as-string": "the keys of a JSON object are strings: keep the numbers",
-  "value-spreading": "pass values on sooner, or to more nodes",
-  "overwrite": "use cas, or a key for each node that it reads after a restart",
+  "value-spreading": "pass values on sooner",
+  "overwrite":
+    "use cas with the value that was read, and start again if it fails",
   "stale-read": SYNC,
   "unsynced-read": SYNC,
   "ignored-conflict": "read the value again, and repeat the cas",
   "hasty-reply": "wait for the store's reply",
-  "no-messages":
-    "keep the sum in seq-kv, or send each node's count to the others",
-  "delivered-twice": "count each addition once, however often it arrives",
-  "messages-lost": "keep one count per node, and send all counts repeatedly",
+  "no-messages": COUNTS,
+  "messages-lost": COUNTS,
   "circle": "pass a message on only the first time",
   "storm":
     "retry only after a timeout, stop when the reply arrives, and don't forward what a node already has",
@@ -62,7 +66,6 @@ const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
   "wrong-address": "swap the request's 'src' and 'dest'",
   "buffered": "flush stdout after each line",
   "no-line-break": "end each message with a line break",
-  "blocked": "keep reading stdin while a handler waits for a reply",
   "reused-id": "give each request a new 'msg_id'",
   "rounded-id": "return the id as a string",
 };
@@ -72,19 +75,11 @@ export function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }
 
-/** The reader's situation. */
-export interface CauseContext {
-  /** Whether a timeline of the whole run has shown the evidence. */
-  hasTimeline?: boolean;
-  /** Whether the nodes are written with Gyre's library. */
-  usesLibrary?: boolean;
-}
-
-/** Returns the lines for the causes of a run that did not pass. */
+/** Returns the lines for the causes of a run that did not pass. Their evidence is left out if the run `hasTimeline`. */
 export function causeLines(
   causes: readonly AnyCause[],
   timeOf: TimeFormat,
-  { hasTimeline = false, usesLibrary = false }: CauseContext = {},
+  { hasTimeline = false, usesLibrary = false } = {},
 ): string[] {
   // The bare operations belong to the problem above them.
   const rank = ({ kind }: AnyCause) => kind === "operations" ? 0 : 1;
@@ -114,18 +109,18 @@ function sentenceOf(cause: AnyCause, timeOf: TimeFormat): string {
 }
 
 function fixOf(
-  { kind, messages: [first] }: AnyCause,
+  { kind, messages: [first, second] }: AnyCause,
   usesLibrary = false,
 ): string | undefined {
   if (kind === "slow" && first!.body.type === "init") {
     return "the program starts too slowly: build it before the test, instead of using a command such as cargo run";
   }
-  const isLossy = first?.dest === "lww-kv" &&
-    (kind === "overwrite" || kind === "stale-read");
-  if (isLossy) return "lww-kv loses writes: use lin-kv or seq-kv";
-  return kind === "stale-read" && usesLibrary
-    ? "seq-kv may return old values: use read(key, { sync: true })"
-    : FIXES[kind];
+  const isOfStore = kind === "overwrite" || kind === "stale-read";
+  if (isOfStore && first!.dest === "lww-kv") return LOSSY;
+  if (kind === "stale-read" && usesLibrary) return LIBRARY_SYNC;
+  // Slower retries would only hide the error.
+  if (kind === "storm" && second?.body.type === "error") return undefined;
+  return FIXES[kind];
 }
 
 function programSentence(
@@ -149,10 +144,6 @@ function programSentence(
       return `${node} replied to ${type} only after ${timeOf(ms)}`;
     case "no-line-break":
       return `${node} printed no line break after ${text!.slice(0, MAX_BODY)}`;
-    case "blocked":
-      return `${node} did nothing for at least ${
-        timeOf(ms)
-      } after each reply that it got`;
     case "reused-id":
       return `${node} gave different requests to ${request.dest} the same 'msg_id', ${request.body.msg_id}`;
     case "rounded-id":
@@ -214,7 +205,7 @@ export function operationText(entry: HistoryEntry, timeOf: TimeFormat): string {
     error,
   } = entry;
   const reply = status !== "ok"
-    ? error ?? "no reply"
+    ? `${entry.code === undefined ? "" : "error "}${error ?? "no reply"}`
     : result === undefined
     ? "ok"
     : shown(result, MAX_BODY);

@@ -177,7 +177,7 @@ function aboutMessages(cause: PlainCause): Phrase[] {
         count > 1
           ? `. ${node} sent the same ${type} to ${first.dest} at least ${count} times`
           : ""
-      }`;
+      }${second?.body.type === "error" ? `, and got ${errorOf(second)}` : ""}`;
     case "undelivered": {
       const lost = messages.at(-1)!;
       return say`${lost.src} sent ${
@@ -218,10 +218,12 @@ function outcomeOf(
 ): Phrase[] {
   if (request.lost !== undefined) return say`and ${wasLost(request)}`;
   if (!reply?.arrivals) return say`and got no reply`;
-  const { type, code, text } = reply.body;
-  return say`got ${
-    type === "error" ? `error ${code} (${text})` : "the reply"
-  }, and never answered its client`;
+  const got = reply.body.type === "error" ? errorOf(reply) : "the reply";
+  return say`got ${got}, and never answered its client`;
+}
+
+function errorOf({ body: { code, text } }: TracedMessage): string {
+  return `error ${code} (${text})`;
 }
 
 /** Describes an operation on a register, and the earlier one that it contradicts. */

@@ -23,7 +23,7 @@ export function conflictChart(operations: readonly HistoryEntry[]): string {
   const xOf = (ms: number) => Math.round(LEFT + times.indexOf(ms) * gap);
   const height = operations.length * ROW + 10;
   const axis = times.map((ms, i) => {
-    const text = ms === Infinity ? "no reply" : `${(ms / 1000).toFixed(4)} s`;
+    const text = ms === Infinity ? "unknown" : `${(ms / 1000).toFixed(4)} s`;
     const [x, y] = [xOf(ms), height + (gap < 70 && i % 2 === 1 ? 30 : 16)];
     return `<line x1="${x}" x2="${x}" y1="0" y2="${height}" stroke="#e3e3e3"/><text x="${x}" y="${y}" text-anchor="middle" font-size="12">${text}</text>`;
   });

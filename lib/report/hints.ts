@@ -53,9 +53,9 @@ function checkHints({ hints, history }: TestResult): string[] {
   if (nodes.length > 0) {
     const reads = nodes.length === 1 ? "its last read" : "their last reads";
     texts.push(
-      `${listed(nodes)} did not answer ${reads}: ${
-        refused[0]!.error ?? "no reply"
-      }`,
+      `${listed(nodes)} ${
+        refused[0]!.code === undefined ? "did not answer" : "failed"
+      } ${reads}: ${refused[0]!.error ?? "no reply"}`,
     );
   }
   return texts.slice(0, MAX_SHOWN);

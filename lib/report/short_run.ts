@@ -5,6 +5,7 @@ import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { plural } from "../util/plural.ts";
 import { causeLines } from "./cause_lines.ts";
+import { firstMistakeLines } from "./first_mistakes.ts";
 import { MAX_LINE } from "./hints.ts";
 import { causesOfTest, messagesPerRequest, problemsOf } from "./test_causes.ts";
 import { type LogLine, preciseSeconds, timelineOf } from "./timeline.ts";
@@ -73,6 +74,7 @@ export function runLines(
       hasTimeline: true,
       usesLibrary: result.causes !== undefined,
     }),
+    ...firstMistakeLines(result),
     ...notes,
   ];
 }

@@ -61,11 +61,13 @@ function explainTest(result: TestResult): AnyCause[] {
   const findings = problemsOf(result);
   const { nodes: [node] = [], operations: [operation] = [] } = findings[0] ??
     {};
-  // Output that Maelstrom rejects is the reason for the replies that it loses.
+  // Once a node's output is ignored, missing messages prove nothing. Other wrong
+  // output is the reason for the replies that it loses.
   const isRejected = faults.some(({ kind, nodes, operations }) =>
-    kind === "invalid-output" || kind === "misread-output"
+    kind === "invalid-output" ||
+    (kind === "misread-output"
       ? nodes![0] === node
-      : operations?.includes(operation!)
+      : operations?.includes(operation!))
   );
   return isRejected ? [] : explainPrograms({
     findings,

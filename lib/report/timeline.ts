@@ -9,6 +9,7 @@ import {
 } from "../explain/traffic.ts";
 import { isSetUpClient } from "../maelstrom/clients.ts";
 import type { CausedFault } from "../runner/nemesis.ts";
+import type { Fault } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { eventsOf } from "../runner/trace.ts";
 import { describeFault } from "../sim/trace/fault.ts";
@@ -71,6 +72,7 @@ export function timelineOf(
   const own = logs.filter(({ text }) => !repeatsMessage(text));
   const all = [
     ...result.causedFaults.map(faultStep),
+    ...result.faults.flatMap(rejectionStep),
     ...trafficSteps(result),
     ...logSteps(own, result.history[0]?.invokedAt ?? -Infinity),
   ].sort((a, b) => a.atMs - b.atMs || a.order - b.order);
@@ -143,6 +145,22 @@ function faultStep({ fromUs, untilUs, scripted }: CausedFault): Step {
   const keys = [text, what, kind] as const;
   const weight = kind === "pause" ? UNUSUAL : RELATED;
   return { atMs: fromUs / 1000, order: -1, text, keys, alike: 3, weight };
+}
+
+function rejectionStep({ atUs, nodes, line }: Fault): Step[] {
+  if (atUs === undefined) return [];
+  const text = `${nodes![0]} printed ${
+    line.slice(0, MAX_LINE)
+  }, and is ignored from now on`;
+  const keys = [text, text, text] as const;
+  return [{
+    atMs: atUs / 1000,
+    order: Infinity,
+    text,
+    keys,
+    alike: 1,
+    weight: EVIDENCE,
+  }];
 }
 
 /** Returns a step for each operation, and for each other message with its reply. */

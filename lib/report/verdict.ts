@@ -9,6 +9,7 @@ import type { TestResult } from "../runner/result.ts";
 import { listed } from "../util/listed.ts";
 import { causeLines, seconds } from "./cause_lines.ts";
 import type { Figures } from "./figures.ts";
+import { firstMistakeLines } from "./first_mistakes.ts";
 import { MAX_LINE, MAX_SHOWN, rejectionsOf } from "./hints.ts";
 import { limitLines } from "./limits.ts";
 import type { CheckedLimit, Summary } from "./summary.ts";
@@ -42,6 +43,7 @@ export function verdictLines(
       `${headline(first!)}.`,
       ...others.map((line) => `  ${line}`),
       ...causeLines(causesOfTest(result), seconds),
+      ...firstMistakeLines(result),
       ...result.failure === undefined ? [cost] : [],
       ...challengeNotes(summary),
     ];
@@ -135,9 +137,10 @@ function listOf(problems: readonly Finding[]): string[] {
   const shown = texts.slice(0, MAX_SHOWN);
   const others = texts.length - shown.length +
     problems.reduce((sum, { unlisted = 0 }) => sum + unlisted, 0);
+  const lines = shown.flatMap((text) => text.split(/:?\n/));
   return others > 0
-    ? [...shown, `and ${plural(others, "other problem")}`]
-    : shown;
+    ? [...lines, `and ${plural(others, "other problem")}`]
+    : lines;
 }
 
 function describeMissing(

@@ -37,8 +37,10 @@ export interface Fault extends Facts {
   text: string;
   /** The line that the node printed. */
   line: string;
-  /** Whether the line was rejected because its client had timed out. */
-  isOverdue?: boolean;
+  /** The client that was gone, if the line was rejected for that reason. */
+  goneClient?: string;
+  /** The time of a line that made Maelstrom ignore its node, in µs. */
+  atUs?: number;
 }
 
 /** Options of {@linkcode TestNetwork}. */
@@ -146,8 +148,9 @@ export class TestNetwork {
     const { message, rest } = parsed;
     const problem = this.#wrongAddress(message, node);
     if (problem !== undefined) {
-      const isOverdue = this.#goneClients.has(message.dest);
-      return this.#reject(node, line, problem, isOverdue ? { isOverdue } : {});
+      const { dest } = message;
+      const facts = this.#goneClients.has(dest) ? { goneClient: dest } : {};
+      return this.#reject(node, line, problem, facts);
     }
     const warning = warningOn(message, rest);
     if (warning !== undefined) {
@@ -215,7 +218,8 @@ export class TestNetwork {
     facts: Partial<Fault> = {},
   ): void {
     this.#ignored.add(node);
-    this.#fault("invalid-output", node, line, problem, facts);
+    const atUs = this.#options.time.nowUs();
+    this.#fault("invalid-output", node, line, problem, { ...facts, atUs });
     this.whenIgnored(node);
     this.#whenIgnored.get(node)!.resolve();
   }

@@ -45,7 +45,7 @@ export class Processes {
   readonly #starts = new Map<string, number>();
   /** The nodes whose end is no crash. */
   readonly #ended = new Set<string>();
-  readonly #closedInputs: TraceEvent[] = [];
+  readonly #events: TraceEvent[] = [];
   readonly #lastInputs = new Map<string, string>();
   #heldBack: string | undefined;
   #isOver = false;
@@ -148,7 +148,7 @@ export class Processes {
     await wait();
     if (!isSilent()) return;
     this.#ended.add(node);
-    this.#closedInputs.push({ t: time.nowUs() / 1000, e: "eof", node });
+    this.#events.push({ t: time.nowUs() / 1000, e: "eof", node });
     process.endInput();
     await wait();
   }
@@ -172,9 +172,9 @@ export class Processes {
     return warnings;
   }
 
-  /** Returns events for the inputs that were closed, and for output without a line break at the time `t`. */
+  /** Returns events for the inputs that were closed, for crashes, and for output without a line break at the time `t`. */
   pipeEvents(t: number): TraceEvent[] {
-    return this.#closedInputs.concat(
+    return this.#events.concat(
       [...this.#processes].flatMap(([node, { unfinished: text }]) =>
         text === "" ? [] : { t, e: "unfinished", node, text }
       ),
@@ -185,6 +185,8 @@ export class Processes {
     if (this.#isOver || this.#ended.has(node)) return;
     const how = signal === null ? `exited with code ${code}` : `got ${signal}`;
     const error = firstError(this.#processes.get(node)!.log);
+    const t = this.#context.machine.time.nowUs() / 1000;
+    this.#events.push({ t, e: "exit", node, text: error ?? "" });
     const last = this.#lastInputs.get(node)?.slice(0, MAX_SHOWN);
     const input = last === undefined ? "" : `. Its last input was ${last}`;
     this.#context.failed(

@@ -24,7 +24,7 @@ export interface TestResult {
   causedFaults: readonly CausedFault[];
   /** By node: an error in its log, or else the last warning. */
   warnings: Readonly<Record<string, string>>;
-  /** The trace events "eof" and "unfinished": inputs that were closed, and output without a line break. */
+  /** The trace events "eof", "exit" and "unfinished": closed inputs, crashes, and output without a line break. */
   pipeEvents: readonly TraceEvent[];
   /** All operations. */
   history: readonly HistoryEntry[];

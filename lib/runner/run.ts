@@ -343,6 +343,9 @@ export class TestRun {
       if (message.arrivedUs !== undefined) message.arrivedUs -= startUs;
       if (message.againUs !== undefined) message.againUs -= startUs;
     }
+    for (const fault of this.#faults) {
+      if (fault.atUs !== undefined) fault.atUs -= startUs;
+    }
     for (const fault of this.#nemesis.faults) {
       fault.fromUs -= startUs;
       fault.untilUs -= startUs;

@@ -75,7 +75,7 @@ export function failureKind(result: TestResult): string | undefined {
   const { outcome, findings, faults, history } = result;
   if (outcome === "valid" || outcome === "unknown") return undefined;
   const rejected = faults.find(({ kind }) => kind === "invalid-output");
-  if (rejected) return rejected.isOverdue ? "overdue-reply" : "invalid-output";
+  if (rejected) return rejected.goneClient ? "overdue-reply" : "invalid-output";
   const finding = findings.find(({ outcome }) => outcome === "fail");
   if (finding) return `${finding.check}/${finding.kind}`;
   return history.length === 0 ? "set-up" : "crash";

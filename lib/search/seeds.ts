@@ -6,6 +6,8 @@ import { WorkerError } from "./watched_worker.ts";
 
 /** It is a failure if this many requests of one type all fail. Fewer may be bad luck. */
 const ENOUGH_REQUESTS = 100;
+/** With this many, further seeds would only cost time. */
+const HOPELESS_REQUESTS = 300;
 
 /** The seeds to try. */
 export interface SeedPlan {
@@ -60,6 +62,7 @@ export class Seeds {
     let next = firstSeed;
     const goesOn = () =>
       (playsAll || found === undefined) && next < firstSeed + seeds &&
+      this.#alwaysFailing(HOPELESS_REQUESTS).length === 0 &&
       (next === firstSeed || performance.now() < untilMs);
     // Among all seeds, a failure matters more than a missing verdict.
     const rank = ({ result }: Played) =>
@@ -109,17 +112,21 @@ export class Seeds {
     }
   }
 
+  /** Returns the types of which at least `least` requests were sent and none succeeded, the earliest first. */
+  #alwaysFailing(least: number): [string, Tally][] {
+    return [...this.tallies]
+      .filter(([type, { ok, sent }]) =>
+        ok === 0 && sent >= least && !this.#engine.optional.includes(type)
+      )
+      .sort(([, a], [, b]) => a.firstSeed - b.firstSeed);
+  }
+
   /** Makes Maelstrom's check that each type of request succeeds, on all seeds together. */
   async #neverSucceeded(): Promise<Played | undefined> {
     const { demands, cut } = this.#plan;
     if (cut !== undefined) return undefined; // it may have only requests that must fail
     const isDead = [...this.tallies.values()].every(({ ok }) => ok === 0);
-    const [first] = [...this.tallies]
-      .filter(([type, { ok, sent }]) =>
-        ok === 0 && !this.#engine.optional.includes(type) &&
-        (sent >= ENOUGH_REQUESTS || isDead)
-      )
-      .sort(([, a], [, b]) => a.firstSeed - b.firstSeed);
+    const [first] = this.#alwaysFailing(isDead ? 1 : ENOUGH_REQUESTS);
     if (first === undefined) return undefined;
     const [mustSucceed, { firstSeed }] = first;
     return await this.#play(firstSeed, { ...demands, mustSucceed });

@@ -450,7 +450,7 @@ Deno.test("counter: several sums are possible if additions had no reply in time,
   ]);
   assertStringIncludes(
     found!.text,
-    "the sum of all additions is 1 or 2, as 1 addition had no reply in time",
+    "the sum of all additions is 1 or 2, as 1 addition may or may not have happened",
   );
 });
 

@@ -85,8 +85,8 @@ Deno.test("sim --bin: a reply after the client has gone needs two requests and o
 Deno.test("sim --bin: shrinking keeps the kind of failure", async () => {
   const needsAll: FakeProgram = (node) => {
     const handle = counter("write")(node);
-    return (body) =>
-      node.peers.length === 2 ? handle(body) : new Promise(() => {});
+    return (body, src) =>
+      node.peers.length === 2 ? handle(body, src) : new Promise(() => {});
   };
   const { text } = await sim("4 --bin BIN", needsAll);
   assertStringIncludes(text, "run: 3 nodes, 2 requests");

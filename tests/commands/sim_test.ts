@@ -476,7 +476,7 @@ Deno.test("sim: a counter that reads old values from seq-kv gets a hint about sy
     /^Cause: n\d read \d+ from key "sum" of seq-kv at /m.test(stdout),
     stdout,
   );
-  assertStringIncludes(stdout, "read(key, { sync: true })");
+  assertStringIncludes(stdout, "read with { sync: true }");
 });
 
 Deno.test("sim: the last --node is used, so that it overrides the one of a project's task", async () => {

@@ -61,10 +61,17 @@ Deno.test("the verdict counts only nodes that answered their last read", () => {
   const lines = verdictOn("g-counter", [
     { f: "add", value: 3 },
     { f: "read", result: 3, final: true },
-    { f: "read", status: "fail", error: "22: no", final: true, node: "n1" },
+    {
+      f: "read",
+      status: "fail",
+      error: "22: no",
+      code: 22,
+      final: true,
+      node: "n1",
+    },
   ]);
   assertStringIncludes(lines[0]!, "1 of 2 nodes returned the sum of all 1 add");
-  assertEquals(lines[1], "Hint: n1 did not answer its last read: 22: no");
+  assertEquals(lines[1], "Hint: n1 failed its last read: 22: no");
 });
 
 Deno.test("the hint on unanswered last reads names all nodes", () => {
@@ -178,7 +185,7 @@ Deno.test("a missing value has its cause, a timeline, a fix and the number of me
     "Cause: n0 sent the value 8 to n1, but that message was lost in a partition, like 1 later message with that value. No node tried again.",
     `   1.00 s  operation 0: c1 sent broadcast {"message":8} to n0, result at 1.00 s: ok`,
     "   1.00 s  n0 and n2 sent it to n1; both were lost (partition from 0.50 s to 3.00 s)",
-    "  Fix: repeat a message until its receiver acknowledges it.",
+    "  Fix: repeat a message until its receiver acknowledges it, but don't let the client wait for that.",
     "2 requests, 2.5 messages each, 1.0 s.",
   ]);
 });
@@ -328,15 +335,59 @@ Deno.test("two sends with one offset are traced to their reads, also if other me
   );
 });
 
-Deno.test("a node that doesn't read replies while a handler waits is named", () => {
-  const messages = (waitMs: number) =>
-    [1, 2, 3, 4].flatMap((i) =>
-      kv(i * waitMs, "n0", { type: "read" }, { type: "read_ok" })
-    );
-  assertEquals(wrongSum(messages(1000)), [
-    "Cause: n0 did nothing for at least 1.00 s after each reply that it got.",
+Deno.test("no cause rests on the missing messages of a node whose output is ignored", () => {
+  const lost = [sent(1000, "n0", "n1", tell(8), "partition")];
+  const faults = [{
+    kind: "invalid-output",
+    nodes: ["n0"],
+    text: "n0 printed text",
+    line: "hello",
+  }] as const;
+  assertEquals(reasons(missing(lost)).length, 1);
+  assertEquals(reasons(missing(lost, { faults })), []);
+});
+
+Deno.test("a storm shows the error that feeds it, and gets no advice on retries", () => {
+  const error = { type: "error", code: 12, text: "no list" };
+  const lines = missing(
+    many(() => 8).flatMap((one, i) => [
+      one,
+      sent(1001 + i, "n1", "n0", { ...error, in_reply_to: i }),
+    ]),
+  ).join("\n");
+  assertStringIncludes(lines, "110 times, and got error 12 (no list).");
+  assertStringIncludes(lines, 'n1 sent error {"code":12');
+  assertEquals(lines.includes("Fix:"), false);
+});
+
+Deno.test("kafka: a message that no poll returned comes with the last poll of its log", () => {
+  const [headline, ...steps] = verdictOn("kafka", [
+    { f: "send", key: "1", value: 5, result: 1 },
+    { f: "poll", value: { 1: 0 }, result: {}, final: true },
   ]);
-  assertEquals(wrongSum(messages(1)), []);
+  assertStringIncludes(
+    headline!,
+    "at offset 1. The last poll of that key, operation 1, asked n0 for offset 0 and got nothing.",
+  );
+  assertStringIncludes(steps.join(), 'sent poll {"offsets":{"1":0}} to n0');
+});
+
+Deno.test("a cycle of transactions has one line for each step", () => {
+  const txn = (...result: unknown[][]): Step => ({
+    f: "txn",
+    value: result.map(([f, key, value]) => [f, key, f === "r" ? null : value]),
+    result,
+    invokedAt: 0,
+    completedAt: 9,
+  });
+  const lines = verdictOn("txn-rw-register", [
+    txn(["w", 1, 5], ["r", 2, 6]),
+    txn(["w", 2, 6], ["r", 1, 5]),
+  ]);
+  assertEquals(lines.slice(1, 3).map((line) => line.replace(";", "")).sort(), [
+    "  operation 0 (n0) wrote 5 to key 1, read by operation 1",
+    "  operation 1 (n0) wrote 6 to key 2, read by operation 0",
+  ]);
 });
 
 Deno.test("different requests with the same msg_id get a hint, but not a retry", () => {

@@ -23,13 +23,23 @@ export interface FakeNode {
   options: ProcessOptions;
   /** Never resolves if the request or its reply is lost. */
   call(dest: string, body: Fields): Promise<Fields>;
+  /** Sends a message without a `msg_id`. */
+  send(dest: string, body: Fields): void;
   sleep(ms: number): Promise<void>;
+  /** Writes a message to stdout. A program may replace it. */
+  print(message: Fields): void;
+  /** The output after the last line break. */
+  unfinished: string;
+  /** Called when the input ends. */
+  onEnd?(): void;
+  /** Ends the program, after an error in its log. */
+  crash(error: string): void;
 }
 
 /** Starts a node. Returns its handler, which returns the fields of the reply. */
 export type FakeProgram = (
   node: FakeNode,
-) => (body: Fields) => Fields | Promise<Fields>;
+) => (body: Fields, src: string) => Fields | Promise<Fields>;
 
 export function fakeMachine(program: FakeProgram): Machine {
   const time = new VirtualTime();
@@ -51,16 +61,27 @@ function start(
   let resumed = deferred<void>();
   let isOver = false;
   const send = (dest: string, body: Fields) =>
-    isOver || options.onLine(stringifyExact({ src: node.id, dest, body }));
+    isOver || node.print({ src: node.id, dest, body });
+  const log: string[] = [];
   const node: FakeNode = {
     id: "",
     peers: [],
     clock: { rate: 1, offsetMs: 0 },
     options,
     call: (dest, body) =>
-      new Promise((resolve) =>
-        send(dest, { ...body, msg_id: calls.push(resolve) })
-      ),
+      new Promise((resolve) => {
+        const { msg_id = calls.length + 1 } = body;
+        calls[msg_id - 1] = resolve;
+        send(dest, { ...body, msg_id });
+      }),
+    send,
+    print: (message) => options.onLine(stringifyExact(message)),
+    unfinished: "",
+    crash(error) {
+      log.push(error);
+      isOver = true;
+      options.onExit?.({ code: 1, signal: null });
+    },
     sleep: (ms) => time.sleep(ms),
   };
   const handle = program(node);
@@ -73,7 +94,7 @@ function start(
       node.peers = body.node_ids.filter((id: string) => id !== node.id);
     }
     const isSetUp = ["init", "topology"].includes(body.type);
-    const fields = isSetUp ? {} : await handle(body);
+    const fields = isSetUp ? {} : await handle(body, src);
     send(src, { type: `${body.type}_ok`, ...fields, in_reply_to: body.msg_id });
   };
   const stop = () => {
@@ -84,10 +105,12 @@ function start(
   resumed.resolve();
   return {
     exited: exit.promise,
-    log: [],
-    unfinished: "",
+    log,
+    get unfinished() {
+      return node.unfinished;
+    },
     send: (line) => void receive(parseExact(line) as Fields),
-    endInput() {},
+    endInput: () => node.onEnd?.(),
     signal(name) {
       if (name === "SIGKILL") stop();
       else if (name === "SIGSTOP") resumed = deferred();

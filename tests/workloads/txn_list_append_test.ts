@@ -274,7 +274,7 @@ Deno.test("lists: the checker finds write skew under snapshot isolation (G2-item
   assert(violations.every(({ check }) => check.startsWith("G2-item")));
   const { text } = violations[0]!;
   assert(
-    /^operation (\d+) \(n0\), which read key \d+ without the \d+ of operation (\d+) \(n0\), which read key \d+ without the \d+ of operation \1 \(n0\)$/
+    /^operations (\d+) and (\d+) fit no order, .*:\noperation \1 \(n0\) read key \d+ without the \d+ of operation \2;\noperation \2 \(n0\) read key \d+ without the \d+ of operation \1$/
       .test(text),
     text,
   );
@@ -296,7 +296,7 @@ Deno.test("lists: stale reads of followers violate only the real-time order", as
   assert(violations.every(({ check }) => check.endsWith("-realtime")));
   assertStringIncludes(
     violations[0]!.text,
-    ", which had been answered before the start of operation ",
+    ") was answered before the start of operation ",
   );
   // It is serializable.
   const findings = checkListAppend(history, { realTime: false });

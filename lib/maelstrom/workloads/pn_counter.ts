@@ -52,7 +52,7 @@ export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
         final && status === "ok"
       );
       if (last === undefined) {
-        return "no node answered its final read, so nothing was checked";
+        return "no final read succeeded, so nothing was checked";
       }
       const additions = plural(acknowledged(history, "add"), "addition");
       return `${

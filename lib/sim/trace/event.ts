@@ -46,6 +46,6 @@ export interface TraceEvent {
   check?: string;
   /** By node: the texts of a note. */
   texts?: Record<string, string>;
-  /** The text of a violation, or of an unfinished line. */
+  /** The text of a violation, of an unfinished line, or of the error that ended a program. */
   text?: string;
 }
