@@ -55,6 +55,7 @@ const PACKAGES: Record<string, string[]> = {
     "node:buffer",
     "node:child_process",
     "node:console",
+    "node:crypto",
     "node:fs",
     "node:net",
     "node:os",

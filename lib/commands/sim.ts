@@ -16,6 +16,7 @@ import type { Self } from "./commands.ts";
 import { argumentsWith, type Parsed, SIM } from "./sim/flags.ts";
 import { nodeSearchOf } from "./sim/node_options.ts";
 import { programSearchOf } from "./sim/program_options.ts";
+import { build } from "./source/build.ts";
 import { typedCommand } from "./typed.ts";
 
 /** Signals that end the search, and its nodes. */
@@ -55,11 +56,15 @@ export function sim(
   });
 }
 
-function forProgram(parsed: Parsed, args: readonly string[]): Prepared {
-  const { plan, space, ignored } = programSearchOf(parsed, args);
+async function forProgram(
+  parsed: Parsed,
+  args: readonly string[],
+): Promise<Prepared> {
+  const { plan, space, source, ignored } = programSearchOf(parsed, args);
   for (const name of ignored) {
     console.error(`gyre sim: --${name} has no effect`);
   }
+  if (source) space.test.bin = await build(source, "search");
   const stallSeconds = parsed.values["stall-seconds"];
   const workers = new Workers<Task>("search/programs/worker", stallSeconds);
   const engine = new ProgramEngine(space, playIn(workers));

@@ -14,6 +14,7 @@ import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
 import { runCommand } from "../util/command_line.ts";
 import { stringifyExact } from "../util/exact_json.ts";
+import { build } from "./source/build.ts";
 import { TEST, type TestCommand, testCommandOf } from "./test_options.ts";
 
 /** Exit codes, as in Maelstrom. */
@@ -52,6 +53,13 @@ async function test(
   if (command.hasDefaultWorkload) {
     console.error(
       `gyre test: the workload is ${command.options.workload}. For another, use -w, or start with a challenge: gyre test 3b --bin …`,
+    );
+  }
+  const { source, options } = command;
+  if (source) {
+    options.bin = await build(
+      source,
+      options.pace ? "virtual-time" : "real-time",
     );
   }
   try {

@@ -25,8 +25,8 @@ import {
   UsageError,
 } from "../util/command_line.ts";
 import type { ChosenChallenge } from "../report/summary.ts";
-import { buildAdvice } from "./build_advice.ts";
 import { COMMANDS } from "./commands.ts";
+import { type Source, sourceAt } from "./source/source.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
 import { WORKLOAD_NAMES, WORKLOADS } from "../maelstrom/workloads.ts";
 
@@ -55,7 +55,8 @@ const FLAGS = {
   },
   bin: {
     value: "PROGRAM",
-    help: "the program that runs a node; it gets ARGUMENTS",
+    help:
+      "the program that runs a node, or its source in Go or Rust; it gets ARGUMENTS",
   },
   "node-count": {
     value: "N",
@@ -229,6 +230,8 @@ export const TEST: CommandLine<typeof FLAGS> = {
 export interface TestCommand {
   /** The test; its seed is missing if none was given. */
   options: Omit<TestOptions, "seed"> & { seed: number | undefined };
+  /** The source that `--bin` names. The caller builds it, and replaces `options.bin`. */
+  source: Source | undefined;
   testCount: number;
   challenge: ChosenChallenge | undefined;
   /** Whether the command names neither a challenge nor a workload. */
@@ -273,7 +276,11 @@ export function testCommandOf(
       `--nodes takes ids: did you mean --node-count ${values.nodes}?`,
     );
   }
+  const source = program || !values.bin ? undefined : sourceAt(values.bin);
+  const programArgs = [...positionals, ...rest];
+  if (source) program = { bin: source.folder, args: programArgs };
   return {
+    source,
     testCount: values["test-count"],
     challenge: id === undefined
       ? undefined
@@ -284,7 +291,7 @@ export function testCommandOf(
     ignored: given.filter((name) => name in IGNORED),
     options: {
       workload: values.workload,
-      ...program ?? commandOf(programOf(values.bin), [...positionals, ...rest]),
+      ...program ?? commandOf(programOf(values.bin), programArgs),
       pace: values["virtual-time"] ? USUAL_PACE : undefined,
       date: values.date ?? firstOfMonth(),
       nodeIds,
@@ -400,10 +407,6 @@ function programOf(bin: string | undefined): string {
     throw new UsageError(
       "--bin is missing: name the program that runs a node, such as --bin ./node",
     );
-  }
-  const advice = buildAdvice(bin);
-  if (advice !== undefined) {
-    throw new UsageError(`--bin: ${bin} is source code. ${advice}`);
   }
   const problem = problemWithProgram(resolve(bin));
   // Maelstrom resolves links, so a wrapper finds the files beside it.

@@ -39,7 +39,7 @@ export function problemWithProgram(path: string): string | undefined {
   }
   if (stat === undefined) return `${path} does not exist`;
   if (stat.isDirectory()) {
-    return `${path} is a directory: name the program in it`;
+    return `${path} is a directory without source code in Go or Rust: name the program in it`;
   }
   if (isWebAssembly(path)) return undefined;
   if (path.endsWith(".wasm")) {

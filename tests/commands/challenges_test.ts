@@ -5,8 +5,6 @@ import {
   assertStringIncludes,
   assertThrows,
 } from "@std/assert";
-import { join } from "node:path";
-import { buildAdvice } from "../../lib/commands/build_advice.ts";
 import { readArguments, TEST } from "../../lib/commands/test_options.ts";
 import { CHALLENGES } from "../../lib/maelstrom/challenges.ts";
 import { helpOf, UsageError } from "../../lib/util/command_line.ts";
@@ -78,34 +76,4 @@ Deno.test("virtual time starts on a day that is not in the future", () => {
 Deno.test("an unknown challenge, or one with another workload, is an error", () => {
   assertThrows(() => read("3"), UsageError, "choose one of 1, 2, 3a, ");
   assertThrows(() => read("3d -w kafka"), UsageError, "leave out -w kafka");
-});
-
-Deno.test({
-  name: "a source file in Go or Rust gets its build command",
-  ignore: Deno.build.os === "windows",
-  fn: () => {
-    const folder = Deno.makeTempDirSync();
-    const adviceOn = (name: string, text: string) => {
-      const file = join(folder, name);
-      Deno.mkdirSync(join(file, ".."), { recursive: true });
-      Deno.writeTextFileSync(file, text);
-      return buildAdvice(file)?.replaceAll(`${folder}/`, "") ?? "none";
-    };
-    const go = adviceOn("main.go", "package main\n");
-    assertStringIncludes(go, "go build -o node main.go, and use --bin ./node");
-    assertThrows(
-      () => readArguments(["1", "--bin", join(folder, "main.go")]),
-      UsageError,
-      "is source code. Build it with go build",
-    );
-    assertEquals(adviceOn("run.go", "//usr/bin/env go run $0; exit\n"), "none");
-    assertStringIncludes(adviceOn("main.rs", "#![x]"), "rustc -O -o node");
-    adviceOn("Cargo.toml", '[package]\nname = "gossip"\n');
-    assertStringIncludes(
-      adviceOn("src/main.rs", ""),
-      "cargo build --release --manifest-path Cargo.toml, and use --bin target/release/gossip",
-    );
-    assertStringIncludes(adviceOn("src/bin/echo.rs", ""), "release/echo");
-    Deno.removeSync(folder, { recursive: true });
-  },
 });

@@ -6,6 +6,7 @@ import { drawRun, type RunSpace } from "../../search/programs/draw_run.ts";
 import { CUT_FLAGS, faultsOf } from "../../search/programs/engine.ts";
 import type { SearchPlan } from "../../search/search.ts";
 import { numberIn, UsageError } from "../../util/command_line.ts";
+import type { Source } from "../source/source.ts";
 import {
   NUMBERS,
   type Parsed,
@@ -24,6 +25,7 @@ const IGNORED = ["rate", "virtual-time"];
 export interface ProgramSearch {
   plan: SearchPlan;
   space: RunSpace;
+  source: Source | undefined;
   ignored: readonly string[];
 }
 
@@ -65,6 +67,7 @@ export function programSearchOf(
       json: values.json,
     },
     space,
+    source: command.source,
     ignored: [
       ...command.ignored,
       ...given.filter((name) => IGNORED.includes(name)),

@@ -24,7 +24,18 @@ export async function openNative(pace: Pace, core?: number): Promise<Guests> {
   return (await tracer).tracedGuests(pace, core);
 }
 
+/** Whether this system and runtime can run native programs in virtual time. */
+export function hasNativeVirtualTime(): Promise<boolean> {
+  tracer ??= loadTracer();
+  return tracer.then(() => true, () => false);
+}
+
 async function loadTracer(): Promise<Tracer> {
+  if (process.env["GYRE_NATIVE"] === "off") {
+    throw new MachineError(
+      `GYRE_NATIVE=off forbids native programs in virtual time: ${INSTEAD}`,
+    );
+  }
   const { platform, arch, versions } = process;
   if (platform !== "linux" || arch !== "x64") {
     throw new MachineError(

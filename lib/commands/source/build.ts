@@ -1,0 +1,57 @@
+/** Builds the source that `--bin` names, once, before a command's tests. */
+import { hasNativeVirtualTime } from "../../process/native/open.ts";
+import { StatusLine } from "../../search/status_line.ts";
+import { UsageError } from "../../util/command_line.ts";
+import { keepProgram } from "./cache.ts";
+import { buildGo } from "./go.ts";
+import { buildRust } from "./rust.ts";
+import type { Source } from "./source.ts";
+import { BuildFailure } from "./toolchain.ts";
+
+/** The use of a program. Only a search wants the race detector, which costs time and memory. */
+export type Purpose = "real-time" | "virtual-time" | "search";
+
+/**
+ * Builds a program, and says so on stderr.
+ *
+ * @returns Its absolute path.
+ * @throws {UsageError} It can't be built. The compiler's errors have been printed.
+ */
+export async function build(source: Source, purpose: Purpose): Promise<string> {
+  const needsWasm = source.language === "go" && purpose !== "real-time" &&
+    !await hasNativeVirtualTime();
+  const target = needsWasm ? "wasm" : purpose === "search" ? "race" : "plain";
+  const status = new StatusLine();
+  status.show(`Building ${source.typed}`);
+  let command = "";
+  try {
+    const path = keepProgram((output) => {
+      command = source.language === "go"
+        ? buildGo(source, target, output)
+        : buildRust(source, output);
+    });
+    status.end();
+    const reason = needsWasm
+      ? ", as virtual time can't run native programs here"
+      : "";
+    console.error(`Built ${source.typed} with ${command}${reason}.`);
+    return path;
+  } catch (error) {
+    status.end();
+    throw explained(error as Error, source);
+  }
+}
+
+function explained(error: Error, { typed }: Source): Error {
+  if (error instanceof BuildFailure) {
+    console.error(error.output);
+    return new UsageError(
+      `--bin: ${typed} can't be built with ${error.message}`,
+    );
+  }
+  return "code" in error
+    ? new UsageError(
+      `--bin: the build of ${typed} can't be stored: ${error.message}. Set XDG_CACHE_HOME to a folder that you can write to`,
+    )
+    : error;
+}

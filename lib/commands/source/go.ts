@@ -1,0 +1,100 @@
+/** Builds a package or a file of Go. */
+import { existsSync, readFileSync } from "node:fs";
+import { devNull } from "node:os";
+import { join } from "node:path";
+import type { Source } from "./source.ts";
+import { BuildFailure, onlyProgram, runTool } from "./toolchain.ts";
+
+/** The kind of program to build. "race" falls back to "plain". */
+export type GoTarget = "plain" | "race" | "wasm";
+
+const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
+const MAIN = /^func\s+main\s*\(/m;
+
+/**
+ * Builds a program.
+ *
+ * @returns The command that has built it, for people.
+ * @throws {BuildFailure | UsageError}
+ */
+export function buildGo(
+  source: Source,
+  target: GoTarget,
+  output: string,
+): string {
+  const env = target === "wasm" ? WASM : {};
+  const choices = inputsOf(source, env);
+  const build = (...flags: string[]) =>
+    withFirstThatBuilds(choices, (inputs) => {
+      // The state of the repository would change the program, and so its runs.
+      const all = [...flags, "-buildvcs=false", "-o", output, ...inputs];
+      runTool(source, ["go", "build", ...all], env);
+    });
+  if (target !== "race") {
+    build();
+    return target === "wasm" ? "GOOS=wasip1 GOARCH=wasm go build" : "go build";
+  }
+  try {
+    build("-race");
+    return "go build -race";
+  } catch (error) {
+    if (!(error instanceof BuildFailure)) throw error;
+    build();
+    const reason = error.output.split("\n").find((line) => line[0] !== "#");
+    return `go build, as -race failed (${reason})`;
+  }
+}
+
+/** Tries each choice in turn. If none builds, it throws the failure of the first. */
+function withFirstThatBuilds(
+  choices: readonly string[][],
+  build: (inputs: string[]) => void,
+): void {
+  let failure: unknown;
+  for (const inputs of choices) {
+    try {
+      return build(inputs);
+    } catch (error) {
+      failure ??= error;
+    }
+  }
+  throw failure;
+}
+
+/** Returns the arguments of `go build` that may name the program, the best ones first. */
+function inputsOf(source: Source, env: Record<string, string>): string[][] {
+  const { folder, file } = source;
+  const go = (args: string[], more = {}) =>
+    runTool(source, ["go", ...args], { ...env, ...more })
+      .split("\n").filter((line) => line !== "");
+  const [manifest = devNull] = go(["env", "GOMOD"]);
+  const isModule = manifest !== devNull && existsSync(manifest);
+  const files = go(
+    ["list", "-e", "-f", '{{join .GoFiles "\\n"}}\n{{join .CgoFiles "\\n"}}'],
+    isModule ? {} : { GO111MODULE: "off" },
+  );
+  const mains = files.filter((name) =>
+    MAIN.test(readFileSync(join(folder, name), "utf8"))
+  );
+  const paths = (names: string[]) => names.map((name) => `./${name}`);
+  if (file !== undefined && !files.includes(file)) return [paths([file])];
+  if (file !== undefined && mains.length > 1 && mains.includes(file)) {
+    // The files without main may be shared, or belong to the other programs.
+    const shared = files.filter((name) => !mains.includes(name));
+    return [paths([file, ...shared]), paths([file])];
+  }
+  if (mains.length > 0) {
+    onlyProgram(source, mains.map((name) => join(folder, name)));
+    return [isModule ? ["."] : paths(files)];
+  }
+  const roots = existsSync(join(folder, "go.work"))
+    ? go(["list", "-m", "-f", "{{.Dir}}"])
+    : isModule
+    ? ["."]
+    : [];
+  const ofMain = '{{if eq .Name "main"}}{{.Dir}}{{end}}';
+  const below = file !== undefined || roots.length === 0
+    ? []
+    : go(["list", "-e", "-f", ofMain, ...roots.map((root) => `${root}/...`)]);
+  return [[onlyProgram(source, below)]];
+}

@@ -1,0 +1,66 @@
+/** Runs the user's compilers. */
+import { spawnSync } from "node:child_process";
+import { relative } from "node:path";
+import process from "node:process";
+import { UsageError } from "../../util/command_line.ts";
+import { quoted } from "../../util/shell.ts";
+import type { Source } from "./source.ts";
+
+/** A tool has refused the source. */
+export class BuildFailure extends Error {
+  /** The tool's own words. */
+  readonly output: string;
+
+  constructor(tool: string, output: string) {
+    super(tool);
+    this.output = output;
+  }
+}
+
+/**
+ * Runs a tool in the source's folder, whose files may choose its version and settings.
+ *
+ * @returns Its stdout.
+ * @throws {BuildFailure | UsageError} It fails, or is not installed.
+ */
+export function runTool(
+  { folder, typed }: Source,
+  [tool, ...args]: readonly [string, ...string[]],
+  env: Readonly<Record<string, string>> = {},
+): string {
+  const { error, status, stdout, stderr } = spawnSync(tool, args, {
+    cwd: folder,
+    env: { ...process.env, PWD: folder, ...env },
+    encoding: "utf8",
+    maxBuffer: 1 << 28,
+  });
+  if (status === 0) return stdout;
+  if (!error) throw new BuildFailure(tool, stderr.trimEnd());
+  const problem = "code" in error && error.code === "ENOENT"
+    ? "is not in the PATH"
+    : `can't be started (${error.message})`;
+  throw new UsageError(
+    `--bin: ${typed} is source code, but ${tool} ${problem}: install it, or name a program that is already built`,
+  );
+}
+
+/**
+ * Returns the only one of a source's programs.
+ *
+ * @param paths The path with which `--bin` would name each program.
+ * @throws {UsageError} There are none, or several.
+ */
+export function onlyProgram(
+  { typed }: Source,
+  paths: readonly string[],
+): string {
+  if (paths.length === 1) return paths[0]!;
+  const names = paths.map((path) => quoted(relative(".", path) || ".")).sort();
+  throw new UsageError(
+    paths.length === 0
+      ? `--bin: ${typed} has no program: name the folder or the file with the function main`
+      : `--bin: ${typed} has ${paths.length} programs: name one of ${
+        names.join(", ")
+      }`,
+  );
+}

@@ -1,0 +1,170 @@
+/** `--bin` with source code in Go and Rust. */
+import { assert, assertEquals } from "@std/assert";
+import { match, notEqual } from "node:assert/strict";
+import { existsSync, readdirSync } from "node:fs";
+import { bugsFile, Project } from "./project.ts";
+
+const ECHO = "test 1 --virtual-time --time-limit 1";
+const MODULE = { "go.mod": "module example\ngo 1.21\n" };
+const NODE = bugsFile("go/node.go");
+
+/** An echo node that needs `node.go`, and logs its name and its path. */
+const goMain = (name: string) =>
+  `package main
+import "os"
+func main() {
+	println("${name}", os.Args[0])
+	node := NewNode()
+	node.Handle("echo", func(body Body) Body { return Body{"echo": body["echo"]} })
+	node.Run()
+}`;
+/** Programs that end at once. Gyre then quotes their name. */
+const goExit = (name: string) =>
+  `package main\nfunc main() { println("I am ${name}") }`;
+const rustExit = (name: string) => `fn main() { eprintln!("I am ${name}"); }`;
+const crate = (name: string) =>
+  `[package]\nname = "${name}"\nversion = "0.1.0"\n`;
+
+async function assertBuilds(project: Project, bin: string, name: string) {
+  const { stdout, stderr } = await project.gyre(`${ECHO} --bin ${bin}`);
+  match(stdout + stderr, RegExp(`I am ${name}\\b`));
+}
+
+async function assertRefuses(project: Project, bin: string, error: RegExp) {
+  const { code, stderr } = await project.gyre(`${ECHO} --bin ${bin}`);
+  match(stderr, error);
+  assertEquals(code, 254);
+}
+
+Deno.test("source: a Go package is built outside its folder, and --json prints only JSON", async () => {
+  using project = new Project({
+    ...MODULE,
+    "main.go": goMain("a"),
+    "node.go": NODE,
+  });
+  const { code, stdout, stderr } = await project.gyre(`${ECHO} --bin . --json`);
+  assertEquals([code, JSON.parse(stdout).passed], [0, true]);
+  match(stderr, /^Built \. with go build\.\nDetails/);
+  assertEquals(
+    readdirSync(project.folder).sort(),
+    ["go.mod", "main.go", "node.go", "store"],
+  );
+});
+
+Deno.test("source: Repeat names it, and gets the same program at the same path; old builds go", async () => {
+  using project = new Project({ "main.go": goMain("a"), "node.go": NODE });
+  const stored = () =>
+    ["node-logs/n0.log", "history.jsonl"]
+      .map((name) => project.read(`store/latest/${name}`));
+  const { stdout, stderr } = await project.gyre("sim 1 --bin main.go --seed 2");
+  assertEquals(stderr, "Built main.go with go build -race.\n");
+  const first = stored();
+  const [, repeat] = /Repeat: .* (sim 1 --bin main\.go .*)/.exec(stdout)!;
+  project.write({ "main.go": goMain("b") });
+  await project.gyre(repeat!);
+  notEqual(stored()[0]!.slice(1), first[0]!.slice(1));
+  project.write({ "main.go": goMain("a") });
+  await project.gyre(repeat!);
+  assertEquals(stored(), first);
+  assertEquals(readdirSync(`${project.cache}/gyre/programs`).length, 1);
+});
+
+Deno.test("source: a build leaves the program of a running command alone", async () => {
+  using project = new Project({ "main.go": goMain("a"), "node.go": NODE });
+  await project.gyre(`${ECHO} --bin .`);
+  const path = project.read("store/latest/node-logs/n0.log").slice(2).trim();
+  Deno.writeTextFileSync(path.replace(/node$/, String(Deno.pid)), "");
+  const both = await Promise.all(
+    [1, 2].map(() => project.gyre(`${ECHO} --bin .`)),
+  );
+  assertEquals(both.map(({ code }) => code), [0, 0]);
+  project.write({ "main.go": goMain("b") });
+  await project.gyre(`${ECHO} --bin .`);
+  assert(existsSync(path));
+});
+
+Deno.test("source: without the race detector or native virtual time, gyre sim builds what works", async () => {
+  using project = new Project({ "main.go": goMain("a"), "node.go": NODE });
+  const search = "sim 1 --bin . --seeds 2";
+  const plain = await project.gyre(search, { CGO_ENABLED: "0" });
+  match(
+    plain.stderr,
+    /^Built \. with go build, as -race failed \(.*cgo.*\)\.\n$/,
+  );
+  const wasm = await project.gyre(search, { GYRE_NATIVE: "off" });
+  match(
+    wasm.stderr,
+    /^Built \. with GOOS=wasip1 GOARCH=wasm go build, as .*\n$/,
+  );
+  assertEquals([plain.code, wasm.code], [0, 0]);
+});
+
+Deno.test("source: a Go file names one of several programs", async () => {
+  using project = new Project({
+    ...MODULE,
+    "shared/a.go": "package main\nfunc main() { say() }",
+    "shared/b.go": goExit("b"),
+    "shared/say.go": 'package main\nfunc say() { println("I am a") }',
+    "apart/c.go": goExit("c"),
+    "apart/d.go": "package main\nvar d int\nfunc main() {}",
+    "apart/of_d.go": "package main\nvar e = d",
+  });
+  await assertRefuses(project, "shared", /one of shared\/a.go, shared\/b.go/);
+  await assertBuilds(project, "shared/a.go", "a");
+  await assertBuilds(project, "apart/c.go", "c");
+  await assertRefuses(project, ".", /2 programs: name one of apart, shared/);
+});
+
+Deno.test("source: a Go workspace with one program needs no further name", async () => {
+  using project = new Project({
+    "go.work": "go 1.21\nuse ./app\nuse ./lib\n",
+    "app/go.mod": "module app\ngo 1.21\n",
+    "app/cmd/main.go": 'package main\nimport "lib"\nfunc main() { lib.Say() }',
+    "lib/go.mod": "module lib\ngo 1.21\n",
+    "lib/lib.go": 'package lib\nfunc Say() { println("I am lib") }',
+  });
+  await assertBuilds(project, ".", "lib");
+  await assertRefuses(project, "lib", /lib has no program/);
+});
+
+Deno.test("source: a compiler's error and a missing compiler are wrong arguments", async () => {
+  using project = new Project({
+    "go/main.go": "package main\nfunc main() { missing() }",
+    "rust/Cargo.toml": crate("one"),
+    "rust/src/main.rs": "fn main() { missing() }",
+  });
+  const { code, stdout, stderr } = await project.gyre("sim 1 --bin go --json");
+  assertEquals([code, stdout], [2, ""]);
+  match(stderr, /^#.*\n\.\/main.go:2:15: undefined: missing\ngyre sim: .*\n$/);
+  await assertRefuses(project, "rust", /error\[E0425\][^]*src\/main.rs:1:13/);
+  const bare = await project.gyre(`${ECHO} --bin go`, { PATH: project.folder });
+  match(bare.stderr, /^gyre test: .*, but go is not in the PATH: .*\n$/);
+  assertEquals(bare.code, 254);
+});
+
+Deno.test("source: Cargo's workspaces, packages and programs, and a single file of Rust", async () => {
+  using project = new Project({
+    "all/Cargo.toml": '[workspace]\nmembers = ["one", "two"]\n',
+    "all/one/Cargo.toml": crate("one"),
+    "all/one/src/main.rs": rustExit("one"),
+    "all/two/Cargo.toml": crate("two"),
+    "all/two/src/bin/x.rs": rustExit("x"),
+    "all/two/src/bin/y.rs": rustExit("y"),
+    "alone.rs": rustExit("alone"),
+  });
+  await assertRefuses(
+    project,
+    "all",
+    /3 programs: .* all\/two\/src\/bin\/x.rs,/,
+  );
+  await assertBuilds(project, "all/one", "one");
+  await assertBuilds(project, "all/two/src/bin/y.rs", "y");
+  await assertBuilds(project, "alone.rs", "alone");
+  assert(!existsSync(`${project.folder}/all/target`));
+});
+
+Deno.test("source: a Go file that the shell runs is a program", async () => {
+  using project = new Project({ "run.go": "//usr/bin/env echo I am sh >&2\n" });
+  Deno.chmodSync(`${project.folder}/run.go`, 0o755);
+  await assertBuilds(project, "run.go", "sh");
+});
