@@ -14,10 +14,11 @@ function start(
 ) {
   const time = new VirtualTime();
   const idle = { write() {}, endInput() {}, run: () => Infinity, kill() {} };
+  const usage = () => ({ bytes: 0, threads: 1, files: 0 });
   const process = new VirtualProcess({ file: "", onLine() {}, ...options }, {
     time,
     guests: {
-      create: (_, host) => ({ ...idle, ...guestOf(host) }),
+      create: (_, host) => ({ ...idle, usage, ...guestOf(host) }),
       close() {},
     },
     seed: 1,
