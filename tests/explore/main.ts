@@ -1,4 +1,4 @@
-/** Explores every order of events in a small system: see docs/exploring.md. */
+/** Explores every order of events in a small system. */
 import { plural } from "../../lib/util/plural.ts";
 import {
   type Counterexample,
