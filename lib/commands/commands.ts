@@ -6,7 +6,7 @@
 /** The description of each command, by name. */
 export const COMMANDS = {
   test: "tests nodes in any language with Maelstrom's exercises",
-  serve: "lists the runs of gyre test in your browser",
+  serve: "lists the stored runs in your browser",
   sim: "finds bugs in many short runs with faults",
   new: "creates a project with a node, its tests and types",
   playground: "shows a simulated cluster in your browser",

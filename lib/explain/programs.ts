@@ -122,13 +122,8 @@ function lateReply(
     sentMs < event.t + FLUSH_MS
   );
   const ms = sentMs - request.sentMs;
-  return {
-    kind: isFlushed ? "buffered" : "slow",
-    node,
-    atMs: request.sentMs,
-    messages: [request, reply],
-    ms,
-  };
+  const kind = isFlushed ? "buffered" : "slow";
+  return { kind, node, atMs: request.sentMs, messages: [request, reply], ms };
 }
 
 /** Finds different requests with the same `msg_id`. A retry may keep its id, and a restarted node may count from the start. */
@@ -162,12 +157,9 @@ function unsyncedRead(subject: Subject): ProgramCause | undefined {
       latest && latest.request.src !== entry.node
     );
     if (!found) continue;
-    return {
-      kind: "unsynced-read",
-      node: entry.node,
-      atMs: entry.invokedAt,
-      messages: [found.request, found.reply],
-    };
+    const { node, invokedAt: atMs } = entry;
+    const messages = [found.request, found.reply];
+    return { kind: "unsynced-read", node, atMs, messages };
   }
   return undefined;
 }

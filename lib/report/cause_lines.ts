@@ -33,11 +33,7 @@ const FACTS: readonly AnyCause["kind"][] = [
   "messages-lost",
 ];
 /** The kinds that are mistakes, but need not have caused the problem. */
-const RISKS: readonly AnyCause["kind"][] = [
-  "reused-id",
-  "rounded-id",
-  "unsynced-read",
-];
+const RISKS: readonly string[] = ["reused-id", "rounded-id", "unsynced-read"];
 
 const SYNC =
   "seq-kv may return old values: before each read, write a value that no node has written before to a spare key, such as the node's id with a counter";
@@ -176,36 +172,24 @@ function timeline(cause: AnyCause, timeOf: TimeFormat): string[] {
       ]),
     ...crash ? [[crash.fromMs, `${crash.node} crashed`] as const] : [],
   ];
-  const lines = steps.sort((a, b) => a[0] - b[0]).map(([atMs, text]) =>
-    stepLine(atMs, text, timeOf)
-  );
+  steps.sort((a, b) => a[0] - b[0]);
+  const lines = steps.map((step) => stepLine(step, timeOf));
   return lines.length <= MAX_STEPS
     ? lines
     : [...lines.slice(0, MAX_STEPS - 2), `${" ".repeat(11)}…`, lines.at(-1)!];
 }
 
 /** Formats a line of a timeline. */
-export function stepLine(
-  atMs: number,
-  text: string,
-  timeOf: TimeFormat,
-): string {
+export function stepLine([atMs, text]: Step, timeOf: TimeFormat): string {
   return `${timeOf(atMs).padStart(9)}  ${text}`;
 }
 
 /** Describes a request and its result. */
 export function operationText(entry: HistoryEntry, timeOf: TimeFormat): string {
-  const {
-    index,
-    node,
-    request = { type: entry.f },
-    completedAt,
-    status,
-    result,
-    error,
-  } = entry;
+  const { index, node, completedAt, status, result, error, code } = entry;
+  const { request = { type: entry.f } } = entry;
   const reply = status !== "ok"
-    ? `${entry.code === undefined ? "" : "error "}${error ?? "no reply"}`
+    ? `${code === undefined ? "" : "error "}${error ?? "no reply"}`
     : result === undefined
     ? "ok"
     : shown(result, MAX_BODY);
@@ -237,15 +221,10 @@ function grouped(messages: readonly TracedMessage[]): TracedMessage[][] {
   return [...groups.values()];
 }
 
-function sendingText(
-  group: readonly TracedMessage[],
-  isValue: boolean,
-): string {
-  const all = (end: "src" | "dest") =>
-    listed([...new Set(group.map((one) => one[end]))]);
-  return `${all("src")} sent ${isValue ? "it" : bodyText(group[0]!.body)} to ${
-    all("dest")
-  }`;
+function sendingText(group: TracedMessage[], isValue: boolean): string {
+  const [from, to] = (["src", "dest"] as const)
+    .map((end) => listed([...new Set(group.map((one) => one[end]))]));
+  return `${from} sent ${isValue ? "it" : bodyText(group[0]!.body)} to ${to}`;
 }
 
 function lossText(group: readonly TracedMessage[], timeOf: TimeFormat): string {

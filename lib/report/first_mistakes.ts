@@ -6,30 +6,28 @@ import { problemsOf } from "./test_causes.ts";
 
 /** Returns the line with the fix, if a run shows one of them. */
 export function firstMistakeLines(result: TestResult): string[] {
-  const fix = fixOf(result);
-  return fix === undefined ? [] : [`  Fix: ${fix}.`];
-}
-
-function fixOf(result: TestResult): string | undefined {
   const { history, faults, pipeEvents } = result;
   const crash = pipeEvents.find(({ e }) => e === "exit")?.text ?? "";
   const [, reply] = /No handler for .*"type":"(\w+_ok)"/.exec(crash) ?? [];
   if (reply !== undefined) {
-    return `the reply to a message without a 'msg_id' goes to a handler: add one for "${reply}" that does nothing`;
+    return [
+      `  Fix: the reply to a message without a 'msg_id' goes to a handler: add one for "${reply}" that does nothing.`,
+    ];
   }
   // Only an addition can be answered before its work is done.
   const late = history.findLast((one) =>
     clientOf(one) === faults[0]?.goneClient
   );
   if (late?.unanswered && late.f === "add") {
-    return "reply to the client first, and retry in the background";
+    return ["  Fix: reply to the client first, and retry in the background."];
   }
   const [index] = problemsOf(result)[0]?.operations ?? [];
   // Clients of registers expect this error.
   const isPassedOn = !history.some(({ f }) => f === "write" || f === "cas") &&
     history.find((one) => one.index === index)?.code ===
       ErrorCode.keyDoesNotExist;
-  return isPassedOn || /key ?does ?not ?exist/i.test(crash)
-    ? "error 20 only says that a key has no value yet: continue with an empty one, such as 0, and set 'create_if_not_exists' in cas"
-    : undefined;
+  if (!isPassedOn && !/key ?does ?not ?exist/i.test(crash)) return [];
+  return [
+    "  Fix: error 20 only says that a key has no value yet: continue with an empty one, such as 0, and set 'create_if_not_exists' in cas.",
+  ];
 }

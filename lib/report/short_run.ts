@@ -93,7 +93,9 @@ function natureOf(result: TestResult): string {
   const [fault] = result.faults;
   const [finding] = problemsOf(result);
   const { kind, detail } = fault ?? finding ?? {};
-  const crash = !finding && result.failure?.split(". Its last input")[0];
+  const crash = finding
+    ? ""
+    : result.failure?.split(". Its last input")[0] ?? "";
   return JSON.stringify([crash, kind, detail?.split(/\d|, got/)[0]])
     .replace(/0x[\da-f]+|\d+/g, "0");
 }

@@ -131,7 +131,7 @@ function lineOf({ atMs, text, folded = [] }: Step): string {
     : ` (${folded.length} more like this${until})`;
   // Nodes choose this text, so it must not control the terminal.
   const plain = stripVTControlCharacters(text).replace(/\p{Cc}/gu, " ");
-  return stepLine(atMs, plain + more, timeOf);
+  return stepLine([atMs, plain + more], timeOf);
 }
 
 function faultStep({ fromUs, untilUs, scripted }: CausedFault): Step {

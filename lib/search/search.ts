@@ -122,7 +122,7 @@ export class Search {
   }
 
   #passed(last: Played): void {
-    const { passed, tallies, hint } = this.#seeds;
+    const { passed, tallies, hints } = this.#seeds;
     const sum = (field: "ok" | "sent") =>
       [...tallies.values()].reduce((sum, tally) => sum + tally[field], 0);
     const seconds = (this.#elapsedMs() / 1000).toFixed(1);
@@ -131,9 +131,7 @@ export class Search {
       `${who} passed in ${seconds} s. ${sum("ok")} of ${
         plural(sum("sent"), "request")
       } succeeded.`,
-      ...hint === undefined ? [] : [
-        `Hint: in seed ${hint.seed}, ${hint.finding.text}. Maelstrom accepts that, but --strict doesn't.`,
-      ],
+      ...hints.flatMap(({ seed, text }) => `Hint: in seed ${seed}, ${text}.`),
     ];
     if (this.#plan.seeds === 1) this.#show(last, () => lines);
     else this.#say(lines, "valid");

@@ -1,5 +1,5 @@
 /** Tries seeds on all cores. */
-import type { Finding } from "../checkers/history.ts";
+import { cautionsOf } from "../report/hints.ts";
 import type { Cut, Engine, Played } from "./engine.ts";
 import type { Demands } from "./judge.ts";
 import { WorkerError } from "./watched_worker.ts";
@@ -38,8 +38,8 @@ export class Seeds {
   readonly failed: number[] = [];
   /** The requests of the seeds that passed, by type. */
   readonly tallies: Map<string, Tally> = new Map();
-  /** The first hint of the lowest seed that passed with one. */
-  hint: { seed: number; finding: Finding } | undefined;
+  /** The hint of the lowest seed that passed with one: of a stricter check, and of the start gate. */
+  readonly hints: { seed: number; text: string }[] = [];
   readonly #plan: SeedPlan;
   readonly #engine: Engine;
 
@@ -98,9 +98,13 @@ export class Seeds {
   #count({ seed, result }: Played): void {
     this.passed++;
     const [finding] = result.hints;
-    if (finding && seed < (this.hint?.seed ?? Infinity)) {
-      this.hint = { seed, finding };
-    }
+    const strict = finding &&
+      `${finding.text}. Maelstrom accepts that, but --strict doesn't`;
+    [strict, ...cautionsOf(result)].forEach((text, i) => {
+      if (text && seed < (this.hints[i]?.seed ?? Infinity)) {
+        this.hints[i] = { seed, text };
+      }
+    });
     for (const { request, status } of result.history) {
       const { type } = request!;
       const tally = this.tallies.get(type) ??

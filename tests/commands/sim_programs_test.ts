@@ -160,6 +160,26 @@ Deno.test("sim --bin: wrong arguments are named", () => {
   ) assertThrows(() => read(line!), UsageError, message);
 });
 
+Deno.test("sim --bin: a search that passes says if a message was held back until init", async () => {
+  const { code, text } = await sim(
+    "1 --bin BIN --nodes 5 --seeds 3",
+    (node) => {
+      const write = node.print;
+      node.print = (message) => {
+        write(message);
+        if (message.body.type !== "init_ok") return;
+        for (const peer of node.peers) node.call(peer, { type: "hello" });
+      };
+      return ({ echo }) => ({ echo });
+    },
+  );
+  assertMatch(
+    text,
+    /\nHint: in seed 1, n\d sent "hello" to n\d before n\d had answered "init"/,
+  );
+  assertEquals(code, 0);
+});
+
 Deno.test("sim --bin: a single number after --nodes is a count", async () => {
   const ids = (line: string) => read(`${line} --bin BIN`).space.test.nodeIds;
   assertEquals(ids("3b --nodes 2"), ["n0", "n1"]);

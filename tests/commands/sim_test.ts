@@ -455,21 +455,24 @@ Deno.test("sim: a node that fails under all kinds of faults gets a hint about --
   assert(!chosen.stdout.includes(hint), chosen.stdout);
 });
 
-Deno.test("sim: a counter that reads old values from seq-kv gets a hint about sync", async () => {
-  const file = write(
-    "old",
-    `export function setUp(node: any) {
+Deno.test("sim: a counter that reads old values from seq-kv gets advice on sync, which works", async () => {
+  const text = `export function setUp(node: any) {
       const kv = node.kv("seq-kv");
       node.on("add", async ({ body }: any) => {
         await kv.update("sum", (sum = 0) => sum + body.delta);
         return {};
       });
       node.on("read", async () => ({ value: await kv.readOr("sum", 0) }));
-    }`,
-  );
+    }`;
+  const synced = text.replace('"sum", 0)', '"sum", 0, { sync: true })');
+  const fixed = await sim("4", "--node", write("new", synced), "--seeds", "20");
+  assertEquals(fixed.code, 0, fixed.stdout);
   const { code, stdout } = await sim(
-    ...["--node", file, "--workload", "g-counter", "--faults", "partition"],
-    ...["--seed", "3", "--shrink-seconds", "0"],
+    "4",
+    "--node",
+    write("old", text),
+    "--seeds",
+    "20",
   );
   assertEquals(code, 1);
   assert(

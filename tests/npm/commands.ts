@@ -44,6 +44,26 @@ function comparable({ code, stdout }: Outcome): [number, string] {
   return [code, text];
 }
 
+Deno.test("npm: Repeat runs as printed after a switch to Deno", async () => {
+  await using project = new Project();
+  project.write("node.ts", NODE);
+  project.write("luck.ts", LUCK);
+  const options = { cwd: project.dir, env: { npm_command: "" } };
+  const args = [
+    "run",
+    "-A",
+    BUILT["npm"]![1]!,
+    "sim",
+    "1",
+    "--node",
+    "node.ts",
+  ];
+  const { stdout } = await outcome([deno, ...args], options);
+  const [, rest] = /Repeat: deno (.*)/.exec(stdout)!;
+  const again = await outcome(["sh", "-c", `"${deno}" ${rest}`], options);
+  assertEquals(again.stdout.split("\n")[0], stdout.split("\n")[0]);
+});
+
 for (const [name, gyre] of Object.entries(BUILT)) {
   Deno.test(`${name}: every command has the same help and errors as in a checkout`, async () => {
     for (const command of Object.keys(COMMANDS)) {

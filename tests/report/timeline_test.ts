@@ -141,6 +141,21 @@ Deno.test("the headline describes the smallest run, and a note the other failure
   );
 });
 
+Deno.test("the same late reply at another node is no other failure", async () => {
+  const { text } = await sim(
+    "3b --bin BIN --ops 60",
+    (node) => async ({ type }) => {
+      if (type === "broadcast") await node.sleep(5500);
+      return { messages: [] };
+    },
+  );
+  assertMatch(
+    text,
+    /^Seed \d+ fails: n\d printed a message to c\d+, which is gone/,
+  );
+  assert(!text.includes("Before shrinking"), text);
+});
+
 Deno.test("a failure that needs more clients than the challenge has says so, and no other does", async () => {
   const [own, shared] = [
     await sim("4 --bin BIN", racy(false)),
