@@ -114,6 +114,7 @@ const LAYERS = [
   "lib/sim/mod.ts",
   "lib/sim/scenarios",
   "lib/search",
+  "lib/leaks",
   "lib/commands",
   "lib",
   "scripts",
@@ -233,7 +234,7 @@ Deno.test("only two files use Deno, and only two files of the library use node:f
   ]);
   const others = touching(/\bfrom "node:(fs|tty|child_process)"|\bBun\b/)
     .filter((file) =>
-      !/^(commands|nats|process|report|runner|search)\//.test(file)
+      !/^(commands|leaks|nats|process|report|runner|search)\//.test(file)
     ); // `gyre test` and `gyre up`
   assertEquals(others, ["raft/file_journal.ts", "stdio/node.ts"]);
 });

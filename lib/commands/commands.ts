@@ -8,6 +8,7 @@ export const COMMANDS = {
   test: "tests nodes in any language with Maelstrom's exercises",
   serve: "lists the stored runs in your browser",
   sim: "finds bugs in many short runs with faults",
+  leaks: "finds leaked callbacks in nodes in any language",
   new: "creates a project with a node, its tests and types",
   playground: "shows a simulated cluster in your browser",
   up: "runs a cluster over NATS, on one or several machines",

@@ -3,12 +3,18 @@ import type { Limits } from "../maelstrom/challenges.ts";
 import { limitedFigures } from "./figures.ts";
 import { escape, page } from "./html.ts";
 import { FIGURE_NAMES, figureText } from "./limits.ts";
-import type { StoredResults, StoredRun } from "./store.ts";
+import {
+  isLeaks,
+  LEAK_GRADES,
+  type StoredLeaks,
+  type StoredResults,
+  type StoredRun,
+} from "./store.ts";
 import { gradeOf } from "./summary.ts";
 
 /** A run in the list. Those of Maelstrom, and unfinished ones, have no results. */
 export interface ListedRun extends StoredRun {
-  results: StoredResults | undefined;
+  results: StoredResults | StoredLeaks | undefined;
 }
 
 const FIGURES = Object.keys(FIGURE_NAMES) as (keyof Limits)[];
@@ -34,6 +40,8 @@ function rowOf({ workload, time, results }: ListedRun): string {
   const name = `${results?.challenge?.id ?? challenge} ${workload}`.trim();
   const cells = results === undefined
     ? `<td colspan="${FIGURES.length + 3}">no results.json</td>`
+    : isLeaks(results)
+    ? leakCells(results)
     : cellsOf(results);
   return `<tr><td><a href="${url}">${escape(timeText(time))}</a></td>${
     cell(program, "")
@@ -85,6 +93,14 @@ function cellsOf(results: StoredResults): string {
         isMissed(figure) ? "number invalid" : "number",
       )
     ),
+    cell(seed, "number"),
+  ].join("");
+}
+
+function leakCells({ verdict, text, seed }: StoredLeaks): string {
+  return [
+    cell(String(verdict).replace("-", " "), LEAK_GRADES[verdict], text[0]),
+    `<td colspan="${FIGURES.length + 1}"></td>`,
     cell(seed, "number"),
   ].join("");
 }

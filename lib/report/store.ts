@@ -29,6 +29,21 @@ export interface StoredResults extends Summary {
   text: readonly string[];
 }
 
+/** The colour of each verdict of `gyre leaks`. */
+export const LEAK_GRADES = {
+  "leak": "invalid",
+  "no-leak": "valid",
+  "unknown": "unknown",
+} as const;
+
+/** The fields in `results.json` of `gyre leaks` that pages show. */
+export interface StoredLeaks
+  extends Pick<StoredResults, "challenge" | "command" | "seed" | "text"> {
+  kind: "leaks";
+  verdict: keyof typeof LEAK_GRADES;
+  date: string;
+}
+
 /** The directory `store/WORKLOAD/TIME` of an earlier test. Maelstrom's have the same names. */
 export interface StoredRun {
   workload: string;
@@ -142,10 +157,15 @@ function foldersIn(directory: string): string[] {
 export function readResults(
   store: string,
   { workload, time }: StoredRun,
-): StoredResults | undefined {
+): StoredResults | StoredLeaks | undefined {
   try {
     const file = join(store, workload, time, "results.json");
-    const results: StoredResults = JSON.parse(readFileSync(file, "utf8"));
+    const results: StoredResults | StoredLeaks = JSON.parse(
+      readFileSync(file, "utf8"),
+    );
+    if (isLeaks(results)) {
+      return Array.isArray(results.text) ? results : undefined;
+    }
     const { figures, limits, text } = results;
     const isWhole = typeof figures.messagesPerOperation === "number" &&
       Array.isArray(text) &&
@@ -154,6 +174,12 @@ export function readResults(
   } catch {
     return undefined;
   }
+}
+
+export function isLeaks(
+  results: StoredResults | StoredLeaks,
+): results is StoredLeaks {
+  return "kind" in results && results.kind === "leaks";
 }
 
 /** Returns the limits of the latest stored run of the same challenge that has any. */
@@ -165,7 +191,8 @@ export function lastLimits(
   for (const run of storedRuns(store)) {
     const last = run.workload === workload && readResults(store, run);
     if (
-      last && last.challenge?.id === challenge?.id && last.limits.length > 0
+      last && !isLeaks(last) && last.challenge?.id === challenge?.id &&
+      last.limits.length > 0
     ) {
       return last.limits;
     }

@@ -11,7 +11,7 @@ const DENO_DOWNLOADS = ["remote", "npm"];
 
 /** By default, these runtimes fill up to hundreds of MB with new objects before they collect any. */
 const SMALL_NURSERIES = {
-  JAVA_TOOL_OPTIONS: "-Xmn4m",
+  JAVA_TOOL_OPTIONS: "-Xms16m -Xmn4m",
   NODE_OPTIONS: "--max-semi-space-size=1",
 };
 

@@ -1,0 +1,186 @@
+/** `gyre leaks`: finds leaked callbacks in any program. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import type { LeakOptions } from "../leaks/experiment.ts";
+import { LeakRun } from "../leaks/leak_run.ts";
+import { leaksPage } from "../leaks/page.ts";
+import type { LeakResult } from "../leaks/verdict.ts";
+import { progressText, verdictLines } from "../leaks/words.ts";
+import { createWorkload } from "../maelstrom/workloads.ts";
+import { MachineError } from "../process/machine.ts";
+import { createStore, LEAK_GRADES, StoreError } from "../report/store.ts";
+import { coloured } from "../report/terminal.ts";
+import { StatusLine } from "../search/status_line.ts";
+import {
+  type Arguments,
+  type CommandLine,
+  type Flags,
+  numberIn,
+  parseFlags,
+  runCommand,
+  UsageError,
+} from "../util/command_line.ts";
+import { quoted } from "../util/shell.ts";
+import { COMMANDS } from "./commands.ts";
+import { build } from "./source/build.ts";
+import { TEST, testCommandOf } from "./test_options.ts";
+
+const EXIT_CODES = { "no-leak": 0, leak: 1, unknown: 3, interrupted: 130 };
+const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+const MAX_SEED = 1e6;
+
+const { workload: { default: _, ...workload }, bin, topology, date } =
+  TEST.flags;
+const FLAGS = {
+  workload,
+  bin,
+  "node-count": {
+    ...TEST.flags["node-count"],
+    help: "the size of the cluster; only its first node runs",
+  },
+  topology,
+  "max-seconds": {
+    value: "S",
+    help: "the longest real time; then there is no verdict",
+    default: 60,
+    parse: numberIn({ min: 0.001, max: 86_400, whole: false }),
+  },
+  seed: { ...TEST.flags.seed, help: "repeat an earlier run" },
+  date,
+  json: TEST.flags.json,
+} as const satisfies Flags;
+
+const LEAKS: CommandLine<typeof FLAGS> = {
+  name: "gyre leaks",
+  does: COMMANDS.leaks,
+  about:
+    "Runs one node in virtual time. Its peers are silent, and it gets nothing new to remember. If its memory, threads or open files keep growing, it leaks.",
+  usage: TEST.usage!,
+  flags: FLAGS,
+  notes: [
+    "CHALLENGE is a number such as 3c: gyre test --help lists them.",
+    "Exit code: 0 no leak, 1 a leak, 2 wrong arguments, 3 no verdict, 130 interrupted.",
+  ],
+  positionals: true,
+  repeats: true,
+};
+
+/** Runs `gyre leaks`, and returns its exit code. */
+export function main(args: readonly string[]): Promise<number> {
+  return runCommand(LEAKS, args, async (parsed) => {
+    const { options, challenge } = await planOf(parsed, args);
+    const { json, "max-seconds": seconds } = parsed.values;
+    try {
+      const result = await watch(options, seconds);
+      const { verdict, samples, log } = result;
+      const { workload, seed, date, nodeIds: [node] } = options;
+      const stored = {
+        kind: "leaks" as const,
+        ...verdict,
+        workload,
+        challenge,
+        seed,
+        date: date!,
+        command: ["gyre", "leaks", ...args].map(quoted).join(" "),
+        text: verdictLines(result, node!),
+        last: samples.at(-1),
+      };
+      const [headline, ...details] = stored.text;
+      const lines = [
+        coloured(headline!, LEAK_GRADES[verdict.verdict]),
+        ...details,
+      ];
+      console.log(json ? JSON.stringify(stored) : lines.join("\n"));
+      const { directory, shown } = createStore(workload);
+      const files = {
+        "results.json": [JSON.stringify(stored, undefined, 2)],
+        "samples.jsonl": samples.map((sample) => JSON.stringify(sample)),
+        [`node-logs/${node}.log`]: log,
+        "index.html": [leaksPage(result, stored)],
+      };
+      for (const [name, lines] of Object.entries(files)) {
+        writeFileSync(join(directory, name), `${lines.join("\n")}\n`);
+      }
+      (json ? console.error : console.log)(
+        `Details: ${
+          join(shown, "index.html")
+        }    Repeat: add --seed ${seed} --date ${date}`,
+      );
+      const isInterrupted = "reason" in verdict &&
+        verdict.reason === "interrupted";
+      return EXIT_CODES[isInterrupted ? "interrupted" : verdict.verdict];
+    } catch (error) {
+      const isKnown = error instanceof StoreError ||
+        error instanceof MachineError;
+      console.error("gyre leaks:", isKnown ? error.message : error);
+      return EXIT_CODES.unknown;
+    }
+  });
+}
+
+/** Reads the flags as `gyre test --virtual-time` does, and builds a source. */
+async function planOf(
+  parsed: Arguments<typeof FLAGS>,
+  args: readonly string[],
+) {
+  const test = parseFlags(TEST, ["--virtual-time"]) as Arguments<
+    typeof TEST.flags
+  >;
+  const given = parsed.given.filter((name) => name !== "max-seconds");
+  const { source, challenge, hasDefaultWorkload, options } = testCommandOf({
+    ...parsed,
+    given: [...given, ...test.given],
+    values: {
+      ...test.values,
+      ...Object.fromEntries(given.map((name) => [name, parsed.values[name]])),
+    },
+  }, args);
+  if (hasDefaultWorkload) {
+    throw new UsageError(
+      "name a challenge or a workload: gyre leaks 3c --bin …, or gyre leaks -w broadcast --bin …",
+    );
+  }
+  const seed = options.seed ?? Math.floor(Math.random() * MAX_SEED);
+  const { leakLoad, ...load } = createWorkload(options.workload, {
+    ...options,
+    seed,
+  });
+  if (leakLoad === undefined) {
+    throw new UsageError(
+      `every request of ${options.workload} may give a node something to remember, so growth would prove no leak: choose another workload`,
+    );
+  }
+  return {
+    challenge,
+    options: {
+      ...options,
+      ...source && { bin: await build(source, "virtual-time") },
+      seed,
+      pace: { ...options.pace!, collectsEarly: true },
+      load: { ...load, leakLoad },
+    },
+  };
+}
+
+/** Runs the node and shows its progress, until there is a verdict, a signal, or no more time. */
+async function watch(
+  options: LeakOptions,
+  seconds: number,
+): Promise<LeakResult> {
+  const status = new StatusLine();
+  const run = new LeakRun(
+    options,
+    (sample) => status.show(progressText(sample)),
+  );
+  const timer = setTimeout(() => run.abandon("out-of-time"), seconds * 1000);
+  const interrupt = () => run.abandon("interrupted");
+  for (const signal of SIGNALS) process.once(signal, interrupt);
+  try {
+    return await run.run();
+  } finally {
+    status.end();
+    clearTimeout(timer);
+    for (const signal of SIGNALS) process.off(signal, interrupt);
+  }
+}

@@ -1,0 +1,176 @@
+/** One node whose peers are silent. Maelstrom's services answer it. */
+import { maelstromServices } from "../maelstrom/services.ts";
+import type { LeakLoad, TestWorkload } from "../maelstrom/test_workload.ts";
+import { topology } from "../maelstrom/topology.ts";
+import type { Operation } from "../checkers/history.ts";
+import type { Machine, NodeProcess, Usage } from "../process/machine.ts";
+import { type SentMessage, TestNetwork } from "../runner/network.ts";
+import type { TestOptions } from "../runner/options.ts";
+import { Processes } from "../runner/processes.ts";
+import { askOnce } from "../runner/set_up.ts";
+import { Random } from "../util/random.ts";
+
+/** The node's counters since its start. */
+export interface Counts {
+  /** Its messages to peers. */
+  unanswered: number;
+  /** Those of them that have a `msg_id`, and so ask for a reply. */
+  rpcs: number;
+  serviceCalls: number;
+  requests: number;
+  replies: number;
+}
+
+/** The state of the node after it has run for `ms` of virtual time. */
+export interface Sample extends Usage, Counts {
+  ms: number;
+}
+
+export interface LeakOptions extends TestOptions {
+  /** The test's workload, which must have a `leakLoad`. */
+  load: TestWorkload & { leakLoad: LeakLoad };
+}
+
+const FIRST_REQUESTS = 8;
+/** The node gets no further requests until `QUIET_MS`. Its messages in the second half decide their rate. */
+const QUIET_MS = 30_000;
+/** A request costs more real time than a message, so a node that sends by itself gets fewer. */
+const MESSAGES_PER_REQUEST = 10;
+const MIN_GAP_MS = 100;
+const MAX_GAP_MS = 10_000;
+/** Requests that arrive together cost less real time. */
+const BURST_MS = 2000;
+/** Samples are this share of the run apart. */
+const STEP = 1 / 64;
+
+export class Experiment {
+  readonly samples: Sample[] = [];
+  readonly #options: LeakOptions;
+  readonly #machine: Machine;
+  readonly #node: string;
+  readonly #nodeIds: readonly string[];
+  readonly #network: TestNetwork;
+  readonly #processes: Processes;
+  readonly #client: string;
+  readonly #counts: Counts = {
+    unanswered: 0,
+    rpcs: 0,
+    serviceCalls: 0,
+    requests: 0,
+    replies: 0,
+  };
+  #pausedMs = 0;
+  #isPaused = false;
+
+  /** @param failed Called if the node crashes, prints a wrong line, or can't be simulated. */
+  constructor(
+    options: LeakOptions,
+    machine: Machine,
+    failed: (text: string) => void,
+  ) {
+    const { nodeIds, load: { peer }, seed, latency } = options;
+    this.#options = options;
+    this.#machine = machine;
+    this.#node = nodeIds[0]!;
+    this.#nodeIds = peer ? [...nodeIds, peer.id] : nodeIds;
+    const services = maelstromServices(new Random(seed, "services"));
+    const network = this.#network = new TestNetwork(this.#nodeIds, {
+      time: machine.time,
+      random: new Random(seed, "latency"),
+      latency,
+      services,
+      onSend: (message) => this.#count(message, message.dest in services),
+      onArrive() {},
+      onFault: ({ kind, text }) => kind === "invalid-output" && failed(text),
+    });
+    const context = { machine, network, failed, unsupported: failed };
+    this.#processes = new Processes(options, context);
+    this.#client = network.connect(() => this.#counts.replies++, "c9");
+  }
+
+  get process(): NodeProcess | undefined {
+    return this.#processes.get(this.#node);
+  }
+
+  /**
+   * Starts the node, and sends its first requests.
+   *
+   * @param repeats Whether further requests follow.
+   * @throws {SetUpFailure}
+   */
+  async start(repeats: boolean): Promise<void> {
+    const { load, topology: shape } = this.#options;
+    const { time } = this.#machine;
+    const [node_id, node_ids] = [this.#node, this.#nodeIds];
+    await this.#processes.start(node_id);
+    const init = { type: "init", node_id, node_ids };
+    for (const body of [init, load.prepare?.(topology(shape, node_ids))]) {
+      if (body) await askOnce(this.#network, time, node_id, body);
+    }
+    for (let i = 0; i < FIRST_REQUESTS; i++) this.#ask(load.leakLoad.first(i));
+    if (repeats) this.#repeat();
+  }
+
+  /** Lets the node run for a moment, and measures it. */
+  async step(ms = Math.max(MIN_GAP_MS, this.#ms * STEP)): Promise<Sample> {
+    await this.#machine.time.sleep(ms);
+    const sample = { ms: this.#ms, ...this.process!.usage!(), ...this.#counts };
+    this.samples.push(sample);
+    return sample;
+  }
+
+  /** Stops the node while its timeouts expire. That time is missing in the samples. */
+  async pause(ms: number): Promise<void> {
+    this.#isPaused = true;
+    this.process!.signal("SIGSTOP");
+    await this.#machine.time.sleep(ms);
+    this.process!.signal("SIGCONT");
+    this.#isPaused = false;
+    this.#pausedMs += ms;
+  }
+
+  async close(): Promise<void> {
+    this.#machine.time.stop();
+    await this.#processes.stop();
+    this.#machine.close();
+  }
+
+  get #ms(): number {
+    return Math.round(this.#machine.time.nowUs() / 1000) - this.#pausedMs;
+  }
+
+  /** Sends requests at a constant rate, whether or not the node replies. */
+  async #repeat(): Promise<void> {
+    const { time } = this.#machine;
+    const { repeated } = this.#options.load.leakLoad;
+    await time.sleep(QUIET_MS / 2);
+    const before = this.#counts.unanswered;
+    await time.sleep(QUIET_MS / 2);
+    const sent = this.#counts.unanswered - before;
+    const evenMs = sent && MESSAGES_PER_REQUEST * QUIET_MS / 2 / sent;
+    const gapMs = Math.min(Math.max(evenMs, MIN_GAP_MS), MAX_GAP_MS);
+    const burst = Math.ceil(BURST_MS / gapMs);
+    for (;;) {
+      for (let i = 0; i < burst && !this.#isPaused; i++) {
+        this.#ask(repeated[this.#counts.requests % repeated.length]!);
+      }
+      await time.sleep(burst * gapMs);
+    }
+  }
+
+  #ask(operation: Operation): void {
+    const msg_id = ++this.#counts.requests;
+    const body = { ...this.#options.load.request(operation), msg_id };
+    this.#network.send({ src: this.#client, dest: this.#node, body });
+  }
+
+  #count({ src, dest, line }: SentMessage, isToService: boolean): void {
+    if (isToService) this.#counts.serviceCalls++;
+    else if (
+      src === this.#node && dest !== src && this.#nodeIds.includes(dest)
+    ) {
+      this.#counts.unanswered++;
+      if (/"msg_id":[^n]/.test(line)) this.#counts.rpcs++;
+    }
+  }
+}

@@ -1,0 +1,178 @@
+/** Watches a node until it is clear whether it leaks, and finds what the leak grows with. */
+import { Buffer } from "node:buffer";
+import { readFileSync } from "node:fs";
+import type { Usage } from "../process/machine.ts";
+import { openMachine } from "../process/open_machine.ts";
+import { SetUpFailure } from "../runner/set_up.ts";
+import { deferred } from "../util/deferred.ts";
+import { Experiment, type LeakOptions, type Sample } from "./experiment.ts";
+import { type Growth, lastingGrowth, plateauOf } from "./growth.ts";
+import type { Leak, LeakResult, NoLeak, NoVerdict } from "./verdict.ts";
+
+/** "No leak" needs a run that would have shown a leak of this many bytes for each message. */
+const MAX_HIDDEN = 64;
+/** A node that sends less often to its peers than once for this many requests has as good as stopped. */
+const MAX_REQUESTS_PER_MESSAGE = 10;
+/** A run ends here, to protect the machine. */
+const MAX_USAGE: Usage = { bytes: 800e6, threads: 4000, files: 4000 };
+/** Threads and files are too scarce to wait for timeouts. After this many more, pauses let the timeouts expire. */
+const MORE_HANDLES = 200;
+const PAUSES = 5;
+const PAUSE_MS = 60_000;
+const AFTER_PAUSE_MS = 100;
+/** Go's linker keeps this name only if the program uses the method. */
+const GO_LIBRARY = "maelstrom/demo/go.(*Node).RPC";
+
+/** A resource that keeps growing. */
+interface Growing {
+  resource: keyof Usage;
+  growth: Growth;
+}
+
+export class LeakRun {
+  readonly #options: LeakOptions;
+  readonly #onSample: (sample: Sample) => void;
+  readonly #abandoned = deferred<NoVerdict>();
+
+  constructor(options: LeakOptions, onSample: (sample: Sample) => void) {
+    this.#options = options;
+    this.#onSample = onSample;
+  }
+
+  /** Ends the run early. A leak that it has found stands. */
+  abandon(reason: "out-of-time" | "interrupted"): void {
+    this.#abandoned.resolve({ verdict: "unknown", reason });
+  }
+
+  /**
+   * Runs the node. No process outlives it.
+   *
+   * @throws {MachineError}
+   */
+  async run(): Promise<LeakResult> {
+    let usesGoLibrary = false;
+    const { found, samples, log } = await this.#play(true, async (node) => {
+      const files = node.process!.executables!();
+      usesGoLibrary = (files.length ? files : [readFileSync(this.#options.bin)])
+        .some((file) => Buffer.from(file).includes(GO_LIBRARY));
+      return await this.#watch(node);
+    });
+    if ("verdict" in found) return { verdict: found, samples, log };
+    const { resource, growth: [from, , to] } = found;
+    const per = await this.#blame(found);
+    const growthPer = (name: keyof Sample) =>
+      (to[resource] - from[resource]) / (to[name] - from[name]);
+    const hourly = growthPer("ms") * 3.6e6;
+    const verdict: Leak = {
+      verdict: "leak",
+      resource,
+      per,
+      each: per === "hour"
+        ? hourly
+        : growthPer(per === "message" ? "unanswered" : "requests"),
+      hourly,
+      usesGoLibrary: usesGoLibrary && per === "message",
+    };
+    return { verdict, samples, log };
+  }
+
+  /** Starts a node for a function, and ends it afterwards, or when the run can't go on. */
+  async #play<T>(repeats: boolean, use: (node: Experiment) => Promise<T>) {
+    const { promise, resolve } = this.#abandoned;
+    const failed = (failure: string) =>
+      resolve({ verdict: "unknown", reason: "failed", failure });
+    const machine = await openMachine(this.#options);
+    const node = new Experiment(this.#options, machine, failed);
+    try {
+      const playing = node.start(repeats).then(() => use(node), (error) => {
+        if (!(error instanceof SetUpFailure)) throw error;
+        failed(error.message);
+        return promise;
+      });
+      const found: T | NoVerdict = await Promise.race([promise, playing]);
+      return { found, samples: node.samples, log: node.process?.log ?? [] };
+    } finally {
+      await node.close();
+    }
+  }
+
+  async #step(node: Experiment, ms?: number): Promise<Sample> {
+    const sample = await node.step(ms);
+    this.#onSample(sample);
+    const resources = Object.keys(MAX_USAGE) as (keyof Usage)[];
+    if (resources.some((name) => sample[name] > MAX_USAGE[name])) {
+      this.#abandoned.resolve({ verdict: "unknown", reason: "too-large" });
+    }
+    return sample;
+  }
+
+  async #watch(node: Experiment): Promise<Growing | NoLeak | NoVerdict> {
+    const first = await this.#step(node);
+    /** The samples after the latest pauses, as long as each has more than the one before. */
+    const stairs = { threads: [first], files: [first] };
+    for (;;) {
+      let sample = await this.#step(node);
+      for (const resource of ["threads", "files"] as const) {
+        const more = stairs[resource].at(-1)![resource] + MORE_HANDLES;
+        if (sample[resource] < more) continue;
+        for (let i = 0; i < PAUSES; i++) {
+          await node.pause(PAUSE_MS);
+          sample = await this.#step(node, AFTER_PAUSE_MS);
+        }
+        if (sample[resource] < more) stairs[resource] = [];
+        const [, a, b] = stairs[resource];
+        if (a && b) return { resource, growth: [a, b, sample] };
+        stairs[resource].push(sample);
+      }
+      const growth = lastingGrowth(node.samples);
+      if (growth) return { resource: "bytes", growth };
+      const verdict = acquit(node.samples);
+      if (verdict) return verdict;
+    }
+  }
+
+  /** Repeats the first part of the run without requests, to see whether they cause the growth. */
+  async #blame({ resource, growth }: Growing): Promise<Leak["per"]> {
+    const [from, middle, to] = growth;
+    const { found, samples } = await this.#play(false, async (node) => {
+      while ((await this.#step(node)).ms < middle.ms);
+    });
+    if (found !== undefined) return "hour";
+    const [start, end] = [from, middle]
+      .map(({ ms }) => samples.find((sample) => sample.ms >= ms)!) as [
+        Sample,
+        Sample,
+      ];
+    const share = (name: keyof Sample) =>
+      (end[name] - start[name]) / (middle[name] - from[name]);
+    const rate = (a: Sample, b: Sample) => (b.rpcs - a.rpcs) / (b.ms - a.ms);
+    const rpcs = to.rpcs - from.rpcs;
+    const sendsRpcs = rpcs > to.serviceCalls - from.serviceCalls &&
+      rpcs * MAX_REQUESTS_PER_MESSAGE > to.requests - from.requests;
+    if (share(resource) > 1 / 3) return sendsRpcs ? "message" : "hour";
+    // If each request starts retries that never end, the messages come faster and faster.
+    const isSteady = rate(middle, to) < 1.4 * rate(from, middle);
+    const isForRequests = share("rpcs") < 1 / 2;
+    return sendsRpcs && isSteady && isForRequests ? "message" : "request";
+  }
+}
+
+/** Returns a verdict if nothing has grown for long enough. */
+function acquit(samples: readonly Sample[]): NoLeak | NoVerdict | undefined {
+  const plateau = plateauOf(samples);
+  if (plateau === undefined) return undefined;
+  const { from, to, visibleBytes } = plateau;
+  const gain = (name: keyof Sample) => to[name] - from[name];
+  const sends =
+    gain("unanswered") * MAX_REQUESTS_PER_MESSAGE >= gain("requests");
+  const messages = sends
+    ? gain("unanswered")
+    : gain("requests") + gain("serviceCalls");
+  const smallestLeak = Math.ceil(visibleBytes / messages);
+  if (smallestLeak > MAX_HIDDEN) return undefined;
+  const needsNoPeers = to.unanswered === 0 &&
+    gain("replies") >= gain("requests") / 2;
+  return sends || needsNoPeers
+    ? { verdict: "no-leak", messages, bytes: to.bytes, smallestLeak }
+    : { verdict: "unknown", reason: "too-few" };
+}
