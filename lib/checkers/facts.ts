@@ -23,6 +23,7 @@
  *
  * While the nodes run:
  * - `no-progress`: a healthy node answered no probe. The other `nodes` were out of reach in the `period`.
+ * - `data-race`: the race detector of a program has reported one.
  * - `no-set-up`: a node did not answer `init`, or the workload's first request.
  * - `unsupported`: a node has no handler for such a request.
  * - `malformed-reply`: a reply has the wrong type or fields. `keys` has the missing fields.
@@ -50,6 +51,7 @@ export type FindingKind =
   | "no-final-read"
   | "unchecked"
   | "no-progress"
+  | "data-race"
   | "no-set-up"
   | "unsupported"
   | "malformed-reply"

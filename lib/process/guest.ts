@@ -1,6 +1,11 @@
 /** The interface of a program that runs only when it is told to: a traced process, or WebAssembly. */
 import type { Random } from "../util/random.ts";
-import type { ProcessExit, ProcessOptions, Usage } from "./machine.ts";
+import type {
+  BlindSpot,
+  ProcessExit,
+  ProcessOptions,
+  Usage,
+} from "./machine.ts";
 import type { NodeClock } from "./node_clock.ts";
 
 /** A program whose time, input and random numbers are all under control. */
@@ -20,6 +25,8 @@ export interface Guest {
   usage(): Usage;
   /** Reads the executables that its processes run. */
   executables?(): Uint8Array[];
+  /** Sends the signals that make runtimes print their stacks. Returns whether any of its processes has one. */
+  askForStacks?(): boolean;
   /** Ends it, if it still runs, and frees its resources. */
   kill(): void;
 }
@@ -56,6 +63,8 @@ export interface Guests {
     program: Pick<ProcessOptions, "file" | "args" | "node">,
     host: GuestHost,
   ): Guest;
+  /** Returns the blind spots of the programs that have run. */
+  blindSpots(): BlindSpot[];
   /** Frees its resources, after all guests were killed. */
   close(): void;
 }

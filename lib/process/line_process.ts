@@ -5,6 +5,11 @@ import { guard, isPosix, release } from "./guard.ts";
 import type { NodeProcess, ProcessExit, ProcessOptions } from "./machine.ts";
 import { ProcessOutput } from "./output.ts";
 import { type Streams, withPipes } from "./pipes.ts";
+import {
+  askGroupForStacks,
+  DUMP_MS,
+  STACK_VARIABLES,
+} from "./stack_signals.ts";
 
 /** Options of {@linkcode LineProcess.start}. */
 export interface LineProcessOptions extends ProcessOptions {
@@ -87,7 +92,7 @@ export class LineProcess implements NodeProcess {
         detached: isPosix, // a process group of its own
         stdio,
         windowsHide: true,
-        env: { ...process.env, NO_COLOR: "1" }, // the log is a file
+        env: { ...STACK_VARIABLES, ...process.env, NO_COLOR: "1" }, // the log is a file
         ...cwd === undefined ? {} : { cwd },
       })
     );
@@ -153,6 +158,16 @@ export class LineProcess implements NodeProcess {
     } catch {
       // All of them have ended.
     }
+  }
+
+  /** Makes its runtime print the stacks of its threads to its log. */
+  async dumpStacks(): Promise<void> {
+    if (this.#isOver || !isPosix || !askGroupForStacks(this.pid)) return;
+    this.#output.divert();
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, DUMP_MS);
+      this.exited.then(() => resolve(clearTimeout(timer)));
+    });
   }
 
   /**

@@ -73,8 +73,21 @@ export interface NodeProcess {
   usage?(): Usage;
   /** Reads the executables that its processes run. Only a traced program has any. */
   executables?(): Uint8Array[];
+  /**
+   * Makes its runtime print the stacks of its threads to its log, if that can. All further
+   * output goes there, too, and the program may end. Call it once the test's time has stopped.
+   */
+  dumpStacks?(): Promise<void> | void;
   stop(): Promise<ProcessExit>;
 }
+
+/** A kind of bug between threads that a run can't show. */
+export type BlindSpot =
+  | "go-races"
+  | "cpp-races"
+  | "locks"
+  | "wasm-threads"
+  | "wasm-go-races";
 
 /** The time of one test: real or virtual. */
 export interface TestTime extends Timeline {
@@ -88,6 +101,8 @@ export interface Machine {
   readonly time: TestTime;
   /** @throws {Error} The program can't be started. */
   start(options: ProcessOptions): Promise<NodeProcess>;
+  /** Returns the blind spots of the programs that it has run in virtual time. */
+  blindSpots?(): BlindSpot[];
   /** Frees its resources, after all programs have ended. */
   close(): void;
 }

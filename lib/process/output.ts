@@ -17,6 +17,7 @@ export class ProcessOutput {
   readonly #stdout: LineSplitter;
   readonly #stderr: LineSplitter;
   #file: number | undefined;
+  #isDiverted = false;
 
   constructor(options: ProcessOptions) {
     const { logFile, onLine, onLongLine = () => {} } = options;
@@ -45,7 +46,13 @@ export class ProcessOutput {
   }
 
   stdout(bytes: Uint8Array): void {
-    this.#stdout.write(bytes);
+    if (this.#isDiverted) this.stderr(bytes);
+    else this.#stdout.write(bytes);
+  }
+
+  /** Sends all further bytes of stdout to the log. Java prints its stacks there. */
+  divert(): void {
+    this.#isDiverted = true;
   }
 
   stderr(bytes: Uint8Array): void {

@@ -12,6 +12,7 @@ import type {
 import { NodeClock } from "./node_clock.ts";
 import { ProcessOutput } from "./output.ts";
 import { Refusals } from "./refusals.ts";
+import { DUMP_MS } from "./stack_signals.ts";
 
 /** Programs start up to this much apart, in µs. Some seed their random numbers with the time. */
 const MAX_START_US = 2000;
@@ -20,6 +21,8 @@ const SLICE_US = 1000;
 /** The system calls in a slice. Slices without output shrink, so that a polling loop costs little. */
 const MAX_CALLS = 256;
 const MIN_CALLS = 16;
+/** The slices that a runtime gets for printing its stacks. */
+const DUMP_SLICES = 4000;
 const KILLED: ProcessExit = { code: null, signal: "SIGKILL" };
 const encoder = new TextEncoder();
 
@@ -125,6 +128,23 @@ export class VirtualProcess implements NodeProcess {
 
   executables(): Uint8Array[] {
     return this.#guest.executables?.() ?? [];
+  }
+
+  /** Runs the guest on its own clock, as the test's time has stopped. */
+  dumpStacks(): void {
+    if (this.#isOver || !this.#guest.askForStacks?.()) return;
+    this.#output.divert();
+    const clock = this.#clock;
+    const endNs = clock.ns + DUMP_MS * 1e6;
+    try {
+      for (let i = 0; i < DUMP_SLICES && !this.#exit && clock.ns < endNs; i++) {
+        const untilNs = this.#guest.run(MAX_CALLS) ?? 0;
+        clock.ns = Math.max(clock.ns, Math.min(untilNs, endNs));
+      }
+    } catch (error) {
+      // The verdict is there already.
+      if (!(error instanceof Unsupported)) throw error;
+    }
   }
 
   stop(): Promise<ProcessExit> {

@@ -5,6 +5,7 @@ import { listed } from "../util/listed.ts";
 import { hintOf, seconds } from "./cause_lines.ts";
 import { shown } from "./cause_words.ts";
 import { causesOfTest } from "./test_causes.ts";
+import { raceLines, waitLines } from "./thread_lines.ts";
 
 /** The maximum number of problems, and of hints from checks. */
 export const MAX_SHOWN = 5;
@@ -17,11 +18,31 @@ export function hintsOf(result: TestResult): string[] {
     ...rejectionsOf(result.faults).map((lines) => lines.join("\n")),
     ...causesOfTest(result).map((cause) => hintOf(cause, seconds)),
     ...checkHints(result),
+    ...asHint(raceLines(result)),
   ];
 }
 
 /** Returns the hints that prove no mistake, so that they don't fail a strict test. */
-export function cautionsOf({ heldBack }: TestResult): string[] {
+export function cautionsOf(result: TestResult): string[] {
+  const blocked = result.stacks?.find(({ waits }) => waits.length > 0);
+  return [
+    ...heldBackHints(result),
+    ...blocked
+      ? asHint(waitLines(blocked)).map((hint) =>
+        `${blocked.node} may be stuck, as it left a request unanswered. ${hint}`
+      )
+      : [],
+  ];
+}
+
+/** Joins a heading and its indented lines. */
+function asHint(lines: readonly string[]): string[] {
+  return lines.length === 0
+    ? []
+    : [lines.map((line) => line.trim()).join("\n")];
+}
+
+function heldBackHints({ heldBack }: TestResult): string[] {
   if (heldBack === undefined) return [];
   const { src, dest, body: { type } } = heldBack;
   return [

@@ -8,6 +8,7 @@ import { causeLines } from "./cause_lines.ts";
 import { firstMistakeLines } from "./first_mistakes.ts";
 import { MAX_LINE } from "./hints.ts";
 import { causesOfTest, messagesPerRequest, problemsOf } from "./test_causes.ts";
+import { threadLines } from "./thread_lines.ts";
 import { type LogLine, preciseSeconds, timelineOf } from "./timeline.ts";
 import { problemLines } from "./verdict.ts";
 
@@ -67,7 +68,7 @@ export function runLines(
 ): string[] {
   const [first, ...others] = problemLines(result);
   return [
-    ...timelineOf(result, logs, maxSteps),
+    ...timelineOf(result, logs.filter(({ isDump }) => !isDump), maxSteps),
     `Result: ${first}.`,
     ...others.map((line) => `  ${line}`),
     ...causeLines(causesOfTest(result), preciseSeconds, {
@@ -75,6 +76,7 @@ export function runLines(
       usesLibrary: result.causes !== undefined,
     }),
     ...firstMistakeLines(result),
+    ...threadLines(result),
     ...notes,
   ];
 }

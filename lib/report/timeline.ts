@@ -26,6 +26,8 @@ export interface LogLine {
   text: string;
   /** The number of messages before it, if events may have the same time. */
   sent?: number;
+  /** Whether it is part of a race report or of stacks, which the timeline leaves out. */
+  isDump?: boolean;
 }
 
 /** An event of a timeline. */

@@ -14,6 +14,7 @@ import { MAX_LINE, MAX_SHOWN, rejectionsOf } from "./hints.ts";
 import { limitLines } from "./limits.ts";
 import type { CheckedLimit, Summary } from "./summary.ts";
 import { causesOfTest, problemsOf } from "./test_causes.ts";
+import { threadLines } from "./thread_lines.ts";
 
 const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
   valid: "Valid",
@@ -44,6 +45,7 @@ export function verdictLines(
       ...others.map((line) => `  ${line}`),
       ...causeLines(causesOfTest(result), seconds),
       ...firstMistakeLines(result),
+      ...threadLines(result),
       ...result.failure === undefined ? [cost] : [],
       ...challengeNotes(summary),
     ];

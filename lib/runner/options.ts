@@ -29,6 +29,8 @@ export interface TestOptions extends WorkloadOptions {
   date?: string | undefined;
   /** The requests and faults. Without it, `rate` and `nemesis` choose them. */
   script?: Script | undefined;
+  /** Whether stuck nodes are ended without being asked for their stacks, which takes time. */
+  skipsStacks?: boolean;
   /** How long clients send requests, in ms. */
   timeLimitMs: number;
   /** The wait before the final requests, in ms. */

@@ -13,6 +13,7 @@ import { findError, firstError } from "./first_error.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import { StartGate } from "./start_gate.ts";
+import { ThreadEvidence } from "./threads/evidence.ts";
 
 /** A silent node gets this long before its input is closed, and as long again afterwards, in ms. */
 const OVERTIME_MS = 3500;
@@ -20,6 +21,8 @@ const OVERTIME_MS = 3500;
 const POLL_MS = 5;
 /** The maximum length of a message in a failure. */
 const MAX_SHOWN = 200;
+/** The exit code of a program that its race detector has ended. */
+const RACE_EXIT_CODE = 66;
 /** A line of a log that may explain a missing reply. */
 const WARNING = /\b(warn|warning|error|no reply)\b/i;
 
@@ -29,8 +32,8 @@ export interface ProcessesContext {
   network: TestNetwork;
   /** The directory of the nodes' logs, if they are written to files. */
   logDirectory?: string | undefined;
-  /** Gets each line of the nodes' logs. */
-  onLog?: ((node: string, line: string) => void) | undefined;
+  /** Gets each line of the nodes' logs, and whether it is part of a race report or of stacks. */
+  onLog?: ((node: string, line: string, isDump: boolean) => void) | undefined;
   /** Called when a process has crashed, or can't be started. */
   failed(text: string): void;
   /** Called when a node does something that can't be simulated. */
@@ -39,6 +42,7 @@ export interface ProcessesContext {
 
 /** Runs a program once for each node, and connects it to the network. */
 export class Processes {
+  readonly threads: ThreadEvidence = new ThreadEvidence();
   readonly #options: TestOptions;
   readonly #context: ProcessesContext;
   readonly #processes = new Map<string, NodeProcess>();
@@ -47,6 +51,8 @@ export class Processes {
   readonly #ended = new Set<string>();
   readonly #events: TraceEvent[] = [];
   readonly #lastInputs = new Map<string, string>();
+  /** The logs of nodes before they printed their stacks. */
+  readonly #ownLogs = new Map<string, readonly string[]>();
   #heldBack: string | undefined;
   #isOver = false;
 
@@ -86,6 +92,7 @@ export class Processes {
       this.#lastInputs.set(node, line);
       this.#processes.get(node)!.send(line);
     });
+    const read = this.threads.follow(node, () => this.#counts(node));
     const process = await machine.start({
       file: bin,
       node,
@@ -100,7 +107,10 @@ export class Processes {
       onLongLine: (start) => network.lineTooLong(node, start),
       onExit: (exit) => this.#exited(node, exit),
       onUnsupported: (action) => unsupported(`${node} ${action}`),
-      ...onLog && { onLog: (line) => onLog(node, line) },
+      onLog(line) {
+        const isDump = read(line);
+        onLog?.(node, line, isDump);
+      },
     }).catch((error) => failed(`${bin} can't be started: ${error.message}`));
     if (!process) return;
     this.#processes.set(node, process);
@@ -122,6 +132,17 @@ export class Processes {
 
   setClock(node: string, fault: ClockFault): void {
     this.#processes.get(node)!.setClock?.(fault);
+  }
+
+  /** Asks nodes for their stacks. From now on, no node's output or end counts. */
+  async dumpStacks(nodes: readonly string[]): Promise<void> {
+    this.#isOver = true;
+    await Promise.all(nodes.map((node) => {
+      const process = this.#processes.get(node)!;
+      this.#ownLogs.set(node, [...process.log]);
+      this.threads.expectStacks(node);
+      return process.dumpStacks?.();
+    }));
   }
 
   /** Ends all processes. */
@@ -164,7 +185,8 @@ export class Processes {
   /** Returns an error in each node's log, or else its last warning. */
   warnings(): Record<string, string> {
     const warnings: Record<string, string> = {};
-    for (const [node, { log }] of this.#processes) {
+    for (const [node, process] of this.#processes) {
+      const log = this.#ownLogs.get(node) ?? process.log;
       const line = findError(log) ??
         log.findLast((line) => WARNING.test(line))?.trim();
       if (line !== undefined) warnings[node] = line;
@@ -181,10 +203,24 @@ export class Processes {
     );
   }
 
+  /** Whether a node runs as part of the test, and is not being ended. */
+  #counts(node: string): boolean {
+    return !this.#isOver && !this.#ended.has(node);
+  }
+
   #exited(node: string, { code, signal }: ProcessExit): void {
-    if (this.#isOver || this.#ended.has(node)) return;
+    if (!this.#counts(node)) return;
+    if (this.threads.isDeadlocked(node)) {
+      return this.#context.failed(
+        `${node} is deadlocked: Go ended it, as none of its goroutines could run`,
+      );
+    }
     const how = signal === null ? `exited with code ${code}` : `got ${signal}`;
-    const error = firstError(this.#processes.get(node)!.log);
+    const isHalted = code === RACE_EXIT_CODE &&
+      this.threads.races.some((race) => race.node === node);
+    const error = isHalted
+      ? "its race detector ended it"
+      : firstError(this.#processes.get(node)!.log);
     const t = this.#context.machine.time.nowUs() / 1000;
     this.#events.push({ t, e: "exit", node, text: error ?? "" });
     const last = this.#lastInputs.get(node)?.slice(0, MAX_SHOWN);

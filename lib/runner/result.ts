@@ -5,6 +5,8 @@ import type { Cause } from "../explain/cause.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { Fault, SentMessage } from "./network.ts";
+import type { Race } from "./threads/races.ts";
+import type { Stacks } from "./threads/stacks.ts";
 
 /** The result of a test. */
 export interface TestResult {
@@ -26,6 +28,10 @@ export interface TestResult {
   warnings: Readonly<Record<string, string>>;
   /** The trace events "eof", "exit" and "unfinished": closed inputs, crashes, and output without a line break. */
   pipeEvents: readonly TraceEvent[];
+  /** The data races that the nodes' detectors have reported. */
+  races?: readonly Race[];
+  /** The stacks of the nodes that seemed to be stuck. */
+  stacks?: readonly Stacks[];
   /** All operations. */
   history: readonly HistoryEntry[];
   /** The messages that were sent after the set-up; the first ones, if there are very many. */

@@ -13,12 +13,13 @@ import { MessageLog } from "./message_log.ts";
 import { type CausedFault, Nemesis } from "./nemesis.ts";
 import { type Fault, TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
-import { Processes } from "./processes.ts";
+import { Processes, type ProcessesContext } from "./processes.ts";
 import type { TestResult } from "./result.ts";
 import { checkSamples } from "./samples.ts";
 import type { ScriptedRequest } from "./script.ts";
 import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure } from "./set_up.ts";
+import { silentNodes } from "./threads/evidence.ts";
 
 /**
  * Maelstrom takes about this long to start each node, in ms, so their tickers are out
@@ -51,8 +52,7 @@ export interface TestProgress {
 export interface TestOutput {
   /** The directory of the nodes' logs, if they are written to files. */
   logDirectory?: string;
-  /** Gets each line of the nodes' logs. */
-  onLog?: ((node: string, line: string) => void) | undefined;
+  onLog?: ProcessesContext["onLog"];
   /** Prints a line while the test runs. */
   print(line: string): void;
 }
@@ -193,9 +193,10 @@ export class TestRun {
         this.#play(),
         this.#failure.promise,
       ]);
-      await this.#stop(); // checks take time, in which no node may crash or send
       const { availability } = this.#options;
       const { history } = this.#load;
+      await this.#dumpStacks(silentNodes(history, availability === 1));
+      await this.#stop(); // checks take time, in which no node may crash or send
       const findings = checkHistory(this.#workload, history, availability);
       return this.#result([...findings, ...ofSamples]);
     } catch (error) {
@@ -304,6 +305,7 @@ export class TestRun {
       const watching = this.#processes.watchSilence(silent, hasSent);
       await Promise.race([watching, this.#failure.promise]).catch(() => {});
     }
+    await this.#dumpStacks([silent]);
     const kind = "no-set-up";
     return [{ check: "set-up", outcome: "fail", text, kind, nodes: [silent] }];
   }
@@ -323,6 +325,8 @@ export class TestRun {
       causedFaults: this.#nemesis.faults,
       warnings: this.#processes.warnings(),
       pipeEvents: this.#processes.pipeEvents(this.#loadMs),
+      races: this.#processes.threads.races,
+      stacks: this.#processes.threads.stacks,
       history,
       messages: this.#messages.kept,
       messageCount: this.#messages.count,
@@ -350,6 +354,11 @@ export class TestRun {
       fault.fromUs -= startUs;
       fault.untilUs -= startUs;
     }
+  }
+
+  #dumpStacks(nodes: readonly string[]): Promise<void> {
+    this.#time.stop();
+    return this.#processes.dumpStacks(this.#options.skipsStacks ? [] : nodes);
   }
 
   async #stop(): Promise<void> {

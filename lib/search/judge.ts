@@ -1,6 +1,7 @@
 /** Judges short runs. Some of Maelstrom's checks need a long one, and some bugs need a long one to fail them. */
 import { problem } from "../checkers/finding.ts";
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
+import { raceText } from "../report/thread_lines.ts";
 import type { TestResult } from "../runner/result.ts";
 
 /** The demands on a short run, besides the workload's checks. */
@@ -14,7 +15,7 @@ export interface Demands {
 /**
  * Returns the result with the findings that hold for a run of any length. It is no
  * failure if there was nothing to check, or no request of some type succeeded. It is
- * one if a node is stuck at the end, or prints a line that Maelstrom rejects.
+ * one if a node has a data race, is stuck at the end, or prints a line that Maelstrom rejects.
  */
 export function judged(result: TestResult, demands: Demands): TestResult {
   if (result.failure !== undefined) return { ...result, isShort: true };
@@ -22,7 +23,7 @@ export function judged(result: TestResult, demands: Demands): TestResult {
     kind === "invalid-output"
   );
   // A node whose output is ignored only seems to be stuck.
-  const findings = judgedFindings(result, demands)
+  const findings = [...dataRaces(result), ...judgedFindings(result, demands)]
     .filter(({ kind }) => !isRejected || kind !== "no-progress");
   const fails = isRejected ||
     findings.some(({ outcome }) => outcome === "fail");
@@ -51,6 +52,17 @@ function counts({ outcome, kind, type }: Finding, demands: Demands): boolean {
   return kind === "none-succeeded"
     ? type === demands.mustSucceed
     : outcome !== "unknown";
+}
+
+/** Returns the first data race. It comes before other problems, as it may have caused them. */
+function dataRaces({ races = [] }: TestResult): Finding[] {
+  return races.slice(0, 1).map((race) => ({
+    check: "threads",
+    outcome: "fail",
+    kind: "data-race",
+    nodes: [race.node],
+    text: raceText(race),
+  }));
 }
 
 /** Finds the first final request without a reply. All faults had ended by then. */

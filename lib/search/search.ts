@@ -1,6 +1,7 @@
 /** The steps of `gyre sim`: search, repeat, shrink, explain and store. */
 import { writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { blindSpotLine } from "../report/blind_spots.ts";
 import { saveTest } from "../report/save.ts";
 import {
   changeLines,
@@ -132,6 +133,7 @@ export class Search {
         plural(sum("sent"), "request")
       } succeeded.`,
       ...hints.flatMap(({ seed, text }) => `Hint: in seed ${seed}, ${text}.`),
+      ...last.blindSpots ? [blindSpotLine(last.blindSpots)] : [],
     ];
     if (this.#plan.seeds === 1) this.#show(last, () => lines);
     else this.#say(lines, "valid");

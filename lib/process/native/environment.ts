@@ -4,6 +4,7 @@ import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import type { Pace } from "../machine.ts";
+import { STACK_VARIABLES } from "../stack_signals.ts";
 import type { Command } from "./spawn.ts";
 
 /** The folders of Deno's cache that hold downloads. */
@@ -32,6 +33,7 @@ export function environmentIn(
     JAVA_TOOL_OPTIONS: "-XX:-UsePerfData -XX:-UseContainerSupport",
     // .NET would wait for a debugger, on a named pipe.
     DOTNET_EnableDiagnostics: "0",
+    ...STACK_VARIABLES,
     ...process.env,
     DENO_DIR: newDenoCache(join(directory, "deno")),
     NO_COLOR: "1",

@@ -1,4 +1,5 @@
 /** The facts of the program that a traced process runs. Each file is read once. */
+import { type StackSignal, stackSignalOf } from "../stack_signals.ts";
 import { Elf, longAt } from "./elf.ts";
 import { isGo } from "./go_tables.ts";
 import { readProc, readProcBytes } from "./libc.ts";
@@ -11,6 +12,9 @@ export interface Executable {
   /** The address of its first instruction, in the file. */
   entry: number;
   lockSites: LockSites;
+  /** Whether it was built with Go's race detector or with ThreadSanitizer. */
+  detectsRaces?: boolean;
+  hasCppThreads?: boolean;
 }
 
 /** The first code in `/proc/PID/maps` is the program's: its start, its end, and its device, inode and path. */
@@ -35,6 +39,12 @@ export function executableOf(pid: number): Executable {
   return known.get(mapping)!;
 }
 
+/** Returns the signal that makes a process print its stacks, if there is one. */
+export function stackSignalFor(pid: number): StackSignal | undefined {
+  const [mapping = ""] = CODE_MAPPING.exec(readProc(`${pid}/maps`)) ?? [];
+  return stackSignalOf(mapping, () => executableOf(pid).runtime === "go");
+}
+
 /** Returns the address at which the kernel has started a process's program. */
 export function loadedEntry(pid: number): number {
   const vector = readProcBytes(`${pid}/auxv`);
@@ -45,13 +55,17 @@ export function loadedEntry(pid: number): number {
 
 function read(pid: number): Executable {
   const file = readProcBytes(`${pid}/exe`);
+  const has = (text: string) => file.includes(text);
   try {
     const elf = new Elf(file);
-    const isHaskell = file.includes("GHC RTS") || file.includes("libHSrts");
+    const isHaskell = has("GHC RTS") || has("libHSrts");
     return {
       runtime: isGo(elf) ? "go" : isHaskell ? "haskell" : undefined,
       entry: elf.entry,
       lockSites: findLockSites(elf),
+      detectsRaces: has("__tsan_init") || has("ThreadSanitizer: "),
+      hasCppThreads: has("_ZNSt6thread") || has("_ZNSt3__16thread") ||
+        has("pthread_create") && has("libstdc++"),
     };
   } catch (error) {
     // The kernel needs none of the tables, so a packer may have damaged them.

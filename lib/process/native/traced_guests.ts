@@ -8,21 +8,35 @@ import type { Guests } from "../guest.ts";
 import type { Pace } from "../machine.ts";
 import { NodeClock } from "../node_clock.ts";
 import { pinToCore } from "./affinity.ts";
+import { blindSpotsOf } from "./blind_spots.ts";
 import { HANDLED } from "./calls/handlers.ts";
 import { environmentIn } from "./environment.ts";
+import { type Executable, executableOf } from "./executable.ts";
 import { filterFor } from "./filter.ts";
 import { libc, syscall } from "./libc.ts";
+import { SIGNAL } from "./linux.ts";
 import { OutputPipes } from "./pipes.ts";
 import { Refused } from "./spawn.ts";
-import { TracedProgram } from "./traced_program.ts";
+import type { Thread } from "./tasks.ts";
+import { TracedProgram, type TraceSettings } from "./traced_program.ts";
+import { eventOf, signalOf } from "./tracee.ts";
 import { startTicks } from "./watchdog.ts";
+import { REGISTERS } from "./x86_64.ts";
+
+/** The result of {@linkcode hasBreakpoints}. */
+let triggers: boolean | undefined;
 
 /**
  * Prepares this thread for tracing.
  *
  * @param core The position of the core to use.
  */
-export function tracedGuests(pace: Pace, core?: number): Guests {
+export function tracedGuests(
+  pace: Pace,
+  core?: number,
+  onExec?: TraceSettings["onExec"],
+): Guests {
+  const programs = new Set<Executable>();
   const outputs = new OutputPipes();
   const directory = mkdtempSync(join(tmpdir(), "gyre-nodes-"));
   const settings = {
@@ -31,12 +45,16 @@ export function tracedGuests(pace: Pace, core?: number): Guests {
     ...environmentIn(directory, pace),
     filter: filterFor(HANDLED, pace.interleaves),
     realStartMs: Date.now(),
+    onExec: onExec ?? (({ tid }: Thread) => {
+      if (pace.interleaves) programs.add(executableOf(tid));
+    }),
   };
   const unpin = pinToCore(core);
   const stopTicks = startTicks();
   return {
     create: ({ file, args = [] }, host) =>
       new TracedProgram([file, ...args], host, settings),
+    blindSpots: () => blindSpotsOf([...programs], hasBreakpoints),
     close() {
       stopTicks();
       unpin();
@@ -52,7 +70,32 @@ export function findRefusedCall(): string | undefined {
   const copy = syscall("pidfd_getfd", pidfd, pidfd);
   for (const fd of [pidfd, copy]) libc.close(fd);
   if (copy < 0) return "pidfd_getfd";
-  const guests = tracedGuests({ busyMs: 0, interleaves: false });
+  try {
+    startShell();
+    return undefined;
+  } catch (error) {
+    if (error instanceof Refused) return error.message;
+    throw error;
+  }
+}
+
+/** Whether a hardware breakpoint stops a thread. Some machines refuse to set one, and others ignore it. */
+function hasBreakpoints(): boolean {
+  if (triggers !== undefined) return triggers;
+  startShell((thread) => {
+    thread.loadRegisters();
+    thread.setBreakpoints([thread.get(REGISTERS.instruction)]);
+    thread.resume();
+    const status = thread.waitFully();
+    triggers = eventOf(status) === 0 && signalOf(status) === SIGNAL.SIGTRAP;
+  });
+  return triggers!;
+}
+
+/** Traces a trivial program up to its first instruction. */
+function startShell(onExec?: TraceSettings["onExec"]): void {
+  const pace = { busyMs: 0, interleaves: false };
+  const guests = tracedGuests(pace, undefined, onExec);
   let guest;
   try {
     guest = guests.create({ file: "/bin/sh", args: ["-c", ":"] }, {
@@ -64,11 +107,7 @@ export function findRefusedCall(): string | undefined {
       refused() {},
       exited() {},
     });
-    guest.run(1);
-    return undefined;
-  } catch (error) {
-    if (error instanceof Refused) return error.message;
-    throw error;
+    guest.run(0);
   } finally {
     guest?.kill();
     guests.close();

@@ -11,12 +11,13 @@ import { wakeJoiners } from "./calls/futex.ts";
 import { started } from "./calls/processes.ts";
 import { awaitRoom } from "./calls/transfers.ts";
 import { prepare } from "./exec.ts";
+import { stackSignalFor } from "./executable.ts";
 import { emulateFaulting } from "./instructions.ts";
 import { libc } from "./libc.ts";
 import { EVENT, SIGNAL } from "./linux.ts";
 import type { OutputPipes } from "./pipes.ts";
 import { Scheduler } from "./scheduler.ts";
-import { accept, noteTakenSignals } from "./signals.ts";
+import { accept, noteTakenSignals, signalProcess } from "./signals.ts";
 import { type Command, seize, spawn } from "./spawn.ts";
 import { Streams } from "./streams.ts";
 import {
@@ -52,6 +53,8 @@ export interface TraceSettings extends Pick<Command, "env" | "cwd"> {
   outputs: OutputPipes;
   /** The real time at which the test began, in ms since 1970. */
   realStartMs: number;
+  /** Called when a process stands before the first instruction of a new program. */
+  onExec(thread: Thread): void;
 }
 
 export class TracedProgram implements Guest {
@@ -62,6 +65,7 @@ export class TracedProgram implements Guest {
   readonly #vdso: Vdso;
   readonly #pace: Pace;
   readonly #root: Process;
+  readonly #onExec: TraceSettings["onExec"];
   /** The filter, until the first process has it. */
   #filter: Uint8Array | undefined;
 
@@ -69,7 +73,7 @@ export class TracedProgram implements Guest {
   constructor(
     argv: readonly string[],
     host: GuestHost,
-    { env, cwd, pace, filter, outputs, realStartMs }: TraceSettings,
+    { env, cwd, pace, filter, outputs, realStartMs, onExec }: TraceSettings,
   ) {
     const streams = this.#streams = new Streams(host, outputs);
     const pid = spawn({ argv, env, cwd, fds: streams.theirs });
@@ -87,6 +91,7 @@ export class TracedProgram implements Guest {
     this.#host = host;
     this.#pace = pace;
     this.#filter = filter;
+    this.#onExec = onExec;
     this.#scheduler = new Scheduler(node, pace);
     this.#vdso = new Vdso(host.clock);
     this.#root = node.tasks.addProcess(pid, node).process;
@@ -139,6 +144,15 @@ export class TracedProgram implements Guest {
 
   executables(): Uint8Array[] {
     return executablesOf(this.#node.tasks);
+  }
+
+  askForStacks(): boolean {
+    const { tasks } = this.#node;
+    return tasks.processes.filter((process) => {
+      const name = stackSignalFor(process.pid);
+      if (name !== undefined) signalProcess(tasks, process, SIGNAL[name]);
+      return name;
+    }).length > 0;
   }
 
   kill(): void {
@@ -211,6 +225,7 @@ export class TracedProgram implements Guest {
       thread.process.hasLeft = true;
       prepare(thread, this.#vdso.path, this.#filter);
       this.#filter = undefined;
+      this.#onExec(thread);
       thread.process.breakpoints = this.#pace.interleaves
         ? Breakpoints.atLocks(thread.tid, this.#node.order)
         : undefined;

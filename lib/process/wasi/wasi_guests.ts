@@ -14,6 +14,8 @@ const SEEDS = 2 ** 32;
  */
 export async function openWasiGuests(path: string): Promise<Guests> {
   const module = loadModule(path);
+  const isGo =
+    WebAssembly.Module.customSections(module, "go:buildid").length > 0;
   await Thread.prepare();
   /** The thread of each node, which holds its files. */
   const threads = new Map<string | number, Thread>();
@@ -25,6 +27,8 @@ export async function openWasiGuests(path: string): Promise<Guests> {
       const seed = host.random("bytes").int(SEEDS);
       return new WasiGuest(thread, { module, args, seed }, host);
     },
+    blindSpots: () =>
+      isGo ? ["wasm-threads", "wasm-go-races"] : ["wasm-threads"],
     close() {
       for (const thread of threads.values()) thread.release();
       threads.clear();

@@ -45,9 +45,12 @@ export class ProgramEngine implements Engine {
     this.#play = play;
   }
 
-  async play({ seed, cut, demands }: Trial): Promise<Played & PlayedRun> {
+  async play(
+    { seed, cut, demands }: Trial,
+    skipsStacks = false,
+  ): Promise<Played & PlayedRun> {
     const options = cutRun(drawRun(this.#space, seed), cut);
-    const played = await this.#play(options, demands);
+    const played = await this.#play({ ...options, skipsStacks }, demands);
     return { ...played, seed, cut, demands, options };
   }
 
@@ -59,8 +62,8 @@ export class ProgramEngine implements Engine {
     const kind = failureKind(found.result);
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
-    const run = async (cut: Cut) => {
-      const played = await this.play({ ...found, cut })
+    const run = async (cut: Cut, skipsStacks = true) => {
+      const played = await this.play({ ...found, cut }, skipsStacks)
         .catch((error: WorkerError) => {
           // A smaller run that stalls is no reason to lose the failure.
           if (error.kind !== "stalled" && !signal.aborted) throw error;
@@ -80,7 +83,16 @@ export class ProgramEngine implements Engine {
       },
     );
     const options = cutRun(whole, cut);
-    const small = { ...found, ...failure, cut: shortest(whole, cut), options };
+    // Only the smallest run gets the stacks of its stuck nodes.
+    const full = found.result.stacks?.length && !signal.aborted
+      ? await run(cut, false)
+      : undefined;
+    const small = {
+      ...found,
+      ...full ?? failure,
+      cut: shortest(whole, cut),
+      options,
+    };
     return { small, isCutShort: isLate() };
   }
 

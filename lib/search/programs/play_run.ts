@@ -1,5 +1,5 @@
 /** Plays one short run, and keeps what a search needs of it. */
-import type { Machine } from "../../process/machine.ts";
+import type { BlindSpot, Machine } from "../../process/machine.ts";
 import type { LogLine } from "../../report/timeline.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import { type Demands, judged } from "../judge.ts";
@@ -21,6 +21,7 @@ export interface PlayedRun {
   logs: LogLine[];
   /** The requests that the first problem names, by their place in the script. */
   suspects: number[];
+  blindSpots?: readonly BlindSpot[] | undefined;
 }
 
 /**
@@ -39,8 +40,8 @@ export async function playRun(
   const kept = KEPT_LINES * run.nodeIds.length;
   const test = new TestRun(run, machine, {
     print() {},
-    onLog(node, text) {
-      const line = { atMs: time.nowUs() / 1000, node, text };
+    onLog(node, text, isDump) {
+      const line = { atMs: time.nowUs() / 1000, node, text, isDump };
       if (logs.push(line) > 2 * kept) logs.splice(0, kept);
     },
   });
@@ -69,7 +70,7 @@ export async function playRun(
   const suspects = namedOperations(result)
     .flatMap((index) => test.originOf(index) ?? [])
     .map((request) => run.script.requests.indexOf(request));
-  return { result, logs, suspects };
+  return { result, logs, suspects, blindSpots: machine.blindSpots?.() };
 }
 
 /** Returns the operations of the first problem, and the one that added a missing value. */

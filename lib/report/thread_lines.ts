@@ -1,0 +1,104 @@
+/** Data races and blocked threads in words. */
+import { basename } from "node:path";
+import type { TestResult } from "../runner/result.ts";
+import type { Frame } from "../runner/threads/frames.ts";
+import type { Race } from "../runner/threads/races.ts";
+import type { Stacks } from "../runner/threads/stacks.ts";
+import { plural } from "../util/plural.ts";
+import { problemsOf } from "./test_causes.ts";
+
+/** The largest number of places at which threads wait that are shown. */
+const MAX_PLACES = 8;
+const NUMBERS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
+
+/** Describes the data races and the blocked threads of a run that did not pass. */
+export function threadLines(result: TestResult): string[] {
+  const [problem] = problemsOf(result);
+  const { stacks = [] } = result;
+  const own = stacks.find(({ node }) => node === problem?.nodes?.[0]);
+  const blocked = [...own ? [own] : [], ...stacks]
+    .find(({ waits }) => waits.length > 0);
+  return [
+    ...raceLines(result),
+    ...blocked
+      ? waitLines(blocked)
+      : own
+      ? [`The log of ${own.node} ends with the stacks of its ${own.unit}s.`]
+      : [],
+  ];
+}
+
+/** Describes the first data race of a run, if it has one. */
+export function raceLines({ races = [] }: TestResult): string[] {
+  const [race, ...others] = races;
+  if (race === undefined) return [];
+  const rest = others.length === 0
+    ? ""
+    : ` The logs have ${plural(others.length, "other data race")}.`;
+  const lacksLines = race.accesses.every(({ frame }) => !frame?.line);
+  return [
+    `Two accesses in ${race.node} are a data race:`,
+    ...table(race.accesses.map(({ isWrite, frame }) => [
+      ...frame ? [placeOf(frame), nameOf(frame)] : ["?", "?"],
+      isWrite ? "write" : "read",
+    ])),
+    `  The log of ${race.node} has their stacks.${rest}${
+      lacksLines ? " For files and lines, build with -g." : ""
+    }`,
+  ];
+}
+
+/** Names the node and the places of a data race. */
+export function raceText({ node, accesses }: Race): string {
+  const places = accesses.flatMap(({ frame }) =>
+    frame?.line ? placeOf(frame) : []
+  );
+  const where = [...new Set(places)].join(" and ");
+  return `${node} has a data race${where && ` at ${where}`}`;
+}
+
+/** Describes the places at which a node's threads are blocked. */
+export function waitLines({ node, unit, waits }: Stacks): string[] {
+  const rows = new Map<string, { cells: string[]; count: number }>();
+  const sorted = waits.toSorted((a, b) =>
+    (a.frame.file ?? "").localeCompare(b.frame.file ?? "") ||
+    (a.frame.line ?? 0) - (b.frame.line ?? 0) || a.call.localeCompare(b.call)
+  );
+  for (const { frame, call } of sorted) {
+    const cells = [placeOf(frame), nameOf(frame), call];
+    const count = (rows.get(cells.join())?.count ?? 0) + 1;
+    rows.set(cells.join(), { cells, count });
+  }
+  const { length } = waits;
+  const [one, many] = waits.every(({ isLock }) => isLock)
+    ? ["waits for a lock", "wait for locks"]
+    : ["is blocked", "are blocked"];
+  const rest = rows.size - MAX_PLACES;
+  return [
+    `${NUMBERS[length - 1] ?? length} ${
+      length === 1 ? `${unit} of ${node} ${one}` : `${unit}s of ${node} ${many}`
+    }:`,
+    ...table(
+      [...rows.values()].slice(0, MAX_PLACES).map((
+        { cells, count },
+      ) => [...cells, count > 1 ? `(${count} ${unit}s)` : ""]),
+    ),
+    ...rest > 0 ? [`  and at ${plural(rest, "other place")}`] : [],
+  ];
+}
+
+function placeOf({ file, line }: Frame): string {
+  return file && line ? `${basename(file)}:${line}` : "?";
+}
+
+/** Leaves out the package of a Go function, as the file says where it is. */
+function nameOf({ name, file }: Frame): string {
+  return file?.endsWith(".go") ? name.replace(/^([^[(]*\/)?[^.]*\./, "") : name;
+}
+
+function table(rows: readonly string[][]): string[] {
+  const width = (i: number) => Math.max(...rows.map((row) => row[i]!.length));
+  return rows.map((row) =>
+    `  ${row.map((cell, i) => cell.padEnd(width(i))).join("  ")}`.trimEnd()
+  );
+}

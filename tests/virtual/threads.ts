@@ -1,0 +1,171 @@
+/** Data races, the stacks of stuck nodes, and the blind spots of a search, with real programs. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { doesNotMatch, match } from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { GYRE } from "./native/gyre.ts";
+import { PYTHON } from "./native/transcript.ts";
+import { bugsFile, Project } from "./project.ts";
+
+const pathOf = (name: string) =>
+  fileURLToPath(new URL(`threads/${name}`, import.meta.url));
+const withFile = (name: string, others = {}) =>
+  new Project({ [name]: Deno.readTextFileSync(pathOf(name)), ...others });
+const withGo = (name: string) =>
+  withFile(name, { "node.go": bugsFile("go/node.go") });
+
+/** Three clients, each of which gets stuck once. */
+const ECHO = "test 1 --time-limit 0.5 --rate 100 --concurrency 3 --seed 1";
+
+async function assertRepeats(project: Project, stdout: string) {
+  const stored = () =>
+    ["history.jsonl", "node-logs/n0.log"]
+      .map((name) => project.read(`store/latest/${name}`));
+  const first = stored();
+  const { code } = await project.gyre(/Repeat: .* (sim .*)/.exec(stdout)![1]!);
+  assertEquals([code, stored()], [1, first]);
+}
+
+Deno.test("threads: a data race in Go fails a search, shrinks and repeats", async () => {
+  using project = withGo("race.go");
+  const { code, stdout } = await project.gyre("sim 2 --bin .");
+  assertEquals(code, 1);
+  match(stdout, /^Seed \d.* fails: n0 has a data race at race.go:1[01]/);
+  match(stdout, /Smallest failing run: 1 node, 2 requests/);
+  match(
+    stdout,
+    /data race:\n( {2}race.go:1[01] {2}main.func1 {2}(read|write)\n){2}/,
+  );
+  doesNotMatch(stdout, /logged|runtime/);
+  assertStringIncludes(
+    project.read("store/latest/node-logs/n0.log"),
+    "DATA RACE",
+  );
+  await assertRepeats(project, stdout);
+});
+
+Deno.test("threads: ThreadSanitizer fails a search, and is a hint in real and virtual time", async () => {
+  using project = new Project({ "README": "" });
+  const flags = "-std=c++17 -g -fsanitize=thread -pthread -o node".split(" ");
+  await project.run(["g++", ...flags, pathOf("race.cpp")]);
+  const accesses = /data race:\n( {2}race.cpp:10 {2}note {2}write\n){2}/;
+  const { stdout } = await project.gyre("sim 2 --bin node --shrink-seconds 0");
+  match(stdout, accesses);
+  await assertRepeats(project, stdout);
+  const test =
+    "test -w unique-ids --node-count 1 --concurrency 8 --rate 500 --time-limit 0.5 --bin node";
+  const real = await project.gyre(test);
+  match(real.stdout, /^Valid.*\nHint: Two accesses in n0/);
+  match(real.stdout, accesses);
+  const strict = await project.gyre(`${test} --virtual-time --strict --seed 1`);
+  match(strict.stdout, accesses);
+  const fixed = await project.gyre("sim 2 --bin node --seeds 2 -- fixed");
+  match(fixed.stdout, /\nNot checked: leaks \(use gyre leaks\)\.\n$/);
+  assertEquals([real.code, strict.code, fixed.code], [0, 1, 0]);
+});
+
+Deno.test("threads: a search shows where the goroutines of a stuck node wait", async () => {
+  using project = new Project({ "README": "" });
+  const bugs = pathOf("../bugs/go");
+  const { stdout } = await project.run(
+    [
+      ...GYRE,
+      "sim",
+      "3a",
+      "--shrink-seconds=1",
+      "--bin",
+      bugs,
+      "read-lock-twice",
+    ],
+  );
+  match(stdout, /fails: n0 is stuck/);
+  match(
+    stdout,
+    /goroutines of n0 wait for locks:\n {2}read_lock_twice.go:14 .* sync.RWMutex.RLock.*\n {2}read_lock_twice.go:19 .* sync.RWMutex.Lock/,
+  );
+  doesNotMatch(stdout, /logged|node\.go/);
+  match(project.read("store/latest/node-logs/n0.log"), /^SIGQUIT: quit/);
+});
+
+const STUCK = {
+  "stuck.go": {
+    command: "go build -o node stuck.go node.go",
+    start: "./node",
+    waits:
+      "Three goroutines of n0 wait for locks:\n  stuck.go:22  main.func2  sync.Mutex.Lock  (3 goroutines)",
+  },
+  "stuck.py": {
+    command: "true",
+    start: "./stuck.py",
+    waits:
+      "Three threads of n0 wait for locks:\n  stuck.py:11  handle  lock.acquire()  (3 threads)",
+  },
+  "Stuck.java": {
+    command: "javac Stuck.java",
+    start: "java Stuck",
+    waits:
+      "Three threads of n0 wait for locks:\n  Stuck.java:9  Stuck.handle  ReentrantLock.lock\n  Stuck.java:9  Stuck.handle  synchronized        (2 threads)",
+  },
+};
+
+Deno.test("threads: Go, Python and Java print their stacks behind a wrapper, and stay valid", async () => {
+  await Promise.all(
+    Object.entries(STUCK).map(async ([name, { command, start, waits }]) => {
+      using project = withGo(name);
+      project.write({ run: `#!/bin/sh\ncd "\${0%/*}"\n${start}\nexit $?` });
+      await project.run(["sh", "-c", command]);
+      for (const time of ["", " --virtual-time"]) {
+        const { code, stdout } = await project.gyre(
+          `${ECHO} --bin run --json${time}`,
+        );
+        const { hints, rejectedOutput } = JSON.parse(stdout);
+        const hint =
+          `n0 may be stuck, as it left a request unanswered. ${waits}`;
+        assertEquals(hints.at(-1), hint.replaceAll("\n  ", "\n"), name + time);
+        assertEquals([code, rejectedOutput], [0, []]);
+      }
+    }),
+  );
+});
+
+Deno.test("threads: a deadlock that Go notices itself is shown in the same way", async () => {
+  using project = withGo("stuck.go");
+  const { stdout } = await project.gyre(
+    `${ECHO} --virtual-time --bin . -- now`,
+  );
+  match(
+    stdout,
+    /n0 is deadlocked: .*\nOne goroutine of n0 waits for a lock:\n {2}stuck.go:14 {2}main {2}sync.Mutex.Lock\n/,
+  );
+});
+
+Deno.test("threads: a search that passes says what it can't see in that program", async () => {
+  using project = withGo("race.go");
+  project.write({ "stuck.py": Deno.readTextFileSync(pathOf("stuck.py")) });
+  await project.run(["go", "build", "-o", "node", "race.go", "node.go"]);
+  const search = (line: string) => `sim ${line} --seeds 2 --ops 1`;
+  const unseen = ({ stdout }: { stdout: string }) =>
+    /^All 2 seeds passed.*\nNot checked: (.*)\.\n$/.exec(stdout)?.[1]
+      ?.replace(/ \(.*?\)/g, "") ?? stdout;
+  assertEquals(unseen(await project.gyre(search("1 --bin stuck.py"))), "leaks");
+  assertEquals(
+    unseen(await project.gyre(search("2 --bin node"))),
+    "data races and leaks",
+  );
+  assertEquals(
+    unseen(await project.gyre(search("2 --bin ."), { GYRE_NATIVE: "off" })),
+    "thread switches in WebAssembly, data races and leaks",
+  );
+  // A filter makes ptrace (101) with POKEUSER (6) fail with EIO (5), or do nothing (0).
+  for (const error of [5, 0]) {
+    const machine = `import ctypes, os, struct, sys
+code = ctypes.create_string_buffer(struct.pack("HBBI" * 6, 32,0,0,0, 21,0,3,101, 32,0,0,16, 21,0,1,6, 6,0,0,0x50000 + ${error}, 6,0,0,0x7fff0000))
+libc = ctypes.CDLL(None); libc.prctl(38, 1, 0, 0, 0)
+libc.prctl(22, 2, struct.pack("HP", 6, ctypes.addressof(code)))
+os.execv(sys.argv[1], sys.argv[1:])`;
+    const args = search("2 --bin node").split(" ");
+    assertEquals(
+      unseen(await project.run([PYTHON, "-c", machine, ...GYRE, ...args])),
+      "data races, thread switches at locks and leaks",
+    );
+  }
+});
