@@ -1,6 +1,6 @@
 /** Hardware breakpoints, which stop a thread just before it takes a lock. They change no code. */
 import type { Random } from "../../util/random.ts";
-import { executableOf, loadedEntry } from "./executable.ts";
+import { type Executable, loadedEntry } from "./executable.ts";
 import type { Tracee } from "./tracee.ts";
 import { DEBUG_REGISTERS, REGISTERS } from "./x86_64.ts";
 
@@ -18,8 +18,11 @@ export class Breakpoints {
   }
 
   /** Lets the seed choose among the locks of a process that has just started its program. */
-  static atLocks(pid: number, random: Random): Breakpoints | undefined {
-    const { entry, lockSites } = executableOf(pid);
+  static atLocks(
+    pid: number,
+    { entry, lockSites }: Executable,
+    random: Random,
+  ): Breakpoints | undefined {
     const groups = lockSites.map((group) => random.shuffle(group));
     const inTurn = Array.from(
       { length: DEBUG_REGISTERS.count },
@@ -32,9 +35,12 @@ export class Breakpoints {
 
   /** Prepares a thread that is about to run. Without debug registers, that has no effect. */
   arm(thread: Tracee): void {
-    if (this.#hits >= MAX_HITS || this.#armed.has(thread)) return;
-    this.#armed.add(thread);
-    thread.setBreakpoints(this.#addresses);
+    if (this.#hits >= MAX_HITS) {
+      if (this.#armed.delete(thread)) thread.setBreakpoints([]);
+    } else if (!this.#armed.has(thread)) {
+      this.#armed.add(thread);
+      thread.setBreakpoints(this.#addresses);
+    }
   }
 
   /** Whether a thread has got its SIGTRAP from one of them. */
@@ -42,7 +48,7 @@ export class Breakpoints {
     thread.loadRegisters();
     const address = thread.get(REGISTERS.instruction);
     if (!this.#addresses.includes(address)) return false;
-    if (++this.#hits >= MAX_HITS) thread.setBreakpoints([]);
+    this.#hits++;
     return true;
   }
 }

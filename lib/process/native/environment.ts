@@ -26,6 +26,8 @@ export function environmentIn(
   const env = {
     // Each further processor of Go spins and sleeps, which costs stops.
     GOMAXPROCS: interleaves ? "2" : "1",
+    // A thread is stopped only at system calls, so a signal can't preempt it sooner.
+    GODEBUG: "asyncpreemptoff=1",
     // The first run would differ from those that find its cache.
     PYTHONDONTWRITEBYTECODE: "1",
     DENO_NO_UPDATE_CHECK: "1",

@@ -46,14 +46,17 @@ export class Scheduler {
   next(last: Thread | undefined): Thread | undefined {
     const { tasks: { threads }, timers, clock: { ns } } = this.#node;
     if (timers.size > 0) timers.fireDue(ns);
-    if (last !== undefined && this.#goesOn(last)) return last;
+    const goesOn = last !== undefined && this.#goesOn(last);
+    last?.process.goMonitor?.stopped(last);
+    if (goesOn) return last;
     let ready = threads.filter((thread) => canRun(thread, ns));
     if (ready.some(({ hasYielded }) => hasYielded)) {
       const others = ready.filter(({ hasYielded }) => !hasYielded);
       for (const thread of ready) thread.hasYielded = false;
       if (others.length > 0) ready = others;
     }
-    return ready.length > 1 ? this.#pick(ready) : ready[0];
+    if (ready.length > 1) return this.#pick(ready);
+    return ready[0] ?? threads.find(({ wait }) => wait?.isReadyWhenIdle?.());
   }
 
   /** Decides on a thread that is about to take a lock. */

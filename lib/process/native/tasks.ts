@@ -4,6 +4,7 @@ import type { GuestHost } from "../guest.ts";
 import type { ProcessExit } from "../machine.ts";
 import type { NodeClock } from "../node_clock.ts";
 import type { Breakpoints } from "./breakpoints.ts";
+import type { GoMonitor } from "./go_monitor.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import type { Timers } from "./timers.ts";
@@ -25,6 +26,8 @@ export interface Wait {
   /** Its timeout on the node's monotonic clock. */
   untilNs: number;
   isReady?(): boolean;
+  /** Like `isReady`, but all other threads go first. */
+  isReadyWhenIdle?(): boolean;
   /** The signals that don't end the wait, if they aren't those that the thread blocks. */
   blocked?: bigint;
   /** The signals that end the wait in any case. */
@@ -64,6 +67,7 @@ export interface Process {
   hasLeft: boolean;
   /** Whether one of its threads may have a signal that it has not taken. */
   hasSignals: boolean;
+  goMonitor?: GoMonitor | undefined;
   breakpoints?: Breakpoints | undefined;
   exit: ProcessExit | undefined;
 }

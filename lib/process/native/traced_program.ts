@@ -11,7 +11,8 @@ import { wakeJoiners } from "./calls/futex.ts";
 import { started } from "./calls/processes.ts";
 import { awaitRoom } from "./calls/transfers.ts";
 import { prepare } from "./exec.ts";
-import { stackSignalFor } from "./executable.ts";
+import { executableOf, stackSignalFor } from "./executable.ts";
+import { GoMonitor } from "./go_monitor.ts";
 import { emulateFaulting } from "./instructions.ts";
 import { libc } from "./libc.ts";
 import { EVENT, SIGNAL } from "./linux.ts";
@@ -64,6 +65,7 @@ export class TracedProgram implements Guest {
   readonly #streams: Streams;
   readonly #vdso: Vdso;
   readonly #pace: Pace;
+  readonly #goProcessors: number;
   readonly #root: Process;
   readonly #onExec: TraceSettings["onExec"];
   /** The filter, until the first process has it. */
@@ -90,6 +92,7 @@ export class TracedProgram implements Guest {
     };
     this.#host = host;
     this.#pace = pace;
+    this.#goProcessors = Number(env["GOMAXPROCS"]) || 1;
     this.#filter = filter;
     this.#onExec = onExec;
     this.#scheduler = new Scheduler(node, pace);
@@ -185,7 +188,9 @@ export class TracedProgram implements Guest {
       thread.set(REGISTERS.result, outcome);
       thread.storeRegisters();
     }
-    thread.process.breakpoints?.arm(thread);
+    if (thread !== thread.process.goMonitor?.thread) {
+      thread.process.breakpoints?.arm(thread);
+    }
     this.#vdso.publish();
     thread.resume(thread.signal, thread.after !== undefined);
     thread.signal = 0;
@@ -226,9 +231,7 @@ export class TracedProgram implements Guest {
       prepare(thread, this.#vdso.path, this.#filter);
       this.#filter = undefined;
       this.#onExec(thread);
-      thread.process.breakpoints = this.#pace.interleaves
-        ? Breakpoints.atLocks(thread.tid, this.#node.order)
-        : undefined;
+      this.#examine(thread.process);
     } else if (event !== 0) started(thread, event);
     else if (signal === CALL_ENDED) {
       thread.loadRegisters();
@@ -243,6 +246,17 @@ export class TracedProgram implements Guest {
       const isFault = signal === SIGNAL.SIGSEGV || signal === SIGNAL.SIGILL;
       if (!isFault || !emulateFaulting(thread)) accept(thread, signal);
     }
+  }
+
+  /** Fits the scheduling of a process to the program that it has just started. */
+  #examine(process: Process): void {
+    const executable = executableOf(process.pid);
+    process.goMonitor = executable.runtime === "go"
+      ? new GoMonitor(this.#goProcessors)
+      : undefined;
+    process.breakpoints = this.#pace.interleaves
+      ? Breakpoints.atLocks(process.pid, executable, this.#node.order)
+      : undefined;
   }
 
   #ended(thread: Thread, status: Status): void {

@@ -5,6 +5,7 @@ import {
   ABSOLUTE,
   endOf,
   isWallClock,
+  readNs,
   SLACK_NS,
   timeAt,
   TIMESPEC,
@@ -26,8 +27,11 @@ function sleep(thread: Thread, untilNs: number, leftAt: number): Wait {
 }
 
 export const CLOCK_CALLS: Handlers = {
-  nanosleep: (thread) =>
-    sleep(thread, endOf(thread, thread.long(0)), thread.long(1)),
+  nanosleep(thread) {
+    const ns = readNs(thread, thread.long(0), TIMESPEC);
+    return thread.process.goMonitor?.waitOf(thread, ns) ??
+      sleep(thread, thread.node.clock.ns + ns, thread.long(1));
+  },
   clock_nanosleep(thread) {
     const [isWall, time] = [isWallClock(thread.int(0)), thread.long(2)];
     return thread.int(1) & ABSOLUTE
