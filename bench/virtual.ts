@@ -3,7 +3,10 @@
  *
  * NODE names a program that solves challenges 3c and 3d. Without it, a node in Go is
  * built that sends each message to all peers. GYRE_BIN names the binary to use.
+ * BASE names the commit with which the speed of a search is compared.
  */
+import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { CHALLENGES } from "../lib/maelstrom/challenges.ts";
 import { BUGS, programOf } from "../tests/virtual/bugs/bugs.ts";
@@ -15,6 +18,8 @@ const gyre = binary === undefined
   ? [Deno.execPath(), "run", "-A", main]
   : [Deno.realPathSync(binary)];
 const maelstrom = Deno.env.get("MAELSTROM");
+const base = Deno.env.get("BASE") ?? "2b1b3ab";
+const root = fileURLToPath(new URL("..", import.meta.url));
 const SEEDS = 400;
 
 const VIRTUAL = [...gyre, "test", "--virtual-time", "--seed", "1"];
@@ -33,9 +38,12 @@ function nodeArguments(): string[] {
 }
 
 /** Returns the wall time of a command that must succeed, in s. */
-async function secondsOf([file, ...words]: string[]): Promise<number> {
+async function secondsOf(
+  [file, ...words]: string[],
+  node: string[] = nodeArguments(),
+): Promise<number> {
   const cwd = Deno.makeTempDirSync({ prefix: "bench-virtual-" });
-  const args = [...words, ...nodeArguments()];
+  const args = [...words, ...node];
   const start = performance.now();
   const { code, stdout } = await new Deno.Command(file!, { args, cwd })
     .output();
@@ -59,11 +67,46 @@ function challenge(id: string): Benchmark {
   };
 }
 
+/** Builds the node that gossips every 100 ms. */
+function tickerArguments(): string[] {
+  const bin = `${root}dist/ticker`;
+  const source = "bench/peers/ticker/main.go";
+  execFileSync("go", ["build", "-o", bin, source], { cwd: root });
+  return ["--bin", bin];
+}
+
+/** Returns `main.ts` of the base commit. */
+function mainOfBase(): string {
+  const folder = `${root}dist/base-${base}`;
+  const unpack =
+    'mkdir -p "$0" && git archive "$1" | tar -x -C "$0" && cp -r vendor "$0"';
+  if (!existsSync(`${folder}/vendor`)) {
+    execFileSync("/bin/sh", ["-c", unpack, folder, base], { cwd: root });
+  }
+  return `${folder}/main.ts`;
+}
+
+function search(name: string, node: () => string[], seeds: number): Benchmark {
+  return {
+    title: `The speed of \`gyre sim 3c --seeds ${seeds}\` with ${name}.`,
+    variants: [base, "this checkout"],
+    base,
+    async run(variant) {
+      const file = variant === base ? mainOfBase() : main;
+      const sim = [Deno.execPath(), "run", "-A", file, "sim", "3c"];
+      const seconds = await secondsOf([...sim, "--seeds", `${seeds}`], node());
+      return { "seeds a second": seeds / seconds };
+    },
+  };
+}
+
 export default {
   rounds: 1,
   benchmarks: {
     "3c": challenge("3c"),
     "3d": challenge("3d"),
+    search: search("a node that sends each message", nodeArguments, SEEDS),
+    ticker: search("a node that gossips every 100 ms", tickerArguments, 60),
     cores: {
       title: `The speed of \`gyre sim 3c --seeds ${SEEDS}\`.`,
       variants: ["1 core", "2 cores"],

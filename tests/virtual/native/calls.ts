@@ -1,6 +1,7 @@
 /** System calls in virtual time, as Python and the shell make them. */
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { PYTHON, type Script, transcriptOf } from "./transcript.ts";
 
 const IMPORTS =
@@ -141,6 +142,30 @@ for (const [name, [command, expected]] of Object.entries(CASES)) {
     assertEquals(await timedLines(command), expected);
   });
 }
+
+Deno.test("native: system calls have the results that the kernel gives", async () => {
+  const [file, ...args] = python(`
+import errno
+def show(call):
+    try: print(call())
+    except OSError as error: print(errno.errorcode[error.errno])
+def raw(*args): return libc.syscall(*args), errno.errorcode.get(ctypes.get_errno())
+libc = ctypes.CDLL(None, use_errno=True)
+r, w = os.pipe(); os.set_blocking(r, False)
+show(lambda: os.read(r, 1)); show(lambda: select.select([r], [w], [], 0.01))
+show(lambda: os.writev(w, [b"ab", b"c"])); show(lambda: os.readv(r, [bytearray(2)]))
+os.close(w); p = select.poll(); p.register(r); p.register(99); show(lambda: p.poll(10))
+show(lambda: select.select([99], [], [], 1)); show(lambda: os.read(99, 1))
+word = ctypes.byref(ctypes.c_int(1)); ms = struct.pack("2q", 0, 10**6)
+print(raw(202, word, 0, 2, ms), raw(202, word, 0, 1, ms), raw(202, word, 1, 1)[0])
+show(os.wait); show(lambda: os.kill(os.getpid(), 99)); show(lambda: os.stat("/missing"))
+child = os.fork() or os._exit(7); show(lambda: os.waitpid(child, 0)[1])
+show(lambda: os.kill(child, 0)); show(lambda: len(os.getrandom(300)))
+show(lambda: signal.sigtimedwait([signal.SIGUSR1], 0.01))`);
+  const real = execFileSync(file!, args, { encoding: "utf8" });
+  const { lines } = await transcriptOf([file!, ...args]);
+  assertEquals(lines, real.trimEnd().split("\n"));
+});
 
 Deno.test("native: the seed decides random bytes", async () => {
   const command = python(`
