@@ -10,6 +10,7 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { CHALLENGES } from "../lib/maelstrom/challenges.ts";
 import { BUGS, programOf } from "../tests/virtual/bugs/bugs.ts";
+import { CASES } from "../tests/virtual/leaks/nodes.ts";
 import type { Benchmark, Sample, Suite } from "./harness.ts";
 
 const main = fileURLToPath(new URL("../main.ts", import.meta.url));
@@ -37,10 +38,11 @@ function nodeArguments(): string[] {
   return ["--bin", bin, "--", ...args];
 }
 
-/** Returns the wall time of a command that must succeed, in s. */
+/** Returns the wall time of a command that must end with an exit code, in s. */
 async function secondsOf(
   [file, ...words]: string[],
   node: string[] = nodeArguments(),
+  expected = 0,
 ): Promise<number> {
   const cwd = Deno.makeTempDirSync({ prefix: "bench-virtual-" });
   const args = [...words, ...node];
@@ -49,7 +51,7 @@ async function secondsOf(
     .output();
   const seconds = (performance.now() - start) / 1000;
   Deno.removeSync(cwd, { recursive: true });
-  if (code !== 0) throw new Error(new TextDecoder().decode(stdout));
+  if (code !== expected) throw new Error(new TextDecoder().decode(stdout));
   return seconds;
 }
 
@@ -117,6 +119,18 @@ export default {
         return {
           "seeds a second": SEEDS / await secondsOf([...cores, ...sim]),
         };
+      },
+    },
+    leaks: {
+      title:
+        "The wall time of `gyre leaks 3c` with a node in Go. The target is 15 s.",
+      variants: ["go/fixed", "go/table", "go/small"],
+      base: "go/fixed",
+      async run(variant) {
+        const { args } = CASES.find(({ name }) => name === variant)!;
+        const leaks = [...gyre, "leaks", "--seed", "1"];
+        const code = variant === "go/fixed" ? 0 : 1;
+        return { "time, s": await secondsOf(leaks, args(), code) };
       },
     },
     growth: {

@@ -47,11 +47,19 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   virtual: {
     does: "programs in many languages in virtual time; needs their compilers",
     deno:
+<<<<<<< HEAD
       `${TEST} --parallel tests/virtual/wasi.ts tests/virtual/source.ts tests/virtual/threads.ts tests/virtual/native/calls.ts tests/virtual/native/command.ts tests/virtual/native/isolation.ts tests/virtual/native/languages.ts tests/virtual/native/scheduling.ts`,
+=======
+      `${TEST} --parallel tests/virtual/wasi.ts tests/virtual/leaks/command.ts tests/virtual/source.ts tests/virtual/threads.ts tests/virtual/native/calls.ts tests/virtual/native/command.ts tests/virtual/native/isolation.ts tests/virtual/native/languages.ts`,
+>>>>>>> d0d4785 (gyre leaks: add its page, tests and benchmark, and demand growth in the last doubling)
   },
   bugs: {
     does: "whether gyre sim --bin finds and shrinks learners' bugs",
     deno: "run -A tests/virtual/find_bugs.ts",
+  },
+  leaks: {
+    does: "the verdicts of gyre leaks on leaking and correct nodes",
+    deno: "run -A tests/virtual/leaks/verdicts.ts",
   },
   maelstrom: {
     does: "the workloads with a real Maelstrom",

@@ -15,9 +15,10 @@ export interface Plateau {
 const MB = 1e6;
 /** A shorter run can't tell a leak from callbacks with a long deadline. */
 const MIN_MS = 240_000;
-/** Warming up makes a heap at most this many times as large, or else adds less than `MIN_LEAKED`. */
+/** Warming up can make a large heap up to this many times as large. */
 const WARM_UP = 4;
-const MIN_LEAKED = 12 * MB;
+/** A small heap can gain this much in one doubling of the run before it is first collected. */
+const MIN_LEAKED = 6 * MB;
 /** The free space in a heap that can hide a leak: a share of the memory, and at least Go's. */
 const FREE_SHARE = 1 / 5;
 const MIN_FREE = 2 * MB;
@@ -29,20 +30,13 @@ const WINDOWS = 4;
 /** Finds growth that has continued, without slowing down much, while the run became eight times as long. */
 export function lastingGrowth(samples: readonly Sample[]): Growth | undefined {
   if (samples.at(-1)!.ms < MIN_MS) return undefined;
-  const [a, b, c, d] = [3, 2, 1, 0]
-    .map((doublings) => floorOf(samples, doublings * WINDOWS)) as Sample[] as [
-      Sample,
-      ...Growth,
-    ];
-  const [first, second, last] = [
-    b.bytes - a.bytes,
-    c.bytes - b.bytes,
-    d.bytes - c.bytes,
-  ];
-  const isLarge = d.bytes >= WARM_UP * samples[0]!.bytes &&
-    d.bytes - a.bytes >= MIN_LEAKED;
+  const ago = (doublings: number) => floorOf(samples, doublings * WINDOWS);
+  const [a, b, c, d] = [ago(3), ago(2), ago(1), ago(0)];
+  const earlier = [b.bytes - a.bytes, c.bytes - b.bytes];
+  const last = d.bytes - c.bytes;
+  const isLarge = d.bytes >= WARM_UP * samples[0]!.bytes && last >= MIN_LEAKED;
   // A leak adds twice as much in each doubling. Tables grow in jumps, so the bounds are wide.
-  const continues = last >= second && Math.min(first, second) >= last / 16;
+  const continues = earlier.every((gain) => gain <= last && gain >= last / 16);
   return isLarge && continues ? [b, c, d] : undefined;
 }
 

@@ -47,7 +47,11 @@ export function environmentIn(
 function withSmallNurseries(env: Command["env"]): Command["env"] {
   const options = Object.entries(SMALL_NURSERIES)
     .map(([name, option]) => [name, `${option} ${env[name] ?? ""}`.trim()]);
-  return { ...env, ...Object.fromEntries(options) };
+  return {
+    DOTNET_GCgen0size: "400000",
+    ...env,
+    ...Object.fromEntries(options),
+  };
 }
 
 /** Each start of Deno changes the databases in its cache, so a run gets one with only the downloads. */

@@ -1,0 +1,150 @@
+/** The command line, output and files of `gyre leaks`. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { match } from "node:assert/strict";
+import { runsPage } from "../../../lib/report/runs_page.ts";
+import { readResults, storedRuns } from "../../../lib/report/store.ts";
+import { outcome } from "../../command.ts";
+import { root } from "../../process.ts";
+import { Project } from "../../project.ts";
+import { echoInPython, GYRE } from "../native/gyre.ts";
+import { PYTHON } from "../native/transcript.ts";
+import { CASES } from "./nodes.ts";
+
+const PATIENT = "--max-seconds=600";
+const argsOf = (name: string) => CASES.find((one) => one.name === name)!.args();
+const python = (
+  code: string,
+) => ["-w", "echo", "--bin", PYTHON, "--", "-c", code];
+
+function leaks({ dir }: Project, ...args: string[]) {
+  return outcome([...GYRE, "leaks", ...args], { cwd: dir });
+}
+
+Deno.test("leaks: a leak has its evidence, a chart, and a row among the stored runs", async () => {
+  await using project = new Project();
+  const flags = [PATIENT, "--seed=7", "--date=2024-05-06"];
+  const { code, stdout } = await leaks(
+    project,
+    ...flags,
+    ...argsOf("python/table"),
+    "<b>",
+  );
+  match(
+    stdout,
+    /^Leak: n0 keeps \d+ bytes for each message that gets no reply\.\nIts peers were silent for \d+ virtual minutes\..*\nsent [\d,]+ messages, and grew from [\d.]+ MB to \d+ MB: \d+ MB an hour\.\nLikely cause: a callback stays.*\n {2}Fix: .*\nDetails: store\/latest\/index.html {4}Repeat: add --seed 7 --date 2024-05-06\n$/,
+  );
+  assertEquals(code, 1);
+  const report = project.read("store/latest/index.html");
+  assertStringIncludes(report, "Memory in MB against unanswered messages");
+  assert(report.includes("&lt;b>") && !/<b>|NaN/.test(report), report);
+  const store = `${project.dir}/store`;
+  const runs = storedRuns(store).map((run) => ({
+    ...run,
+    results: readResults(store, run),
+  }));
+  match(
+    runsPage(runs),
+    />3c broadcast<\/td><td class="invalid"[^>]*>leak<.*>7</,
+  );
+});
+
+Deno.test("leaks: --json prints results.json, and no leak has exit code 0", async () => {
+  await using project = new Project();
+  const { code, stdout } = await leaks(
+    project,
+    PATIENT,
+    "--json",
+    ...python(echoInPython("", "")),
+  );
+  const results = JSON.parse(stdout);
+  assertEquals(results, JSON.parse(project.read("store/latest/results.json")));
+  assertEquals([code, results.verdict], [0, "no-leak"]);
+  assert(results.smallestLeak < 80, stdout);
+});
+
+Deno.test("leaks: a crash, a wrong line, silence and the time limit give no verdict", async () => {
+  await using project = new Project();
+  const late = (action: string) =>
+    echoInPython("", `if body["msg_id"] == 99: ${action}`);
+  for (
+    const [flag, code, reason] of [
+      [PATIENT, late("1 / 0"), /n1 crashed: .*ZeroDivisionError/],
+      [PATIENT, late("print('hello')"), /n1 printed text to stdout/],
+      [
+        PATIENT,
+        late("import time; time.sleep(1e9)"),
+        /n1 sent too little to tell: .* It answered 98 of/,
+      ],
+      [PATIENT, "input(); input()", /n1 has not replied to "init"/],
+      ["--max-seconds=0.001", late("pass"), /time ran out .*--max-seconds/],
+    ] as const
+  ) {
+    const ended = await leaks(project, flag, ...python(code));
+    match(ended.stdout, /^No verdict: .*\nDetails: .*\n$/);
+    match(ended.stdout, reason);
+    assertEquals(ended.code, 3);
+  }
+});
+
+Deno.test("leaks: Ctrl-C ends the run, and stores it", async () => {
+  await using project = new Project();
+  using watcher = Deno.watchFs(project.dir);
+  const polls = `import time
+open(${JSON.stringify(`${project.dir}/started`)}, "w").write("yes")
+while True: time.sleep(1e-6)`;
+  const [file, ...words] = GYRE;
+  const child = new Deno.Command(file, {
+    args: [
+      ...words,
+      "leaks",
+      PATIENT,
+      ...python(
+        echoInPython(
+          "",
+          `if body["type"] == "echo": exec(${JSON.stringify(polls)})`,
+        ),
+      ),
+    ],
+    cwd: project.dir,
+    stdout: "piped",
+  }).spawn();
+  for await (const { kind } of watcher) if (kind === "modify") break;
+  child.kill("SIGINT");
+  assertEquals((await child.output()).code, 130);
+  assertStringIncludes(
+    project.read("store/latest/index.html"),
+    "No verdict: interrupted",
+  );
+});
+
+Deno.test("leaks: wrong arguments have exit code 2", async () => {
+  await using project = new Project();
+  for (
+    const [args, error] of [
+      ["3c", "--bin is missing"],
+      ["--bin /bin/cat", "name a challenge or a workload"],
+      ["2 --bin /bin/cat", "every request of unique-ids may"],
+      ["3c --bin /bin/cat --max-seconds 0", "--max-seconds must be"],
+      ["3c --bin /bin/cat --nemesis partition", "Unknown option"],
+    ] as const
+  ) {
+    const { code, stderr } = await leaks(project, ...args.split(" "));
+    assertStringIncludes(stderr, error);
+    assertEquals(code, 2);
+  }
+});
+
+Deno.test("leaks: the fix in the docs is the code of go/fixed, which passes 3c", async () => {
+  await using project = new Project();
+  const docs = Deno.readTextFileSync(new URL("docs/leaks.md", root));
+  const [, fix] = /^```go\n([^`]+)```/m.exec(docs)!;
+  assertStringIncludes(
+    Deno.readTextFileSync(new URL("go/call.go", import.meta.url)),
+    fix!,
+  );
+  const { code, stdout } = await outcome(
+    [...GYRE, "test", "--virtual-time", "--seed=1", ...argsOf("go/fixed")],
+    { cwd: project.dir },
+  );
+  assertEquals(code, 0, stdout);
+});

@@ -1,0 +1,106 @@
+// A broadcast node that sends each value to each peer until it is acknowledged.
+// Usage: node table|waits|small|fixed
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
+)
+
+type body = map[string]any
+
+type record struct {
+	next *record
+	_    [72]byte
+}
+
+var records atomic.Pointer[record]
+var n = maelstrom.NewNode()
+
+// The ways to send a value. Each returns whether the peer has it.
+var attempts = map[string]func(context.Context, string, body) bool{
+	// The callback stays in the library's table.
+	"table": func(ctx context.Context, peer string, request body) bool {
+		done := make(chan bool, 1)
+		n.RPC(peer, request, func(maelstrom.Message) error { done <- true; return nil })
+		return await(ctx, done)
+	},
+	// The goroutine waits forever.
+	"waits": func(ctx context.Context, peer string, request body) bool {
+		done := make(chan bool, 1)
+		replied := make(chan bool)
+		n.RPC(peer, request, func(maelstrom.Message) error { close(replied); return nil })
+		go func() { <-replied; done <- true }()
+		return await(ctx, done)
+	},
+	// A list keeps 80 bytes.
+	"small": func(ctx context.Context, peer string, request body) bool {
+		entry := &record{}
+		entry.next = records.Swap(entry)
+		return call(ctx, n, peer, request) == nil
+	},
+	"fixed": func(ctx context.Context, peer string, request body) bool {
+		return call(ctx, n, peer, request) == nil
+	},
+}
+
+func await(ctx context.Context, done chan bool) bool {
+	select {
+	case ok := <-done:
+		return ok
+	case <-ctx.Done():
+		return false
+	}
+}
+
+func deliver(peer string, value int) {
+	for done := false; !done; {
+		ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
+		done = attempts[os.Args[1]](ctx, peer, body{"type": "gossip", "message": value})
+		cancel()
+	}
+}
+
+func main() {
+	var values sync.Map
+	store := func(message maelstrom.Message) int {
+		var request struct{ Message int }
+		json.Unmarshal(message.Body, &request)
+		values.Store(request.Message, true)
+		return request.Message
+	}
+	n.Handle("ack", onAck)
+	n.Handle("topology", func(message maelstrom.Message) error {
+		return n.Reply(message, body{"type": "topology_ok"})
+	})
+	n.Handle("broadcast", func(message maelstrom.Message) error {
+		value := store(message)
+		for _, peer := range n.NodeIDs() {
+			if peer != n.ID() {
+				go deliver(peer, value)
+			}
+		}
+		return n.Reply(message, body{"type": "broadcast_ok"})
+	})
+	n.Handle("gossip", func(message maelstrom.Message) error {
+		store(message)
+		var request body
+		json.Unmarshal(message.Body, &request)
+		if request["call"] != nil {
+			return n.Send(message.Src, body{"type": "ack", "call": request["call"]})
+		}
+		return n.Reply(message, body{"type": "gossip_ok"})
+	})
+	n.Handle("read", func(message maelstrom.Message) error {
+		all := []any{}
+		values.Range(func(value, _ any) bool { all = append(all, value); return true })
+		return n.Reply(message, body{"type": "read_ok", "messages": all})
+	})
+	n.Run()
+}
