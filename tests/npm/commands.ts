@@ -46,8 +46,7 @@ function comparable({ code, stdout }: Outcome): [number, string] {
 
 Deno.test("npm: Repeat runs as printed after a switch to Deno", async () => {
   await using project = new Project();
-  project.write("node.ts", NODE);
-  project.write("luck.ts", LUCK);
+  project.write("node.ts", "export const setUp = () => {};");
   const options = { cwd: project.dir, env: { npm_command: "" } };
   const args = [
     "run",
@@ -61,7 +60,8 @@ Deno.test("npm: Repeat runs as printed after a switch to Deno", async () => {
   const { stdout } = await outcome([deno, ...args], options);
   const [, rest] = /Repeat: deno (.*)/.exec(stdout)!;
   const again = await outcome(["sh", "-c", `"${deno}" ${rest}`], options);
-  assertEquals(again.stdout.split("\n")[0], stdout.split("\n")[0]);
+  assertEquals(again.code, 1, again.stderr);
+  assertStringIncludes(again.stdout, /^Result: .*/m.exec(stdout)![0]);
 });
 
 for (const [name, gyre] of Object.entries(BUILT)) {
@@ -81,18 +81,23 @@ for (const [name, gyre] of Object.entries(BUILT)) {
     await using project = new Project();
     project.write("node.ts", NODE);
     project.write("luck.ts", LUCK);
-    const args = "sim --node node.ts --seed 1 --ops 10 --faults none".split(
-      " ",
-    );
-    const [built, source] = await Promise.all([gyre, CHECKOUT].map(
-      async (one) =>
-        comparable(await outcome([...one, ...args], { cwd: project.dir })),
-    ));
-    assertEquals(built, source);
-    const [code, text] = built!;
-    assertEquals(code, 1);
-    assert(/failed: Error: oops\n.* at node.ts:7\n/.test(text), text);
-    assertStringIncludes(text, "--only-ops 1\n");
+    const line = "sim --node node.ts --seed 1 --ops 10 --faults none";
+    for (
+      const [flags, expected] of [
+        ["", /--only-ops 1\n/],
+        [" --shrink-seconds 0", /failed: Error: oops\n.* at node.ts:7\n/],
+      ] as const
+    ) {
+      const args = (line + flags).split(" ");
+      const [built, source] = await Promise.all([gyre, CHECKOUT].map(
+        async (one) =>
+          comparable(await outcome([...one, ...args], { cwd: project.dir })),
+      ));
+      assertEquals(built, source);
+      const [code, text] = built!;
+      assertEquals(code, 1);
+      assert(expected.test(text), text);
+    }
   });
 
   Deno.test(`${name}: sim runs seeds in parallel, ends endless loops, and refuses wrong modules`, async () => {
