@@ -37,7 +37,7 @@ export function storm(
   );
   const copies = new Map<string, TracedMessage[]>();
   for (const message of searched) {
-    const circle = circleEndingIn(message, traffic);
+    const circle = circleEndingIn(message, traffic, AT_ONCE_MS);
     if (circle) return circle;
     const key = `${message.src} ${message.dest} ${contentOf(message)}`;
     if (!copies.get(key)?.push(message)) copies.set(key, [message]);
@@ -68,12 +68,13 @@ export function storm(
 export function circleEndingIn(
   last: TracedMessage,
   traffic: Traffic,
+  reactionMs = 0,
 ): PlainCause | undefined {
   if (!isInternal(last) || last.body.in_reply_to != null) return undefined;
   const chain = [last];
   for (;;) {
     const before = traffic.at(chain[0]!.after);
-    if (!before || before.arrivedMs + AT_ONCE_MS < chain[0]!.sentMs) return;
+    if (!before || before.arrivedMs + reactionMs < chain[0]!.sentMs) return;
     if (isClient(before.src)) break;
     if (contentOf(before) !== contentOf(last)) return undefined;
     chain.unshift(before);

@@ -58,7 +58,11 @@ const MAX_BURST = 8;
 const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;
 /** The words around a message in a log line that add nothing to it. */
 const FILLER =
-  /\b(received?|receiving|recv|got|sent|send(ing)?|in|out|from|to|message|msg|request|reply|info|debug|trace|[nc]\d+|\w+-kv)\b|[\W\d]/gi;
+  /\b(received?|receiving|recv|got|sent|send(ing)?|in|out|from|to|message|msg|request|reply|info|debug|trace|root|__main__|line|input|output|[nc]\d+|\w+-kv)\b|[\W\d]/gi;
+
+/** A message as JSON, or as a language prints its own types. A structured log line has a level. */
+const MESSAGE =
+  /^(?!.*\blevel\b)(\{\S+ \S+ \{|.*\b(msg_id|in_reply_to|body)\b)/i;
 
 /** Formats a time in seconds, with whole ms. */
 export function preciseSeconds(ms: number): string {
@@ -306,6 +310,6 @@ function repeatsMessage(line: string): boolean {
   const [start, end] = [line.indexOf("{"), line.lastIndexOf("}")];
   const message = line.slice(start, end < start ? undefined : end);
   const around = line.slice(0, start) + (end < start ? "" : line.slice(end));
-  return start >= 0 && /\b(type|src)\b/i.test(message) &&
+  return start >= 0 && MESSAGE.test(message) &&
     around.replace(STAMP, "").replace(FILLER, "") === "";
 }

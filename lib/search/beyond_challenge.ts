@@ -1,6 +1,7 @@
 /** Tells whether a failure needs something that its challenge never does. */
 import type { HistoryEntry } from "../checkers/history.ts";
 import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
+import type { ChosenChallenge } from "../report/summary.ts";
 import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
 import type { Engine, Played } from "./engine.ts";
@@ -11,9 +12,7 @@ const SEEDS = 60;
 const MAX_MS = 10_000;
 
 /** The challenge of a search. */
-export interface SearchedChallenge {
-  /** Its number, such as "3c". */
-  id: string;
+export interface SearchedChallenge extends ChosenChallenge {
   clientsPerNode: number;
   /** The kinds of faults that the user has added. */
   addedFaults: readonly string[];
@@ -28,10 +27,14 @@ export interface SearchedChallenge {
  */
 export async function beyondChallenge(
   { result, demands }: Played,
-  { id, clientsPerNode, addedFaults }: SearchedChallenge,
+  { id, changed, clientsPerNode, addedFaults }: SearchedChallenge,
   engine: Engine,
   width: number,
 ): Promise<string[]> {
+  if (changed.length > 0) {
+    const flags = listed(changed.map((name) => `--${name}`));
+    return [`This run differs from the official challenge in ${flags}.`];
+  }
   const clients = mostAtOnce(result.history);
   const faults = addedFaults.filter((kind) =>
     result.causedFaults.some(({ scripted }) => scripted?.kind === kind)
@@ -43,7 +46,7 @@ export async function beyondChallenge(
   const seeds = new Seeds(plan, engine.withinChallenge());
   const last = await seeds.run(width, () => {});
   if (last.result.outcome !== "valid") return [];
-  const needs = [...isCrowded ? [`${clients} clients on one node`] : []];
+  const needs = isCrowded ? [`${clients} clients on one node`] : [];
   const has = isCrowded ? [`${plural(clientsPerNode, "client")} per node`] : [];
   return [
     `This failure needs ${listed([...needs, ...faults])}. Challenge ${id} has ${

@@ -228,8 +228,8 @@ export class Search {
     // The limits of a challenge don't apply to a short run.
     const grading = { args: [], challenge: undefined, strict: false };
     const summary = summaryOf(result, options, grading, this.#elapsedMs());
-    const { id } = this.#plan.challenge ?? {};
-    const challenge = id === undefined ? undefined : { id, changed: [] };
+    const { challenge: chosen } = this.#plan;
+    const challenge = chosen && { id: chosen.id, changed: chosen.changed };
     const stored = { ...summary, command, seed, challenge, text };
     let details = "";
     try {

@@ -57,6 +57,7 @@ Deno.test("timeline: it has the nodes' own log lines as text, but not those that
       const line = JSON.stringify({ src: "c1", body });
       node.options.onLog!(`2026/01/01 00:00:01 Received ${line}`);
       node.options.onLog!(`2026/01/01 00:00:01 \x1b[2J<b>no cache for ${line}`);
+      node.options.onLog!(`{"level":"warn","type":"echo","msg_id":1}`);
       return { echo: "wrong" };
     },
   );
@@ -65,6 +66,7 @@ Deno.test("timeline: it has the nodes' own log lines as text, but not those that
     /operation 0: .*\n +0\.001 s {2}n0 logged: <b>no cache for \{/,
   );
   assertStringIncludes(text, "Left out: 1 log line with only a message.");
+  assertStringIncludes(text, 'n0 logged: {"level":"warn"');
   assert(!text.includes("Received"), text);
   assertStringIncludes(page!, "n0 logged: &lt;b>no cache");
   assertStringIncludes(log!, "Received");
@@ -171,6 +173,11 @@ Deno.test("a failure that needs more clients than the challenge has says so, and
   );
   assertStringIncludes(shared.text, "run: 1 node, 2 requests");
   assert(!shared.text.includes("This failure needs"), shared.text);
+  const { text } = await sim("4 --bin BIN --concurrency 2n", racy(false));
+  assertMatch(
+    text,
+    /\nThis run differs from the official challenge in --concurrency\.\nDetails/,
+  );
 });
 
 Deno.test("a failure that needs an added fault says so", async () => {

@@ -51,7 +51,7 @@ export function challengeOf(
   added: readonly string[],
 ): SearchedChallenge | undefined {
   return challenge && {
-    id: challenge.id,
+    ...challenge,
     clientsPerNode: Math.ceil(concurrency / nodeIds.length),
     addedFaults: added.filter((kind) => !nemesis.some((own) => own === kind)),
   };
