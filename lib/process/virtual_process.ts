@@ -21,8 +21,8 @@ const SLICE_US = 1000;
 /** The system calls in a slice. Slices without output shrink, so that a polling loop costs little. */
 const MAX_CALLS = 256;
 const MIN_CALLS = 16;
-/** The slices that a runtime gets for printing its stacks. */
-const DUMP_SLICES = 4000;
+/** Stacks end after this many bytes, about 300 goroutines. Go makes a system call for each word. */
+const MAX_DUMP_BYTES = 400_000;
 const KILLED: ProcessExit = { code: null, signal: "SIGKILL" };
 const encoder = new TextEncoder();
 
@@ -57,6 +57,7 @@ export class VirtualProcess implements NodeProcess {
   #endsInput = false;
   #next: { us: number; cancel(): void } | undefined;
   #calls = MAX_CALLS;
+  #logBytes = 0;
   #exit: ProcessExit | undefined;
   #isPaused = false;
   #isOver = false;
@@ -81,7 +82,10 @@ export class VirtualProcess implements NodeProcess {
         this.#refusals.wentOn();
         this.#output.stdout(bytes);
       },
-      log: (bytes) => this.#output.stderr(bytes),
+      log: (bytes) => {
+        this.#logBytes += bytes.length;
+        this.#output.stderr(bytes);
+      },
       refused: (refusal) => this.#refusals.add(refusal),
       exited: (exit) => this.#exit = exit,
     });
@@ -135,9 +139,10 @@ export class VirtualProcess implements NodeProcess {
     if (this.#isOver || !this.#guest.askForStacks?.()) return;
     this.#output.divert();
     const clock = this.#clock;
+    const endBytes = this.#logBytes + MAX_DUMP_BYTES;
     const endNs = clock.ns + DUMP_MS * 1e6;
     try {
-      for (let i = 0; i < DUMP_SLICES && !this.#exit && clock.ns < endNs; i++) {
+      while (!this.#exit && clock.ns < endNs && this.#logBytes < endBytes) {
         const untilNs = this.#guest.run(MAX_CALLS) ?? 0;
         clock.ns = Math.max(clock.ns, Math.min(untilNs, endNs));
       }

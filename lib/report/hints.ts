@@ -5,7 +5,7 @@ import { listed } from "../util/listed.ts";
 import { hintOf, seconds } from "./cause_lines.ts";
 import { shown } from "./cause_words.ts";
 import { causesOfTest } from "./test_causes.ts";
-import { raceLines, waitLines } from "./thread_lines.ts";
+import { raceLines, stuckNodes, waitLines } from "./thread_lines.ts";
 
 /** The maximum number of problems, and of hints from checks. */
 export const MAX_SHOWN = 5;
@@ -24,7 +24,7 @@ export function hintsOf(result: TestResult): string[] {
 
 /** Returns the hints that prove no mistake, so that they don't fail a strict test. */
 export function cautionsOf(result: TestResult): string[] {
-  const blocked = result.stacks?.find(({ waits }) => waits.length > 0);
+  const blocked = stuckNodes(result).find(({ waits }) => waits.length > 0);
   return [
     ...heldBackHints(result),
     ...blocked

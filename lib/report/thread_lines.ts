@@ -13,18 +13,29 @@ const NUMBERS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
 
 /** Describes the data races and the blocked threads of a run that did not pass. */
 export function threadLines(result: TestResult): string[] {
-  const [problem] = problemsOf(result);
-  const { stacks = [] } = result;
-  const own = stacks.find(({ node }) => node === problem?.nodes?.[0]);
-  const blocked = [...own ? [own] : [], ...stacks]
-    .find(({ waits }) => waits.length > 0);
+  const stuck = stuckNodes(result);
+  const blocked = stuck.find(({ waits }) => waits.length > 0);
+  const pointers = stuck.slice(0, 1).map(({ node, unit }) =>
+    `The log of ${node} ends with the stacks of its ${unit}s.`
+  );
+  return [...raceLines(result), ...blocked ? waitLines(blocked) : pointers];
+}
+
+/**
+ * Returns the stacks that matter, starting with the node whose silence is the first problem.
+ * Another node may only have waited for the end of a fault, unless it missed a final request.
+ */
+export function stuckNodes(result: TestResult): Stacks[] {
+  const { stacks = [], history, causedFaults, failure } = result;
+  const silent = history.filter(({ unanswered }) => unanswered);
+  const [operation] = problemsOf(result)[0]?.operations ?? [];
+  const first = silent.find(({ index }) => index === operation)?.node;
+  const isStuck = (id: string) =>
+    causedFaults.length === 0 || failure !== undefined ||
+    silent.some(({ node, final }) => node === id && final);
   return [
-    ...raceLines(result),
-    ...blocked
-      ? waitLines(blocked)
-      : own
-      ? [`The log of ${own.node} ends with the stacks of its ${own.unit}s.`]
-      : [],
+    ...stacks.filter(({ node }) => node === first),
+    ...stacks.filter(({ node }) => node !== first && isStuck(node)),
   ];
 }
 
@@ -58,7 +69,7 @@ export function raceText({ node, accesses }: Race): string {
 }
 
 /** Describes the places at which a node's threads are blocked. */
-export function waitLines({ node, unit, waits }: Stacks): string[] {
+export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
   const rows = new Map<string, { cells: string[]; count: number }>();
   const sorted = waits.toSorted((a, b) =>
     (a.frame.file ?? "").localeCompare(b.frame.file ?? "") ||
@@ -75,7 +86,7 @@ export function waitLines({ node, unit, waits }: Stacks): string[] {
     : ["is blocked", "are blocked"];
   const rest = rows.size - MAX_PLACES;
   return [
-    `${NUMBERS[length - 1] ?? length} ${
+    `${isPartial ? `At least ${length}` : NUMBERS[length - 1] ?? length} ${
       length === 1 ? `${unit} of ${node} ${one}` : `${unit}s of ${node} ${many}`
     }:`,
     ...table(

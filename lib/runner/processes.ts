@@ -14,6 +14,7 @@ import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import { StartGate } from "./start_gate.ts";
 import { ThreadEvidence } from "./threads/evidence.ts";
+import { REPORT_BORDER } from "./threads/races.ts";
 
 /** A silent node gets this long before its input is closed, and as long again afterwards, in ms. */
 const OVERTIME_MS = 3500;
@@ -216,11 +217,9 @@ export class Processes {
       );
     }
     const how = signal === null ? `exited with code ${code}` : `got ${signal}`;
-    const isHalted = code === RACE_EXIT_CODE &&
-      this.threads.races.some((race) => race.node === node);
-    const error = isHalted
-      ? "its race detector ended it"
-      : firstError(this.#processes.get(node)!.log);
+    const { log } = this.#processes.get(node)!;
+    const isHalted = code === RACE_EXIT_CODE && log.at(-1) === REPORT_BORDER;
+    const error = isHalted ? "its race detector ended it" : firstError(log);
     const t = this.#context.machine.time.nowUs() / 1000;
     this.#events.push({ t, e: "exit", node, text: error ?? "" });
     const last = this.#lastInputs.get(node)?.slice(0, MAX_SHOWN);

@@ -132,7 +132,13 @@ export class Search {
       `${who} passed in ${seconds} s. ${sum("ok")} of ${
         plural(sum("sent"), "request")
       } succeeded.`,
-      ...hints.flatMap(({ seed, text }) => `Hint: in seed ${seed}, ${text}.`),
+      ...hints.flatMap(({ seed, text }) => {
+        const [first, ...rows] = text.split("\n");
+        return [
+          `Hint: in seed ${seed}, ${first}${rows.length > 0 ? "" : "."}`,
+          ...rows.map((row) => `  ${row}`),
+        ];
+      }),
       ...last.blindSpots ? [blindSpotLine(last.blindSpots)] : [],
     ];
     if (this.#plan.seeds === 1) this.#show(last, () => lines);

@@ -1,6 +1,10 @@
 /** Race reports and stacks as text. `tests/virtual/threads.ts` has real programs. */
 import { assertEquals } from "@std/assert";
-import { raceLines, waitLines } from "../../lib/report/thread_lines.ts";
+import {
+  raceLines,
+  stuckNodes,
+  waitLines,
+} from "../../lib/report/thread_lines.ts";
 import { ThreadEvidence } from "../../lib/runner/threads/evidence.ts";
 import { testOn } from "../report/test_on.ts";
 
@@ -107,10 +111,30 @@ Deno.test("goroutines that idle are no evidence, but handlers and requests that 
     ...stack(...frames),
   ]).forEach(evidence.follow("n1", () => false));
   assertEquals(waitLines(evidence.stacks[0]!), [
-    "Four goroutines of n1 are blocked:",
+    "At least 4 goroutines of n1 are blocked:",
     "  a.go:5  read   chan receive",
     "  a.go:6  ask    maelstrom.Node.SyncRPC",
     "  a.go:7  queue  chan send",
     "  a.go:8  add    sync.Mutex.Lock",
   ]);
+});
+
+Deno.test("after a fault, a silent node counts as stuck only if it misses a final request", () => {
+  const stacks = [{
+    node: "n1",
+    unit: "thread",
+    waits: [],
+    isPartial: false,
+  }] as const;
+  const { result } = testOn(["3c"], [{ f: "read", node: "n1", result: [] }], {
+    stacks,
+  });
+  const count = (final: boolean, faults: number) =>
+    stuckNodes({
+      ...result,
+      history: [{ ...result.history[0]!, unanswered: "timeout", final }],
+      findings: [],
+      causedFaults: Array(faults).fill({ kind: "partition" }),
+    }).length;
+  assertEquals([count(false, 0), count(false, 1), count(true, 1)], [1, 0, 1]);
 });

@@ -41,6 +41,10 @@ Deno.test("threads: a data race in Go fails a search, shrinks and repeats", asyn
     "DATA RACE",
   );
   await assertRepeats(project, stdout);
+  const halted = await project.gyre("sim 2 --bin . --shrink-seconds 0", {
+    GORACE: "halt_on_error=1",
+  });
+  match(halted.stdout, /its race detector ended it[^]*data race:\n {2}race.go/);
 });
 
 Deno.test("threads: ThreadSanitizer fails a search, and is a hint in real and virtual time", async () => {

@@ -14,7 +14,8 @@ export interface Race {
   accesses: readonly [Access, Access];
 }
 
-const BORDER = "==================";
+/** The line before and after a report. */
+export const REPORT_BORDER = "==================";
 const START = /^WARNING: (DATA RACE|ThreadSanitizer: data race)/;
 const ACCESS = /^\s*(?:previous )?(?:atomic )?(read|write) (?:at|of size) /i;
 /** The sections after the two accesses. */
@@ -37,8 +38,8 @@ export class RaceReader {
   read(line: string): boolean {
     if (START.test(line)) this.#report = [];
     const report = this.#report;
-    if (report === undefined) return line === BORDER;
-    if (line !== BORDER && report.push(line) < MAX_LINES) return true;
+    if (report === undefined) return line === REPORT_BORDER;
+    if (line !== REPORT_BORDER && report.push(line) < MAX_LINES) return true;
     this.#report = undefined;
     const accesses = accessesIn(report);
     if (accesses !== undefined) this.#onRace(accesses);

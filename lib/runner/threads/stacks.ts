@@ -19,11 +19,15 @@ export interface Stacks {
   node: string;
   unit: "goroutine" | "thread";
   waits: readonly Wait[];
+  /** Whether further threads are missing in the dump. */
+  isPartial: boolean;
 }
 
 /** Go prints this and its stacks when it ends a program in which nothing can run. */
 export const GO_DEADLOCK = "fatal error: all goroutines are asleep - deadlock!";
 const GOROUTINE = /^goroutine (\d+) .*?\[([^,\]]+).*\]:$/;
+/** The registers follow the last goroutine. */
+const GO_END = /^(rip|pc) +0x/;
 const GO_LOCK = /^sync\.(RW)?Mutex\.R?Lock$/;
 const GO_BLOCKED = /^chan send|nil chan/;
 const GO_WAITS = /^(chan |select|semacquire|sync\.)/;
@@ -35,6 +39,8 @@ const JAVA_LIBRARY =
 const JAVA_LOCK = /^java\.util\.concurrent\.locks\.(.*\.(lock\w*|\w+Lock))$/;
 
 const PYTHON_THREAD = /^(Current thread|Thread) 0x/;
+/** Python prints this after 100 threads. */
+const PYTHON_CUT = "...";
 const PYTHON_FRAME = /^ {2}File "(.*)", line (\d+) in (.*)$/;
 const PYTHON_LIBRARY = /\/lib(64)?\/python|site-packages|^<frozen/;
 const PYTHON_LOCK = /^with [\w.[\], ]+:|[\w.[\]]+\.acquire\(\)/;
@@ -55,7 +61,10 @@ export function stacksIn(
     if (starts.length === 0) continue;
     const waits = starts
       .flatMap((start, i) => waitOf(lines.slice(start, starts[i + 1])) ?? []);
-    return { node, unit, waits };
+    const isPartial = unit === "goroutine"
+      ? !hasEnded && !lines.some((line) => GO_END.test(line))
+      : lines.includes(PYTHON_CUT);
+    return { node, unit, waits, isPartial };
   }
   return undefined;
 }

@@ -41,6 +41,7 @@ export async function playRun(
   const test = new TestRun(run, machine, {
     print() {},
     onLog(node, text, isDump) {
+      if (isDump) onProgress(); // stacks are printed after time has stopped
       const line = { atMs: time.nowUs() / 1000, node, text, isDump };
       if (logs.push(line) > 2 * kept) logs.splice(0, kept);
     },
