@@ -112,7 +112,7 @@ Deno.test("source: a Go file names one of several programs", async () => {
   await assertRefuses(project, "shared", /one of shared\/a.go, shared\/b.go/);
   await assertBuilds(project, "shared/a.go", "a");
   await assertBuilds(project, "apart/c.go", "c");
-  await assertRefuses(project, ".", /2 programs: name one of apart, shared/);
+  await assertRefuses(project, ".", /4 programs: name one of apart\/c.go, /);
 });
 
 Deno.test("source: a Go workspace with one program needs no further name", async () => {
@@ -137,6 +137,8 @@ Deno.test("source: a compiler's error and a missing compiler are wrong arguments
   assertEquals([code, stdout], [2, ""]);
   match(stderr, /^#.*\n\.\/main.go:2:15: undefined: missing\ngyre sim: .*\n$/);
   await assertRefuses(project, "rust", /error\[E0425\][^]*src\/main.rs:1:13/);
+  const wasm = await project.gyre("sim 1 --bin go", { GYRE_NATIVE: "off" });
+  match(wasm.stderr, /undefined: missing\n.*can't be built for WebAssembly/);
   const bare = await project.gyre(`${ECHO} --bin go`, { PATH: project.folder });
   match(bare.stderr, /^gyre test: .*, but go is not in the PATH: .*\n$/);
   assertEquals(bare.code, 254);

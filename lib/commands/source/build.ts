@@ -38,15 +38,18 @@ export async function build(source: Source, purpose: Purpose): Promise<string> {
     return path;
   } catch (error) {
     status.end();
-    throw explained(error as Error, source);
+    throw explained(error as Error, source, needsWasm);
   }
 }
 
-function explained(error: Error, { typed }: Source): Error {
+function explained(error: Error, { typed }: Source, needsWasm: boolean): Error {
   if (error instanceof BuildFailure) {
     console.error(error.output);
+    const how = needsWasm
+      ? "for WebAssembly, which virtual time needs here. If it builds for this system, use gyre test in real time"
+      : `with ${error.message}`;
     return new UsageError(
-      `--bin: ${typed} can't be built with ${error.message}`,
+      `--bin: ${typed} can't be built ${how}`,
     );
   }
   return "code" in error

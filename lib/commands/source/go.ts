@@ -1,7 +1,7 @@
 /** Builds a package or a file of Go. */
 import { existsSync, readFileSync } from "node:fs";
 import { devNull } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { Source } from "./source.ts";
 import { BuildFailure, onlyProgram, runTool } from "./toolchain.ts";
 
@@ -9,7 +9,9 @@ import { BuildFailure, onlyProgram, runTool } from "./toolchain.ts";
 export type GoTarget = "plain" | "race" | "wasm";
 
 const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
-const MAIN = /^func\s+main\s*\(/m;
+/** The template with which `go list` prints the paths of the files in a package `main`. */
+const MAIN_FILES =
+  '{{if eq .Name "main"}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\\n"}}{{end}}{{end}}';
 
 /**
  * Builds a program.
@@ -73,9 +75,7 @@ function inputsOf(source: Source, env: Record<string, string>): string[][] {
     ["list", "-e", "-f", '{{join .GoFiles "\\n"}}\n{{join .CgoFiles "\\n"}}'],
     isModule ? {} : { GO111MODULE: "off" },
   );
-  const mains = files.filter((name) =>
-    MAIN.test(readFileSync(join(folder, name), "utf8"))
-  );
+  const mains = files.filter((name) => hasMain(join(folder, name)));
   const paths = (names: string[]) => names.map((name) => `./${name}`);
   if (file !== undefined && !files.includes(file)) return [paths([file])];
   if (file !== undefined && mains.length > 1 && mains.includes(file)) {
@@ -92,9 +92,22 @@ function inputsOf(source: Source, env: Record<string, string>): string[][] {
     : isModule
     ? ["."]
     : [];
-  const ofMain = '{{if eq .Name "main"}}{{.Dir}}{{end}}';
-  const below = file !== undefined || roots.length === 0
-    ? []
-    : go(["list", "-e", "-f", ofMain, ...roots.map((root) => `${root}/...`)]);
-  return [[onlyProgram(source, below)]];
+  const below = file !== undefined || roots.length === 0 ? [] : go([
+    "list",
+    "-e",
+    "-f",
+    MAIN_FILES,
+    ...roots.map((root) => `${root}/...`),
+  ])
+    .filter(hasMain);
+  const programs = below.map((path) =>
+    below.some((other) => other !== path && dirname(other) === dirname(path))
+      ? path
+      : dirname(path)
+  );
+  return [[onlyProgram(source, programs)]];
+}
+
+function hasMain(path: string): boolean {
+  return /^func\s+main\s*\(/m.test(readFileSync(path, "utf8"));
 }
