@@ -32,16 +32,18 @@ export interface LeakOptions extends TestOptions {
 }
 
 const FIRST_REQUESTS = 8;
-/** The node gets no further requests until `QUIET_MS`. Its messages in the second half decide their rate. */
+/** The node gets no further requests for this long. Its messages in the second half decide their rate. */
 const QUIET_MS = 30_000;
-/** A request costs more real time than a message, so a node that sends by itself gets fewer. */
+/** A node that sends by itself gets one request for this many messages, within the range of gaps. */
 const MESSAGES_PER_REQUEST = 10;
-const MIN_GAP_MS = 100;
-const MAX_GAP_MS = 10_000;
+const GAP_MS = { least: 100, most: 10_000 };
+/** The mean gap for a node that has nothing else to do. */
+const IDLE_GAP_MS = 10;
 /** Requests that arrive together cost less real time. */
-const BURST_MS = 2000;
-/** Samples are this share of the run apart. */
+const BURST = { requests: 20, mostMs: 2000 };
+/** Samples are this share of the run apart, and at least `MIN_STEP_MS`. */
 const STEP = 1 / 64;
+const MIN_STEP_MS = 100;
 
 export class Experiment {
   readonly samples: Sample[] = [];
@@ -108,12 +110,13 @@ export class Experiment {
       if (body) await askOnce(this.#network, time, node_id, body);
     }
     for (let i = 0; i < FIRST_REQUESTS; i++) this.#ask(load.leakLoad.first(i));
+    load.leakLoad.repeated.forEach((operation) => this.#ask(operation));
     if (repeats) this.#repeat();
   }
 
   /** Lets the node run for a moment, and measures it. */
-  async step(ms = Math.max(MIN_GAP_MS, this.#ms * STEP)): Promise<Sample> {
-    await this.#machine.time.sleep(ms);
+  async step(): Promise<Sample> {
+    await this.#machine.time.sleep(Math.max(MIN_STEP_MS, this.#ms * STEP));
     const sample = { ms: this.#ms, ...this.process!.usage!(), ...this.#counts };
     this.samples.push(sample);
     return sample;
@@ -147,9 +150,11 @@ export class Experiment {
     const before = this.#counts.unanswered;
     await time.sleep(QUIET_MS / 2);
     const sent = this.#counts.unanswered - before;
-    const evenMs = sent && MESSAGES_PER_REQUEST * QUIET_MS / 2 / sent;
-    const gapMs = Math.min(Math.max(evenMs, MIN_GAP_MS), MAX_GAP_MS);
-    const burst = Math.ceil(BURST_MS / gapMs);
+    const evenMs = MESSAGES_PER_REQUEST * QUIET_MS / 2 / sent;
+    const gapMs = sent === 0
+      ? IDLE_GAP_MS
+      : Math.min(Math.max(evenMs, GAP_MS.least), GAP_MS.most);
+    const burst = Math.min(Math.ceil(BURST.mostMs / gapMs), BURST.requests);
     for (;;) {
       for (let i = 0; i < burst && !this.#isPaused; i++) {
         this.#ask(repeated[this.#counts.requests % repeated.length]!);

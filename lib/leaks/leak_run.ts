@@ -13,13 +13,13 @@ import type { Leak, LeakResult, NoLeak, NoVerdict } from "./verdict.ts";
 const MAX_HIDDEN = 64;
 /** A node that sends less often to its peers than once for this many requests has as good as stopped. */
 const MAX_REQUESTS_PER_MESSAGE = 10;
+/** Such a node is watched at most this long. */
+const MAX_SILENT_MS = 3.6e6;
 /** A run ends here, to protect the machine. */
 const MAX_USAGE: Usage = { bytes: 800e6, threads: 4000, files: 4000 };
-/** Threads and files are too scarce to wait for timeouts. After this many more, pauses let the timeouts expire. */
-const MORE_HANDLES = 200;
-const PAUSES = 5;
-const PAUSE_MS = 60_000;
-const AFTER_PAUSE_MS = 100;
+/** Threads and files are too scarce to wait for timeouts. After this many more, a pause lets the timeouts expire. */
+const MORE_HANDLES = 600;
+const PAUSE_MS = 300_000;
 /** Go's linker keeps this name only if the program uses the method. */
 const GO_LIBRARY = "maelstrom/demo/go.(*Node).RPC";
 
@@ -96,8 +96,8 @@ export class LeakRun {
     }
   }
 
-  async #step(node: Experiment, ms?: number): Promise<Sample> {
-    const sample = await node.step(ms);
+  async #step(node: Experiment): Promise<Sample> {
+    const sample = await node.step();
     this.#onSample(sample);
     const resources = Object.keys(MAX_USAGE) as (keyof Usage)[];
     if (resources.some((name) => sample[name] > MAX_USAGE[name])) {
@@ -115,10 +115,8 @@ export class LeakRun {
       for (const resource of ["threads", "files"] as const) {
         const more = stairs[resource].at(-1)![resource] + MORE_HANDLES;
         if (sample[resource] < more) continue;
-        for (let i = 0; i < PAUSES; i++) {
-          await node.pause(PAUSE_MS);
-          sample = await this.#step(node, AFTER_PAUSE_MS);
-        }
+        await node.pause(PAUSE_MS);
+        sample = await this.#step(node);
         if (sample[resource] < more) stairs[resource] = [];
         const [, a, b] = stairs[resource];
         if (a && b) return { resource, growth: [a, b, sample] };
@@ -169,10 +167,15 @@ function acquit(samples: readonly Sample[]): NoLeak | NoVerdict | undefined {
     ? gain("unanswered")
     : gain("requests") + gain("serviceCalls");
   const smallestLeak = Math.ceil(visibleBytes / messages);
-  if (smallestLeak > MAX_HIDDEN) return undefined;
+  const isLongEnough = smallestLeak <= MAX_HIDDEN;
   const needsNoPeers = to.unanswered === 0 &&
     gain("replies") >= gain("requests") / 2;
-  return sends || needsNoPeers
-    ? { verdict: "no-leak", messages, bytes: to.bytes, smallestLeak }
-    : { verdict: "unknown", reason: "too-few" };
+  if (sends || needsNoPeers) {
+    return isLongEnough
+      ? { verdict: "no-leak", messages, bytes: to.bytes, smallestLeak }
+      : undefined;
+  }
+  return isLongEnough || gain("ms") >= MAX_SILENT_MS
+    ? { verdict: "unknown", reason: "too-few" }
+    : undefined;
 }
