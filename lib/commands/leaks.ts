@@ -1,10 +1,9 @@
 /** `gyre leaks`: finds leaked callbacks in any program. */
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import type { LeakOptions } from "../leaks/experiment.ts";
 import { LeakRun } from "../leaks/leak_run.ts";
-import { leaksPage } from "../leaks/page.ts";
+import { saveLeaks } from "../leaks/report.ts";
 import type { LeakResult } from "../leaks/verdict.ts";
 import { progressText, verdictLines } from "../leaks/words.ts";
 import { createWorkload } from "../maelstrom/workloads.ts";
@@ -73,7 +72,7 @@ export function main(args: readonly string[]): Promise<number> {
     const { json, "max-seconds": seconds } = parsed.values;
     try {
       const result = await watch(options, seconds);
-      const { verdict, samples, log } = result;
+      const { verdict, samples } = result;
       const { workload, seed, date, nodeIds: [node] } = options;
       const stored = {
         kind: "leaks" as const,
@@ -87,25 +86,15 @@ export function main(args: readonly string[]): Promise<number> {
         last: samples.at(-1),
       };
       const [headline, ...details] = stored.text;
-      const lines = [
-        coloured(headline!, LEAK_GRADES[verdict.verdict]),
-        ...details,
-      ];
-      console.log(json ? JSON.stringify(stored) : lines.join("\n"));
+      const first = coloured(headline!, LEAK_GRADES[verdict.verdict]);
+      console.log(
+        json ? JSON.stringify(stored) : [first, ...details].join("\n"),
+      );
       const { directory, shown } = createStore(workload);
-      const files = {
-        "results.json": [JSON.stringify(stored, undefined, 2)],
-        "samples.jsonl": samples.map((sample) => JSON.stringify(sample)),
-        [`node-logs/${node}.log`]: log,
-        "index.html": [leaksPage(result, stored)],
-      };
-      for (const [name, lines] of Object.entries(files)) {
-        writeFileSync(join(directory, name), `${lines.join("\n")}\n`);
-      }
+      saveLeaks(directory, stored, result, node!);
+      const report = join(shown, "index.html");
       (json ? console.error : console.log)(
-        `Details: ${
-          join(shown, "index.html")
-        }    Repeat: add --seed ${seed} --date ${date}`,
+        `Details: ${report}    Repeat: add --seed ${seed} --date ${date}`,
       );
       const isInterrupted = "reason" in verdict &&
         verdict.reason === "interrupted";

@@ -21,23 +21,22 @@ const WARM_UP = 4;
 const MIN_LEAKED = 6 * MB;
 /** The free space in a heap that can hide a leak: a share of the memory, and at least Go's. */
 const FREE_SHARE = 1 / 5;
-const MIN_FREE = 2 * MB;
+const MIN_FREE = 3 * MB;
 /** Runtimes start a few threads when they first need them. */
 const SPARE_THREADS = 2;
 /** The number of windows in each doubling of the run's length. */
 const WINDOWS = 4;
 
-/** Finds growth that has continued, without slowing down much, while the run became eight times as long. */
+/** Finds growth that has continued, without slowing down much, while the run became four times as long. */
 export function lastingGrowth(samples: readonly Sample[]): Growth | undefined {
   if (samples.at(-1)!.ms < MIN_MS) return undefined;
   const ago = (doublings: number) => floorOf(samples, doublings * WINDOWS);
-  const [a, b, c, d] = [ago(3), ago(2), ago(1), ago(0)];
-  const earlier = [b.bytes - a.bytes, c.bytes - b.bytes];
-  const last = d.bytes - c.bytes;
-  const isLarge = d.bytes >= WARM_UP * samples[0]!.bytes && last >= MIN_LEAKED;
+  const [a, b, c] = [ago(2), ago(1), ago(0)];
+  const [before, last] = [b.bytes - a.bytes, c.bytes - b.bytes];
+  const isLarge = c.bytes >= WARM_UP * samples[0]!.bytes && last >= MIN_LEAKED;
   // A leak adds twice as much in each doubling. Tables grow in jumps, so the bounds are wide.
-  const continues = earlier.every((gain) => gain <= last && gain >= last / 16);
-  return isLarge && continues ? [b, c, d] : undefined;
+  const continues = before <= last && before >= last / 8;
+  return isLarge && continues ? [a, b, c] : undefined;
 }
 
 /** Finds a plateau at the end of the run. It covers more than a doubling, in which any growing table has to jump. */

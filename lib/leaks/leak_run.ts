@@ -50,12 +50,11 @@ export class LeakRun {
    * @throws {MachineError}
    */
   async run(): Promise<LeakResult> {
-    let usesGoLibrary = false;
+    let programs: Uint8Array[] = [];
     const { found, samples, log } = await this.#play(true, async (node) => {
-      const files = node.process!.executables!();
-      usesGoLibrary = (files.length ? files : [readFileSync(this.#options.bin)])
-        .some((file) => Buffer.from(file).includes(GO_LIBRARY));
-      return await this.#watch(node);
+      const found = await this.#watch(node);
+      if ("growth" in found) programs = node.process!.executables!();
+      return found;
     });
     if ("verdict" in found) return { verdict: found, samples, log };
     const { resource, growth: [from, , to] } = found;
@@ -71,7 +70,10 @@ export class LeakRun {
         ? hourly
         : growthPer(per === "message" ? "unanswered" : "requests"),
       hourly,
-      usesGoLibrary: usesGoLibrary && per === "message",
+      usesGoLibrary: per === "message" &&
+        [readFileSync(this.#options.bin), ...programs].some((file) =>
+          Buffer.from(file).includes(GO_LIBRARY)
+        ),
     };
     return { verdict, samples, log };
   }
@@ -136,17 +138,14 @@ export class LeakRun {
       while ((await this.#step(node)).ms < middle.ms);
     });
     if (found !== undefined) return "hour";
-    const [start, end] = [from, middle]
-      .map(({ ms }) => samples.find((sample) => sample.ms >= ms)!) as [
-        Sample,
-        Sample,
-      ];
+    const start = samples.find(({ ms }) => ms >= from.ms)!;
+    const end = samples.at(-1)!;
+    /** Compares the gain without requests to that with them. */
     const share = (name: keyof Sample) =>
       (end[name] - start[name]) / (middle[name] - from[name]);
     const rate = (a: Sample, b: Sample) => (b.rpcs - a.rpcs) / (b.ms - a.ms);
-    const rpcs = to.rpcs - from.rpcs;
-    const sendsRpcs = rpcs > to.serviceCalls - from.serviceCalls &&
-      rpcs * MAX_REQUESTS_PER_MESSAGE > to.requests - from.requests;
+    const sendsRpcs = (to.rpcs - from.rpcs) * MAX_REQUESTS_PER_MESSAGE >
+      to.requests - from.requests;
     if (share(resource) > 1 / 3) return sendsRpcs ? "message" : "hour";
     // If each request starts retries that never end, the messages come faster and faster.
     const isSteady = rate(middle, to) < 1.4 * rate(from, middle);

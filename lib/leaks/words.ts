@@ -113,7 +113,7 @@ export function progressText({ ms, unanswered, bytes }: Sample): string {
 /** Formats an amount of a resource, such as "51 MB" or "2 threads". */
 export function amount(resource: keyof Usage, value: number): string {
   if (resource !== "bytes" || value < 1e4) {
-    return counted(value, NOUNS[resource]);
+    return counted(value < 10 ? value : Math.round(value), NOUNS[resource]);
   }
   const [unit, size] = value < 1e6
     ? ["kB", 1e3]

@@ -29,7 +29,7 @@ const LEAKS: Record<string, Shape> = {
     bytes: 25 * MB + 80 * n + 1000 * (n % 8000),
   }),
   "a leak that first fills free space": (n) => ({
-    bytes: 2 * MB + Math.max(4 * MB, 160 * n),
+    bytes: 2 * MB + Math.max(4 * MB, 80 * n),
   }),
 };
 
@@ -38,7 +38,7 @@ for (const [name, shape] of Object.entries(LEAKS)) {
     for (const samples of runs(shape)) {
       if (lastingGrowth(samples)) return;
       const { from, to, visibleBytes } = plateauOf(samples) ?? {};
-      assert(!from || visibleBytes! / (to!.unanswered - from.unanswered) > 80);
+      assert(!from || visibleBytes! / (to!.unanswered - from.unanswered) > 64);
     }
     throw new Error("it was not found");
   });

@@ -17,7 +17,7 @@ type body = map[string]any
 
 type record struct {
 	next *record
-	_    [72]byte
+	_    [32]byte
 }
 
 var records atomic.Pointer[record]
@@ -39,7 +39,7 @@ var attempts = map[string]func(context.Context, string, body) bool{
 		go func() { <-replied; done <- true }()
 		return await(ctx, done)
 	},
-	// A list keeps 80 bytes.
+	// A list keeps 40 bytes, for which Go's heap grows by twice as much.
 	"small": func(ctx context.Context, peer string, request body) bool {
 		entry := &record{}
 		entry.next = records.Swap(entry)

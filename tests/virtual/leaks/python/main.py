@@ -9,7 +9,7 @@ Usage: main.py VARIANT
   ticks     sends nothing, and keeps a record of each tick
   fixed     removes a callback after a second
   patient   removes a callback after a minute
-  threaded  has a thread for each message, which waits for five seconds
+  threaded  has a thread for each message, which waits for a minute
   once      keeps callbacks, but never sends a message again
   alone     sends nothing
 """
@@ -21,7 +21,7 @@ import threading
 import time
 
 VARIANT = sys.argv[1]
-DEADLINE = {"fixed": 1, "small": 1, "reads": 1, "patient": 60, "threaded": 5}.get(VARIANT)
+DEADLINE = {"fixed": 1, "small": 1, "reads": 1, "patient": 60, "threaded": 60}.get(VARIANT)
 lock = threading.Lock()
 ids = itertools.count(1)
 values, unacknowledged, callbacks, records = set(), set(), {}, []

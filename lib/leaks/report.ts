@@ -1,4 +1,6 @@
-/** The report of `gyre leaks`. */
+/** The files of a run of `gyre leaks`. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Usage } from "../process/machine.ts";
 import { COLOURS } from "../report/colours.ts";
 import { escape, page } from "../report/html.ts";
@@ -18,8 +20,22 @@ const RESOURCES: Readonly<Record<keyof Usage, Axis>> = {
   files: ["files", "Open files", 1],
 };
 
-/** Returns the report as HTML. */
-export function leaksPage(result: LeakResult, stored: StoredLeaks): string {
+/** Writes the results, the samples, the end of the node's log, and the report. */
+export function saveLeaks(
+  directory: string,
+  stored: StoredLeaks,
+  result: LeakResult,
+  node: string,
+): void {
+  const write = (name: string, lines: readonly string[]) =>
+    writeFileSync(join(directory, name), `${lines.join("\n")}\n`);
+  write("results.json", [JSON.stringify(stored, undefined, 2)]);
+  write("samples.jsonl", result.samples.map((one) => JSON.stringify(one)));
+  write(`node-logs/${node}.log`, result.log);
+  write("index.html", [leaksPage(result, stored)]);
+}
+
+function leaksPage(result: LeakResult, stored: StoredLeaks): string {
   const { verdict, samples, log } = result;
   const [headline = "", ...details] = stored.text;
   const leaked = verdict.verdict === "leak" ? verdict.resource : "bytes";
