@@ -1,7 +1,9 @@
 /** The timeline of a failing run of `gyre sim`, and the notes below it. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { changeLines } from "../../lib/report/short_run.ts";
 import { assertMatch, sim } from "../commands/fake_sim.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
+import { testOn } from "./test_on.ts";
 
 /** A counter in lin-kv that reads and then writes: a key of all nodes, or one for each. */
 const racy =
@@ -143,19 +145,21 @@ Deno.test("the headline describes the smallest run, and a note the other failure
   );
 });
 
-Deno.test("the same late reply at another node is no other failure", async () => {
-  const { text } = await sim(
-    "3b --bin BIN --ops 60",
-    (node) => async ({ type }) => {
-      if (type === "broadcast") await node.sleep(5500);
-      return { messages: [] };
-    },
-  );
-  assertMatch(
-    text,
-    /^Seed \d+ fails: n\d printed a message to c\d+, which is gone/,
-  );
-  assert(!text.includes("Before shrinking"), text);
+Deno.test("the same rejected output is no other failure, even if it loses no value in the smallest run", () => {
+  const resultOf = (node: string, result: number[]) =>
+    testOn(
+      ["3a"],
+      [{ f: "add", value: 1 }, { f: "read", final: true, result }],
+      {
+        faults: [{
+          kind: "invalid-output",
+          nodes: [node],
+          text: `${node} printed text`,
+          line: "hello",
+        }],
+      },
+    ).result;
+  assertEquals(changeLines(resultOf("n3", []), resultOf("n0", [1])), []);
 });
 
 Deno.test("a failure that needs more clients than the challenge has says so, and no other does", async () => {
