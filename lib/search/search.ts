@@ -177,7 +177,9 @@ export class Search {
     this.#show(small, (steps) => [
       `Seed ${small.seed}${total} fails: ${problemText(small.result)}.`,
       ...small.hangs ? [] : [
-        `${shrinks ? "Smallest failing run" : "The run"}: ${sizeOfRun(small)}`,
+        `${small === found ? "The run" : "Smallest failing run"}: ${
+          sizeOfRun(small)
+        }`,
         ...runLines(small, steps),
       ],
       ...notes,
