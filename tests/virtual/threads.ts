@@ -146,9 +146,9 @@ Deno.test("threads: a search that passes says what it can't see in that program"
   using project = withGo("race.go");
   project.write({ "stuck.py": Deno.readTextFileSync(pathOf("stuck.py")) });
   await project.run(["go", "build", "-o", "node", "race.go", "node.go"]);
-  const search = (line: string) => `sim ${line} --seeds 2 --ops 1`;
+  const search = (line: string) => `sim ${line} --seed 1 --ops 1`;
   const unseen = ({ stdout }: { stdout: string }) =>
-    /^All 2 seeds passed.*\nNot checked: (.*)\.\n$/.exec(stdout)?.[1]
+    /^Seed 1 passed.*\nNot checked: (.*)\.\n/.exec(stdout)?.[1]
       ?.replace(/ \(.*?\)/g, "") ?? stdout;
   assertEquals(unseen(await project.gyre(search("1 --bin stuck.py"))), "leaks");
   assertEquals(

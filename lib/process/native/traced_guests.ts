@@ -45,9 +45,7 @@ export function tracedGuests(
     ...environmentIn(directory, pace),
     filter: filterFor(HANDLED, pace.interleaves),
     realStartMs: Date.now(),
-    onExec: onExec ?? (({ tid }: Thread) => {
-      if (pace.interleaves) programs.add(executableOf(tid));
-    }),
+    onExec: onExec ?? (({ tid }: Thread) => programs.add(executableOf(tid))),
   };
   const unpin = pinToCore(core);
   const stopTicks = startTicks();
