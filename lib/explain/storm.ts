@@ -32,9 +32,10 @@ export function storm(
   );
   const perRequest = Math.round(sent.length / Math.max(1, requests.length));
   if (perRequest < STORM_PER_REQUEST) return undefined;
-  const searched = sent.slice(0, SEARCHED).filter(({ body }) =>
-    body.in_reply_to == null
-  );
+  const first = sent.slice(0, SEARCHED);
+  const asked = first.filter(({ body }) => body.in_reply_to == null);
+  // Far more replies than requests answer each other.
+  const searched = 3 * asked.length < first.length ? first : asked;
   const copies = new Map<string, TracedMessage[]>();
   for (const message of searched) {
     const circle = circleEndingIn(message, traffic, AT_ONCE_MS);

@@ -114,9 +114,10 @@ function fixOf(
   const isOfStore = kind === "overwrite" || kind === "stale-read";
   if (isOfStore && first!.dest === "lww-kv") return LOSSY;
   if (kind === "stale-read" && usesLibrary) return LIBRARY_SYNC;
-  // Slower retries would only hide the error.
-  if (kind === "storm" && second?.body.type === "error") return undefined;
-  return FIXES[kind];
+  // Slower retries would only hide an error, and replies to replies are no retries.
+  const isFed = second?.body.type === "error" ||
+    first?.body.in_reply_to != null;
+  return kind === "storm" && isFed ? undefined : FIXES[kind];
 }
 
 function programSentence(

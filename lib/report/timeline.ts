@@ -263,10 +263,11 @@ function messageStep(
   ) => bodyText(body);
   const fate = fateOf(message).replace(/./, ", $&");
   const answer = reply?.lost && reply.arrivals === 0 ? "lost reply" : "reply";
-  const text = `${src} sent ${textOf(message)} to ${dest}${fate}${
+  const verb = body.in_reply_to == null ? "sent" : "replied";
+  const text = `${src} ${verb} ${textOf(message)} to ${dest}${fate}${
     reply ? `, ${answer}: ${textOf(reply)}` : ""
   }`;
-  const shape = `${body.type}${fate} ${answer} ${reply?.body.type} ${
+  const shape = `${verb} ${body.type}${fate} ${answer} ${reply?.body.type} ${
     (reply?.body ?? body)["code"]
   }`;
   const keys = [text, `${src} ${dest} ${shape}`, shape] as const;

@@ -115,6 +115,23 @@ Deno.test("timeline: a storm shows the error replies that feed it", async () => 
   assertMatch(text, /\nCause: .*, and got error 12 \(no list\)\.\nDetails/);
 });
 
+Deno.test("timeline: a storm of replies to replies is shown as such, without advice on retries", async () => {
+  const { text } = await sim("3b --bin BIN --nodes 2", (node) => {
+    node.print = ({ body, ...rest }) => {
+      const { in_reply_to = 0 } = body; // as in Maelstrom's Go library
+      const reply = body.type === "echo" ? { ...body, in_reply_to } : body;
+      node.options.onLine(JSON.stringify({ ...rest, body: reply }));
+    };
+    return ({ type }) => {
+      if (type === "gossip" || type === "echo") return { type: "echo" };
+      node.send(node.peers[0]!, { type: "gossip" });
+      return { messages: [] };
+    };
+  });
+  assertMatch(text, /n\d replied echo to n\d \(\d+ more/);
+  assertMatch(text, /\nCause: .* at least \d{3,} times\.\nDetails/);
+});
+
 Deno.test("timeline: a node that is ignored is marked, and not called stuck", async () => {
   const { text } = await sim("3a --bin BIN", (node) => () => {
     node.options.onLine("hello");

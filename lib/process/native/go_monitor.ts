@@ -2,7 +2,7 @@
  * Go's monitor thread wakes every 20 µs to look at the other threads, which would be half
  * of all stops. A sleep may always take longer, so it sleeps until there is something to see.
  */
-import type { Thread, Wait } from "./tasks.ts";
+import type { Monitor, Thread, Wait } from "./tasks.ts";
 import { REGISTERS, SYSCALL } from "./x86_64.ts";
 
 /** No other thread of Go sleeps for this long, in ns. */
@@ -23,7 +23,7 @@ const IDLE_CALLS: readonly number[] = [
 ];
 
 /** Decides when the monitor of one process wakes. */
-export class GoMonitor {
+export class GoMonitor implements Monitor {
   thread: Thread | undefined;
   readonly #processors: number;
   /** The looks that it needs at the thread that has blocked last, and their latest time. */
@@ -36,7 +36,6 @@ export class GoMonitor {
     this.#processors = processors;
   }
 
-  /** Returns the monitor's wait in place of a sleep of `ns`; `undefined` for other threads. */
   waitOf(thread: Thread, ns: number): Wait | undefined {
     if (ns === FIRST_SLEEP_NS) this.thread ??= thread;
     if (thread !== this.thread) return undefined;
@@ -55,7 +54,6 @@ export class GoMonitor {
     };
   }
 
-  /** Notes that a thread has stopped, or has begun to wait. */
   stopped(thread: Thread): void {
     if (thread === this.thread) return;
     this.#stops++;

@@ -4,7 +4,6 @@ import type { GuestHost } from "../guest.ts";
 import type { ProcessExit } from "../machine.ts";
 import type { NodeClock } from "../node_clock.ts";
 import type { Breakpoints } from "./breakpoints.ts";
-import type { GoMonitor } from "./go_monitor.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import type { Timers } from "./timers.ts";
@@ -53,6 +52,16 @@ export interface TracedNode {
   readonly refused: GuestHost["refused"];
 }
 
+/** Decides when a runtime's thread that watches the others wakes. */
+export interface Monitor {
+  /** That thread, once it has slept. */
+  readonly thread: Thread | undefined;
+  /** Returns its wait in place of a sleep of `ns`; `undefined` for other threads. */
+  waitOf(thread: Thread, ns: number): Wait | undefined;
+  /** Notes that a thread has stopped, or has begun to wait. */
+  stopped(thread: Thread): void;
+}
+
 export interface Process {
   /** Its id in the kernel, and the one that the program sees. */
   readonly pid: number;
@@ -67,7 +76,7 @@ export interface Process {
   hasLeft: boolean;
   /** Whether one of its threads may have a signal that it has not taken. */
   hasSignals: boolean;
-  goMonitor?: GoMonitor | undefined;
+  goMonitor?: Monitor | undefined;
   breakpoints?: Breakpoints | undefined;
   exit: ProcessExit | undefined;
 }
