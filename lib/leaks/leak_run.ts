@@ -20,6 +20,8 @@ const MAX_USAGE: Usage = { bytes: 800e6, threads: 4000, files: 4000 };
 /** Threads and files are too scarce to wait for timeouts. After this many more, a pause lets the timeouts expire. */
 const MORE_HANDLES = 600;
 const PAUSE_MS = 300_000;
+/** Two runs are alike if one has this share of the other's usage and growth. */
+const ALIKE = 0.75;
 /** Go's linker keeps this name only if the program uses the method. */
 const GO_LIBRARY = "maelstrom/demo/go.(*Node).RPC";
 
@@ -131,26 +133,34 @@ export class LeakRun {
     }
   }
 
-  /** Repeats the first part of the run without requests, to see whether they cause the growth. */
+  /** Repeats the run without requests, to see whether they cause the growth. */
   async #blame({ resource, growth }: Growing): Promise<Leak["per"]> {
     const [from, middle, to] = growth;
-    const { found, samples } = await this.#play(false, async (node) => {
-      while ((await this.#step(node)).ms < middle.ms);
+    const { found } = await this.#play(false, async (node) => {
+      /** Runs as far as `b`. Divides the gains since `a` by those of the first run. */
+      const compare = async (a: Sample, b: Sample) => {
+        let end: Sample;
+        do end = await this.#step(node); while (end.ms < b.ms);
+        const start = node.samples.find(({ ms }) => ms >= a.ms)!;
+        const share = (name: keyof Sample) =>
+          (end[name] - start[name]) / (b[name] - a[name]);
+        const level = end[resource] / b[resource];
+        return { level, growth: share(resource), rpcs: share("rpcs") };
+      };
+      // If the runs are alike halfway, the rest can be saved. Otherwise the end decides, where warming up is over.
+      const half = await compare(from, middle);
+      return Math.min(half.level, half.growth) > ALIKE
+        ? half
+        : await compare(middle, to);
     });
-    if (found !== undefined) return "hour";
-    const start = samples.find(({ ms }) => ms >= from.ms)!;
-    const end = samples.at(-1)!;
-    /** Compares the gain without requests to that with them. */
-    const share = (name: keyof Sample) =>
-      (end[name] - start[name]) / (middle[name] - from[name]);
-    const rate = (a: Sample, b: Sample) => (b.rpcs - a.rpcs) / (b.ms - a.ms);
+    if ("verdict" in found) return "hour";
     const sendsRpcs = (to.rpcs - from.rpcs) * MAX_REQUESTS_PER_MESSAGE >
       to.requests - from.requests;
-    if (share(resource) > 1 / 3) return sendsRpcs ? "message" : "hour";
+    if (found.growth > 1 / 2) return sendsRpcs ? "message" : "hour";
     // If each request starts retries that never end, the messages come faster and faster.
+    const rate = (a: Sample, b: Sample) => (b.rpcs - a.rpcs) / (b.ms - a.ms);
     const isSteady = rate(middle, to) < 1.4 * rate(from, middle);
-    const isForRequests = share("rpcs") < 1 / 2;
-    return sendsRpcs && isSteady && isForRequests ? "message" : "request";
+    return sendsRpcs && isSteady && found.rpcs < 1 / 2 ? "message" : "request";
   }
 }
 

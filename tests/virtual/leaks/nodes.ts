@@ -55,6 +55,7 @@ const VARIANTS: Record<keyof typeof PROGRAMS, Record<string, string>> = {
     table: GO_LIBRARY,
     waits: GO_LIBRARY,
     small: "bytes per hour",
+    stuck: "bytes per request",
     fixed: NONE,
   },
   wasm: { table: GO_LIBRARY, waits: GO_LIBRARY, fixed: NONE },

@@ -7,14 +7,8 @@ import { CASES, verdictOf } from "./nodes.ts";
 
 /** Each kind of verdict, each kind of machine, and the fix in the docs. */
 const SAMPLE = [
-  ...["go/table", "go/fixed", "wasm/waits", "rust/waits", "python/files"],
-  ...[
-    "python/reads",
-    "python/ticks",
-    "python/once",
-    "node/table",
-    "node/patient",
-  ],
+  ...["go/table", "go/stuck", "go/fixed", "wasm/waits", "rust/waits"],
+  ...["python/files", "python/ticks", "node/patient"],
 ];
 const NAMES = CASES.map(({ name }) => name);
 

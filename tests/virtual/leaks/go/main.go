@@ -1,5 +1,5 @@
 // A broadcast node that sends each value to each peer until it is acknowledged.
-// Usage: node table|waits|small|fixed
+// Usage: node table|waits|small|stuck|fixed
 package main
 
 import (
@@ -21,6 +21,7 @@ type record struct {
 }
 
 var records atomic.Pointer[record]
+var sending sync.RWMutex
 var n = maelstrom.NewNode()
 
 // The ways to send a value. Each returns whether the peer has it.
@@ -44,6 +45,20 @@ var attempts = map[string]func(context.Context, string, body) bool{
 		entry := &record{}
 		entry.next = records.Swap(entry)
 		return call(ctx, n, peer, request) == nil
+	},
+	// The callbacks are removed, but reads wait for the lock.
+	"stuck": func(ctx context.Context, peer string, request body) bool {
+		sending.RLock()
+		defer sending.RUnlock()
+		for {
+			attempt, cancel := context.WithTimeout(context.Background(), time.Second)
+			request["msg_id"] = 1
+			err := call(attempt, n, peer, request)
+			cancel()
+			if err == nil {
+				return true
+			}
+		}
 	},
 	"fixed": func(ctx context.Context, peer string, request body) bool {
 		return call(ctx, n, peer, request) == nil
@@ -98,6 +113,8 @@ func main() {
 		return n.Reply(message, body{"type": "gossip_ok"})
 	})
 	n.Handle("read", func(message maelstrom.Message) error {
+		sending.Lock()
+		defer sending.Unlock()
 		all := []any{}
 		values.Range(func(value, _ any) bool { all = append(all, value); return true })
 		return n.Reply(message, body{"type": "read_ok", "messages": all})
