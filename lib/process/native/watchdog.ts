@@ -23,7 +23,7 @@ const AFTER_POLLING =
 /** The next step for a thread that doesn't stop computing, where its runtime is the likely cause. */
 const AFTER_SPINNING: Partial<Record<Runtime, string>> = {
   go:
-    `If a select in a loop has an empty default, remove that default. Otherwise ${REAL_TIME}`,
+    `If a select in a loop has an empty default, remove that default. Otherwise look for a loop that never ends, or ${REAL_TIME}`,
   haskell:
     `Virtual time doesn't support Haskell with -N: remove -N, or ${REAL_TIME}`,
 };

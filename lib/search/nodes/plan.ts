@@ -24,6 +24,19 @@ import type { Demands } from "../judge.ts";
 import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
 import { load, type NodeModule, urlOf } from "./load.ts";
 
+/** The maximum length of a message in bytes, by workload. The default is 1,024. It is no field of a scenario, which users spread into a simulation's options. */
+const LONG_MESSAGES: Readonly<Record<string, number>> = {
+  "g-set": 16_384,
+  broadcast: 16_384,
+  "txn-list-append": 40_000,
+  "txn-list-append-proxy": 32_768,
+  "txn-rw-register": 16_384,
+  kafka: 32_768,
+  "lin-kv": 40_000,
+  "kafka-raft": 40_000,
+  "txn-rw-register-raft": 40_000,
+};
+
 /** The user's choices. The seed chooses the rest. */
 export interface Choices {
   seed: number;
@@ -152,7 +165,7 @@ export async function plan(choices: Choices): Promise<Planned> {
   const kinds = isReplicated && node ? WITHOUT_DUPLICATION : scenario.faults;
   const faults = choices.faults ??
     kinds.filter((kind) => random.chance(0.4) || (many && kind === "busy"));
-  const maxMessageBytes = SCENARIOS[workload]?.maxMessageBytes ?? 1024;
+  const maxMessageBytes = LONG_MESSAGES[workload] ?? 1024;
   const { needs } = choices;
   const bytes: BytesOptions = {
     maxLineBytes: 70_000,

@@ -19,8 +19,6 @@ export interface Scenario {
    * @default {"all"}
    */
   crashes?: "all" | "minority";
-  /** The maximum length of a message, in bytes. The default is 1,024. */
-  maxMessageBytes?: number;
   /** Creates further checks. */
   checks?: () => Check[];
 }

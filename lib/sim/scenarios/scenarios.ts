@@ -64,7 +64,6 @@ function replicated(name: string, workload: Workload): Scenario {
     faults: FAULT_KINDS,
     crashes: "minority",
     checks: raftChecks,
-    maxMessageBytes: 40_000,
   };
 }
 
@@ -102,13 +101,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "g-set": {
     setUp: showing(setOf),
     workload: inMemory(gSetWorkload, checkSet),
-    maxMessageBytes: 16_384,
     faults: FAULT_KINDS,
   },
   broadcast: {
     setUp: showing(messagesOf),
     workload: inMemory(broadcastWorkload, checkSet),
-    maxMessageBytes: 16_384,
     faults: FAULT_KINDS,
   },
   "g-counter": {
@@ -130,19 +127,16 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "txn-rw-register": {
     setUp: txnRwRegister,
     workload: txnRwRegisterWorkload,
-    maxMessageBytes: 16_384,
     faults: WITHOUT_CRASHES,
   },
   "txn-list-append-proxy": {
     setUp: txnListAppendProxy,
     workload: txnListAppendWorkload,
-    maxMessageBytes: 32_768,
     faults: WITHOUT_DUPLICATION,
   },
   kafka: {
     setUp: kafka,
     workload: kafkaWorkload,
-    maxMessageBytes: 32_768,
     faults: WITHOUT_CRASHES,
   },
 };
