@@ -36,7 +36,9 @@ export function lastingGrowth(samples: readonly Sample[]): Growth | undefined {
   const isLarge = c.bytes >= WARM_UP * samples[0]!.bytes && last >= MIN_LEAKED;
   // A leak adds twice as much in each doubling. Tables grow in jumps, so the bounds are wide.
   const continues = before <= last && before >= last / 8;
-  return isLarge && continues ? [a, b, c] : undefined;
+  // Garbage comes and goes, so it never keeps the memory above its earlier peaks.
+  const isNew = samples.every(({ ms, bytes }) => ms > a.ms || bytes < c.bytes);
+  return isLarge && continues && isNew ? [a, b, c] : undefined;
 }
 
 /** Finds a plateau at the end of the run. It covers more than a doubling, in which any growing table has to jump. */

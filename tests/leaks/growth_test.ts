@@ -76,3 +76,9 @@ Deno.test("growth: there is no plateau while threads or files grow", () => {
     }
   }
 });
+
+Deno.test("growth: garbage is no leak, however much of it there is", () => {
+  for (const samples of runs((n) => ({ bytes: 5 * MB + 1e5 * (n % 700) }))) {
+    assertEquals(lastingGrowth(samples), undefined);
+  }
+});
