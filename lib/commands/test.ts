@@ -12,7 +12,7 @@ import { verdictLines } from "../report/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
-import { runCommand } from "../util/command_line.ts";
+import { runCommand, UsageError } from "../util/command_line.ts";
 import { stringifyExact } from "../util/exact_json.ts";
 import { build } from "./source/build.ts";
 import { TEST, type TestCommand, testCommandOf } from "./test_options.ts";
@@ -33,7 +33,13 @@ export function main(args: readonly string[]): Promise<number> {
   return runCommand(
     TEST,
     args,
-    (parsed) => test(testCommandOf(parsed, args), args),
+    (parsed) => {
+      const { date, "virtual-time": isVirtual } = parsed.values;
+      if (date === undefined || isVirtual) {
+        return test(testCommandOf(parsed, args), args);
+      }
+      throw new UsageError("--date needs --virtual-time");
+    },
   );
 }
 

@@ -1,5 +1,5 @@
 /** The command line of `gyre test`: Maelstrom's options, with the same defaults. */
-import { readFileSync, realpathSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Pace } from "../process/machine.ts";
 import { firstOfMonth } from "../process/node_clock.ts";
@@ -174,7 +174,7 @@ const FLAGS = {
   date: {
     value: "YYYY-MM-DD",
     help:
-      "the day on which virtual time starts (default: the first of this month)",
+      "the day on which virtual time starts, not in the future (default: the first of this month)",
     parse: pastDate,
   },
   strict: { help: "let hints fail the test, although Maelstrom accepts them" },
@@ -411,6 +411,11 @@ function programOf(bin: string | undefined): string {
   const problem = problemWithProgram(resolve(bin));
   // Maelstrom resolves links, so a wrapper finds the files beside it.
   if (problem === undefined) return realpathSync(bin);
+  if (isNodeModule(bin)) {
+    throw new UsageError(
+      `--bin: ${bin} only exports a node: name the script that runs it, such as main.ts, or use gyre sim --node`,
+    );
+  }
   const [, program, script = "SCRIPT"] = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/
     .exec(bin) ?? [];
   if (program !== undefined && findProgram(program) !== undefined) {
@@ -419,6 +424,12 @@ function programOf(bin: string | undefined): string {
     );
   }
   throw new UsageError(`--bin: ${problem}`);
+}
+
+/** Whether a file is a module with `setUp`, as `gyre new` writes it. */
+function isNodeModule(path: string): boolean {
+  return /\.m?[jt]s$/.test(path) && existsSync(path) &&
+    /^export .*\bsetUp\b/m.test(readFileSync(path, "utf8"));
 }
 
 function nodeIdsOf(values: Values): string[] {

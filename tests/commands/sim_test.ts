@@ -219,7 +219,7 @@ Deno.test("sim: a node that reads stdin or exits the process is refused", async 
       // A node that is served may log the same before its worker is ended.
       const said = stderr.replace(/^node error: .*\n/m, "");
       assert(
-        /^gyre sim: --node: .* (reads stdin|calls Deno.exit\(0\)), which is impossible in a simulation: start the node under 'if \(import.meta.main\) { … }'\n$/
+        /^gyre sim: --node: .* (reads stdin|calls Deno.exit\(0\)), which is impossible in a simulation: start the node under 'if \(import.meta.main\) { … }', or name the file that exports 'setUp'\n$/
           .test(said),
         stderr,
       );

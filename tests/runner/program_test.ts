@@ -52,6 +52,14 @@ Deno.test("a number after --nodes is one node's id, as in Maelstrom, and gets a 
   assertStringIncludes(stderr, "use --node-count 3");
 });
 
+Deno.test("--date is refused in real time", async () => {
+  const { code, stderr } = await gyreTest(
+    ["1", "--date", "2024-01-01", ...nodeArguments("echo/correct")],
+  );
+  assertEquals(code, 254);
+  assertStringIncludes(stderr, "--date needs --virtual-time");
+});
+
 Deno.test("64-bit integers pass between nodes and to clients unchanged", async () => {
   const { code, stdout } = await gyreTest([
     ...["-w", "unique-ids", ...BRIEFLY.split(" ")],

@@ -145,6 +145,7 @@ const OWN_FLAGS = {
     default: 30,
     parse: numberIn({ min: 0.1, max: 1e6, whole: false }),
   },
+  date: { ...TEST.flags.date, help: `with --bin, ${TEST.flags.date.help}` },
   json: { help: "print the result as one line of JSON" },
   "only-ops": {
     section: "To repeat a smaller run, with --seed",

@@ -48,7 +48,7 @@ export async function forbidProcess(
 ): Promise<void> {
   const refuse = (tried: string) =>
     refused(
-      `${tried}, which is impossible in a simulation: start the node under 'if (import.meta.main) { … }'`,
+      `${tried}, which is impossible in a simulation: start the node under 'if (import.meta.main) { … }', or name the file that exports 'setUp'`,
     );
   const reads = () => refuse("reads stdin");
   const { Deno: deno } = globalThis as { Deno?: { stdin: object } };
