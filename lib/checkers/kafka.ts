@@ -151,7 +151,8 @@ function groupBy<T>(
 }
 
 function operation({ index, f, node }: HistoryEntry): string {
-  return `operation ${index}, a ${f} at ${node},`;
+  const name = f === "committed" ? "list of committed offsets" : f;
+  return `operation ${index}, a ${name} at ${node},`;
 }
 
 function hasShape({ f, result }: HistoryEntry): boolean {

@@ -58,13 +58,14 @@ export function missingValue(subject: Subject): ValueCause | undefined {
       atMs: crash?.fromMs ?? arrived.arrivedMs,
     };
   }
-  if (toNode.length > 0 && toNode.every(({ lost }) => lost !== undefined)) {
-    return {
-      ...common,
-      kind: "value-lost",
-      messages: toNode,
-      atMs: toNode[0]!.sentMs,
-    };
+  // If nothing was sent to the node, the value may have been lost on its way there.
+  const lost = [...new Set((toNode[0] ? toNode : all).map(({ dest }) => dest))]
+    .filter((dest) => !dest.endsWith("-kv"))
+    .map((dest) => all.filter((one) => one.dest === dest))
+    .find((group) => group.every(({ lost }) => lost !== undefined));
+  if (lost) {
+    const { dest: node, sentMs: atMs } = lost[0]!;
+    return { ...common, kind: "value-lost", node, messages: lost, atMs };
   }
   const firsts = new Map(
     all.toReversed().filter(({ arrivals }) => arrivals > 0).map((

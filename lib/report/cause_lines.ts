@@ -44,7 +44,7 @@ const COUNTS =
 /** Each has a test in which a node follows it, and passes. */
 const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
   "value-lost":
-    "repeat a message until its receiver acknowledges it, but don't let the client wait for that",
+    "wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that",
   "value-as-string": "the keys of a JSON object are strings: keep the numbers",
   "value-spreading": "pass values on sooner",
   "overwrite":

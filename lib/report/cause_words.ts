@@ -113,7 +113,7 @@ function aboutValue(
 }
 
 function aboutStore(
-  { kind, node, messages: [request, , basis], seen, latest, crash, atMs }:
+  { kind, node, messages: [request, other, basis], seen, latest, crash, atMs }:
     StoreCause,
 ): Phrase[] | undefined {
   const { dest: store = "", body } = request ?? {};
@@ -127,9 +127,10 @@ function aboutStore(
       const writer = latest!.writer === node && !crash
         ? "another of its requests"
         : latest!.writer;
+      const isStale = basis && basis.m > other!.reply!;
       return say`${
-        hasRead ? `${node} read ${read}, then ` : ""
-      }${writer} stored ${
+        hasRead ? `${node} read ${read}, ${isStale ? "although" : "then"} ` : ""
+      }${writer} ${isStale ? "had " : ""}stored ${
         shown(latest!.value)
       } in ${key}. At ${at}, ${node} overwrote that with ${shown(stored)}${
         hasRead ? "" : ` without reading it${crash ? " after its crash" : ""}`

@@ -257,7 +257,7 @@ const ADVICE: Record<string, Advice> = {
   "a message that is sent once": {
     args: "3c --ops 10",
     fix:
-      "repeat a message until its receiver acknowledges it, but don't let the client wait",
+      "wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait",
     program: (isFixed) =>
       broadcast(
         isFixed ? (node, message) => void insist(node, message) : tellAll,

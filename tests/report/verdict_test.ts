@@ -185,7 +185,7 @@ Deno.test("a missing value has its cause, a timeline, a fix and the number of me
     "Cause: n0 sent the value 8 to n1, but that message was lost in a partition, like 1 later message with that value. No node tried again.",
     `   1.00 s  operation 0: c1 sent broadcast {"message":8} to n0, result at 1.00 s: ok`,
     "   1.00 s  n0 and n2 sent it to n1; both were lost (partition from 0.50 s to 3.00 s)",
-    "  Fix: repeat a message until its receiver acknowledges it, but don't let the client wait for that.",
+    "  Fix: wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that.",
     "2 requests, 2.5 messages each, 1.0 s.",
   ]);
 });
@@ -210,6 +210,10 @@ Deno.test("a missing value that was killed, is still spreading, or has become a 
   assertStringIncludes(
     cause([sent(2000, "n0", "n2", tell(8))]),
     "no message with it was sent to n1",
+  );
+  assertStringIncludes(
+    cause([sent(2000, "n0", "n2", tell(8), "partition")]),
+    "n0 sent the value 8 to n2, but that message was lost",
   );
   assertStringIncludes(cause([], {}, ["8"]), "as a string");
 });
@@ -332,6 +336,26 @@ Deno.test("two sends with one offset are traced to their reads, also if other me
   assertStringIncludes(
     reasons(lines).join(),
     "n0 read [], then another of its requests stored [5]",
+  );
+});
+
+Deno.test("an overwrite after an old value is told in the order of its events", () => {
+  const send = { f: "send", key: "1", result: 0, invokedAt: 0, completedAt: 9 };
+  const lines = verdictOn(
+    "kafka",
+    [5, 6].map((value) => ({ ...send, value })),
+    {
+      messages: [5, 6].flatMap((ms) => [
+        ...kv(ms, "n0", { type: "read" }, { type: "read_ok", value: [] }),
+        ...kv(ms + 0.5, "n0", { type: "write", value: [ms] }, {
+          type: "write_ok",
+        }),
+      ]),
+    },
+  );
+  assertStringIncludes(
+    reasons(lines).join(),
+    "n0 read [], although another of its requests had stored [5]",
   );
 });
 
