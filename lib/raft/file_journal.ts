@@ -18,6 +18,7 @@ import {
 import { dirname, join, resolve } from "node:path";
 import { platform } from "node:process";
 import type { Journal } from "./journal.ts";
+import { contentsOf } from "./journal_contents.ts";
 
 /**
  * A {@linkcode Journal} in a file, for a `Replica` that continues after its
@@ -90,7 +91,7 @@ export class FileJournal implements Journal {
    * Empties the journal, and keeps its lines under the first unused name with the
    * suffix `.old`, `.old.2`, `.old.3` and so on.
    *
-   * @param log Gets a line with that name. The default prints it to stderr.
+   * @param log Gets a line with that name, and with the cluster and length of a Raft log. The default prints it to stderr.
    */
   setAside(log: (text: string) => void = console.error): void {
     if (this.#versionNow() === undefined) return;
@@ -98,7 +99,11 @@ export class FileJournal implements Journal {
     let copy = first;
     for (let n = 2; existsSync(copy); n++) copy = `${first}.${n}`;
     permitted(() => renameSync(this.#path, copy));
-    log(`the journal ${this.#path} is set aside as ${copy}`);
+    const raft = contentsOf(new FileJournal(copy));
+    const about = raft
+      ? ` (cluster ${raft.cluster}, last entry ${raft.entries})`
+      : "";
+    log(`the journal ${this.#path}${about} is set aside as ${copy}`);
   }
 
   /** Returns the file's inode and size; `undefined` if it doesn't exist. */

@@ -46,6 +46,22 @@ Deno.test({
   },
 });
 
+Deno.test("file journal: `setAside` logs the cluster and the last entry of each format", () => {
+  const dir = Deno.makeTempDirSync();
+  for (const format of [1, 2, 3]) {
+    const clusters = new Set(["n1", "n2", "n3"].map((id) => {
+      const recorded = `journals/format-${format}/${id}`;
+      Deno.copyFileSync(new URL(recorded, import.meta.url), `${dir}/${id}`);
+      let logged = "";
+      new FileJournal(`${dir}/${id}`).setAside((text) => logged = text);
+      return /\(cluster (\w+), last entry [1-9]\d*\) is set/.exec(logged)![1];
+    }));
+    assertEquals(clusters.size, 1);
+    assertEquals(clusters.has("0"), format < 3);
+  }
+  Deno.removeSync(dir, { recursive: true });
+});
+
 Deno.test("file journal: `setAside` keeps every copy, and logs its name", () => {
   const dir = Deno.makeTempDirSync();
   const logged: string[] = [];

@@ -1,0 +1,47 @@
+/** Reads a journal without changing it. */
+import { clusterIdOf } from "./identity.ts";
+import { type Journal, MemoryJournal } from "./journal.ts";
+import { memberOf } from "./messages.ts";
+import { RaftStorage } from "./storage.ts";
+
+/** Returns the name of a cluster for operators. Clusters of earlier versions have no id. */
+export function nameOf(clusterId: string | undefined): string {
+  return clusterId ?? "0";
+}
+
+/**
+ * Opens a copy of a node's journal.
+ *
+ * @throws {Error} The lines are damaged, or those of another node.
+ */
+export function storageIn(
+  lines: readonly string[],
+  id: string,
+  nodeIds: readonly string[],
+): RaftStorage {
+  const copy = new MemoryJournal();
+  for (const line of lines) copy.append(line);
+  return new RaftStorage(copy, memberOf(id, ""), [], nodeIds);
+}
+
+/** The cluster of a journal, and the length of its log. */
+export interface JournalContents {
+  cluster: string;
+  entries: number;
+}
+
+/** Examines the journal of any node; `undefined` if it has no cluster, or can't be read. */
+export function contentsOf(
+  journal: Journal,
+): JournalContents | undefined {
+  try {
+    const lines = journal.read();
+    const [id, nodeIds] = JSON.parse(lines[0]!).node.split(" of ");
+    const { founders, stored } = storageIn(lines, id, nodeIds.split(","));
+    if (founders.length === 0) return undefined;
+    const cluster = nameOf(clusterIdOf(founders));
+    return { cluster, entries: stored.log.lastIndex };
+  } catch {
+    return undefined;
+  }
+}
