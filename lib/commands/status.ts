@@ -1,5 +1,5 @@
 /** `gyre status`: shows the nodes of `gyre up`. */
-import type { Election, Vote } from "../nats/election.ts";
+import type { RaftCluster, Vote } from "../nats/election.ts";
 import {
   type ClusterStatus,
   type NodeStatus,
@@ -31,6 +31,7 @@ const COLUMNS: Record<
     uptimeMs === undefined ? undefined : showDuration(uptimeMs),
   pending: ({ pendingRpcs }) => pendingRpcs,
   dropped: ({ dropped }) => dropped || undefined,
+  cluster: ({ cluster }) => cluster,
   role: ({ role }) => role,
   term: ({ term }) => term,
   lag: ({ lag }) => lag,
@@ -39,10 +40,11 @@ const COLUMNS: Record<
 
 /** The reasons why a node can't vote. */
 const OBSTACLES: Record<Exclude<Vote, "able">, string> = {
-  absent: "is not running, or doesn't answer",
+  absent:
+    "is not running, or doesn't answer: its journal may be the one to keep",
   journalError: "can't use its journal",
   blank: "has lost its data, or runs without its journal",
-  otherCluster: "has the journal of another cluster",
+  otherCluster: "is in another cluster",
   otherMember:
     "is not the member that the others know: it has run with another journal, or with none",
 };
@@ -63,13 +65,15 @@ export function main(args: readonly string[]): Promise<number> {
 }
 
 function show(
-  { canServe, nodes, election }: ClusterStatus,
+  status: ClusterStatus,
   cluster: string,
 ): string {
+  const { canServe, nodes, clusters = [] } = status;
   if (nodes.length === 0) {
     return `no node of the cluster ${cluster} is running: gyre up starts them`;
   }
   const columns = Object.entries(COLUMNS).flatMap(([heading, cellOf]) => {
+    if (heading === "cluster" && clusters.length < 2) return [];
     const cells = nodes.map(cellOf);
     if (cells.every((cell) => cell === undefined)) return [];
     const texts = [heading, ...cells].map((cell) => `${cell ?? "-"}`);
@@ -79,30 +83,64 @@ function show(
   const rows = columns[0]!.map((_, row) =>
     columns.map((column) => column[row]).join("  ").trimEnd()
   );
-  const verdict = canServe ? "can" : "can't";
-  return [
-    ...rows,
-    ...election ? explain(election) : [],
-    `the cluster ${verdict} serve requests`,
-  ].map((line) => line.replace(/\p{Cc}/gu, " ")).join("\n"); // other machines wrote parts
+  const verdict = clusters.filter(({ serves }) => serves).length > 1
+    ? "several clusters serve requests under one name: stop all but one"
+    : `the cluster ${canServe ? "can" : "can't"} serve requests`;
+  return [...rows, ...explain(status), verdict]
+    .map((line) => line.replace(/\p{Cc}/gu, " ")).join("\n"); // other machines wrote parts
 }
 
-/** Says why there is no leader, and what to do. */
-function explain({ needed, votes, recover }: Election): string[] {
-  const ids = Object.keys(votes);
-  const obstacles = Object.entries(votes).flatMap(([id, vote]) =>
-    vote === "able" ? [] : `  ${id} ${OBSTACLES[vote]}`
+/** Lists the clusters unless all is well, and says why there is no leader. */
+function explain(
+  { canServe, nodes, clusters = [], isRecovering }: ClusterStatus,
+): string[] {
+  const [first, second] = clusters;
+  if (!first || (canServe && !second && !isRecovering)) return [];
+  // The column "problem" says how to finish the recovery. Another value would be refused.
+  if (isRecovering) return clusters.map(showCluster);
+  if (!second && !first.serves) {
+    return [showCluster(first), ...explainElection(first)];
+  }
+  const lines = clusters.map((one) =>
+    `${showCluster(one)}${one.recover ? `, --recover ${one.recover}` : ""}`
   );
-  const able = ids.length - obstacles.length;
-  if (able >= needed) {
+  const isStuck = clusters.every(({ canElect }) => !canElect);
+  if (!isStuck || !clusters.some(({ recover }) => recover)) return lines;
+  return [
+    ...lines,
+    "no leader can be elected: the nodes are in different clusters, and Gyre can't tell which is yours",
+    ...nodes.flatMap(({ id, state }) =>
+      state === "running" ? [] : `  ${id} ${OBSTACLES.absent}`
+    ),
+    "if nodes still have the data of your cluster, start them with it, and nothing is lost",
+    "otherwise stop all nodes, give those of other clusters new directories, and start all with your cluster's --recover: it loses writes that this journal lacks",
+  ];
+}
+
+function showCluster({ id, nodes, entries, serves }: RaftCluster): string {
+  return `cluster ${id} ${serves ? "serves" : "is"} on ${
+    listed(nodes)
+  }: last entry ${entries}`;
+}
+
+/** Says why the only cluster has no leader, and what to do. */
+function explainElection(
+  { needed, votes, canElect, recover }: RaftCluster,
+): string[] {
+  const ids = Object.keys(votes);
+  if (ids.length === 0) return []; // earlier versions don't report their members
+  if (canElect) {
     return [
       "enough members can vote: an election is in progress, or too few nodes reach each other",
     ];
   }
+  const obstacles = Object.entries(votes).flatMap(([id, vote]) =>
+    vote === "able" ? [] : `  ${id} ${OBSTACLES[vote]}`
+  );
   return [
     `no leader can be elected: it needs ${needed} votes of ${
       listed(ids)
-    }, and can get ${able}`,
+    }, and can get ${ids.length - obstacles.length}`,
     ...obstacles,
     "if these nodes still have their data, start them with it, and nothing is lost",
     recover

@@ -3,6 +3,7 @@
  * silent nodes can't object: the safety of Raft rests on `lib/raft/founding.ts`.
  */
 import { hostname } from "node:os";
+import process from "node:process";
 import { deferred } from "../util/deferred.ts";
 import {
   conflictOf,
@@ -151,6 +152,7 @@ export class Admission {
       ...{ id, nodeIds, workload, isNew, source, ...stateOf(id) },
       hasClients: this.#used.has(id),
       owner: this.#owner,
+      ownerPid: process.pid,
       host: hostname(),
       startedAt: this.#startedAt,
       isStarting: this.#phase === "starting",

@@ -1,12 +1,13 @@
 /** Decides which of two running nodes stops, if they contradict each other. */
+import { clusterOf } from "./election.ts";
 import type { Presence, Settings } from "./presence.ts";
-import { nameOf, sourceOf } from "./recovery.ts";
+import { sourceOf } from "./recovery.ts";
 
 type Start = Pick<Presence, "startedAt" | "owner">;
 
-/** Names the process of a node. */
-export function placeOf({ pid, host }: Presence): string {
-  return `process ${pid} on ${host}`;
+/** Names the process to end in order to stop a node. Its launcher would restart the node's own. */
+export function placeOf({ ownerPid, pid, host }: Presence): string {
+  return `process ${ownerPid ?? pid} on ${host}`;
 }
 
 /** Whether the first launcher was started before the second. */
@@ -98,11 +99,6 @@ function sideOf(
     hasClients || (replica?.raft?.log?.lastIndex ?? 0) > 1
   );
   return { size, isUsed, serves: isUsed && 2 * size > node.nodeIds.length };
-}
-
-/** The id of a node's cluster; `undefined` without Raft, or before it has a cluster. */
-function clusterOf({ replica }: Presence): string | undefined {
-  return replica?.raft && nameOf(replica.raft.cluster);
 }
 
 function followsLeader({ replica }: Presence): boolean {

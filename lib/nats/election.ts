@@ -1,7 +1,7 @@
-/** Finds out why the nodes of a cluster elect no leader. */
+/** Finds the clusters that running nodes are in, and why they elect no leader. */
+import { nameOf } from "../raft/journal_contents.ts";
 import { type Member, serverOf } from "../raft/messages.ts";
-import type { RaftState, ReplicaStatus } from "../raft/status.ts";
-import { nameOf } from "./recovery.ts";
+import type { Presence } from "./presence.ts";
 
 /**
  * Whether a member can vote. If not, its node is not running, can't use its journal,
@@ -15,52 +15,69 @@ export type Vote =
   | "otherCluster"
   | "otherMember";
 
-/** The state of an election, according to the newest log. */
-export interface Election {
+/** A Raft cluster, according to the newest log of its running nodes. */
+export interface RaftCluster {
+  id: string;
+  /** Its running nodes. */
+  nodes: string[];
+  /** The length of the log, including the entries in a snapshot. */
+  entries: number;
+  /** Whether a majority follows a running leader. */
+  serves: boolean;
   /** The number of votes that a leader needs. */
   needed: number;
   /** The members, by the id of their node. */
   votes: Record<string, Vote>;
-  /** The value for `gyre up --recover` with the newest journal of a running node. */
+  canElect: boolean;
+  /** If it can't elect: the value for `gyre up --recover` with its newest journal. */
   recover?: string | undefined;
 }
 
-/**
- * Examines the cluster that most running nodes are in.
- *
- * @param replicas The reports of the running nodes, by id.
- * @returns `undefined` if no node has a cluster.
- */
-export function electionOf(
-  replicas: ReadonlyMap<string, ReplicaStatus | undefined>,
-): Election | undefined {
-  const rafts = [...replicas.values()].flatMap((replica) =>
-    replica?.raft?.log ? { ...replica.raft, ...replica.raft.log } : []
-  );
-  const sizeOf = ({ cluster }: RaftState) =>
-    rafts.filter((one) => one.cluster === cluster).length;
-  const [newest] = rafts.sort((a, b) =>
-    sizeOf(b) - sizeOf(a) || b.lastTerm - a.lastTerm ||
-    b.lastIndex - a.lastIndex
-  );
-  if (newest === undefined) return undefined;
-  const { cluster, members } = newest;
+/** Returns the id of a node's cluster; `undefined` without Raft, or before it has a cluster. */
+export function clusterOf({ replica }: Presence): string | undefined {
+  return replica?.raft && nameOf(replica.raft.cluster);
+}
+
+/** Examines each cluster by itself: the terms and logs of two can't be compared. */
+export function clustersOf(running: readonly Presence[]): RaftCluster[] {
+  const ids = new Set(running.flatMap((one) => clusterOf(one) ?? []));
+  return [...ids].map((id) => examine(id, running));
+}
+
+function examine(id: string, running: readonly Presence[]): RaftCluster {
+  const own = running.filter((one) => clusterOf(one) === id);
+  const rafts = own.map(({ nodeIds, replica }) => {
+    const raft = replica!.raft!;
+    const unknown = { members: [], lastTerm: 0, lastIndex: 0 }; // an earlier version
+    return { ...raft, ...raft.log ?? unknown, nodeIds };
+  }).sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex);
+  const serves = rafts.some(({ role, member, term, nodeIds }) => {
+    const followers = rafts.filter((one) =>
+      one.leader === member && one.term === term &&
+      (one.isMember || one.role === "leader")
+    );
+    const { size } = new Set(followers.map((one) => serverOf(one.member)));
+    return role === "leader" && 2 * size > nodeIds.length;
+  });
   const voteOf = (member: Member): Vote => {
-    const replica = replicas.get(serverOf(member));
-    if (replica === undefined) return "absent";
-    const { raft, journalError } = replica;
+    const node = [...own, ...running].find(({ id }) => id === serverOf(member));
+    if (node?.replica === undefined) return "absent";
+    const { raft, journalError } = node.replica;
     if (raft === undefined) return journalError ? "journalError" : "blank";
-    if (raft.member === member) return "able";
-    return raft.cluster === cluster ? "otherMember" : "otherCluster";
+    if (clusterOf(node) !== id) return "otherCluster";
+    return raft.member === member ? "able" : "otherMember";
   };
-  const source = rafts.find((one) =>
-    one.cluster === cluster && one.hasJournal && one.lastIndex > 0
+  const { members, lastIndex: entries } = rafts[0]!;
+  const votes = Object.fromEntries(
+    members.toSorted().map((member) => [serverOf(member), voteOf(member)]),
   );
-  return {
-    needed: Math.floor(members.length / 2) + 1,
-    votes: Object.fromEntries(
-      members.toSorted().map((member) => [serverOf(member), voteOf(member)]),
-    ),
-    recover: source && `${serverOf(source.member)}@${nameOf(cluster)}`,
-  };
+  const needed = Math.floor(members.length / 2) + 1;
+  const canElect = serves ||
+    Object.values(votes).filter((vote) => vote === "able").length >= needed;
+  const source = rafts.find((one) =>
+    !canElect && one.hasJournal && one.lastIndex > 0
+  );
+  const nodes = own.map(({ id }) => id);
+  const recover = source && `${serverOf(source.member)}@${id}`;
+  return { id, nodes, entries, serves, needed, votes, canElect, recover };
 }

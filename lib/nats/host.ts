@@ -6,8 +6,9 @@ import { type Connection, ConnectionFailure, connectTo } from "./connection.ts";
 import { labelJournal } from "./journal_label.ts";
 import { Launcher } from "./launcher.ts";
 import { forgetLogin, hasSecret, type Login, showServers } from "./login.ts";
-import type { Settings, Source } from "./presence.ts";
+import type { RecoveryWait, Settings, Source } from "./presence.ts";
 import {
+  describeWait,
   isPending,
   recover,
   type RecoveryOptions,
@@ -60,6 +61,7 @@ export class Host {
     const connection = this.#connection = await this.#connect();
     forgetLogin(process.env);
     const launcherOf = (id: string) => this.#launchers[only.indexOf(id)]!;
+    const waits = new Map<string, RecoveryWait>();
     const journalOf = (id: string): RecoveryOptions => ({
       ...{ id, directory: journals!, nodeIds },
       running: () => admission.running,
@@ -72,7 +74,7 @@ export class Host {
     const admission: Admission = new Admission(connection, subjects, {
       ...options,
       source: isSpent ? undefined : source,
-      stateOf: (id) => launcherOf(id).state,
+      stateOf: (id) => ({ ...launcherOf(id).state, recovery: waits.get(id) }),
       print: (text) => log("nats", text),
       onEvicted(id, error) {
         if (--remaining === 0) return options.onFailure(error);
@@ -104,7 +106,13 @@ export class Host {
       }
     }
     const start = async (id: string) => {
-      if (source) await recover(source, journalOf(id));
+      if (source) {
+        await recover(source, journalOf(id), (wait) => {
+          waits.set(id, wait);
+          log(id, describeWait(wait));
+        });
+        waits.delete(id);
+      }
       if (journals && !isNew) refuseReplaced(journalOf(id));
       await launcherOf(id).start(restarted.has(id));
     };

@@ -24,6 +24,8 @@ export interface NodeState {
   dropped?: number | undefined;
   /** The latest report of its replica, and the report's age. */
   replica?: (ReplicaStatus & { ageMs: number }) | undefined;
+  /** Present while `--recover` delays its start. */
+  recovery?: RecoveryWait | undefined;
 }
 
 /** The settings that all nodes of a cluster must share. */
@@ -41,12 +43,23 @@ export interface Source {
   cluster: string;
 }
 
+/** The nodes that `--recover` waits for. */
+export interface RecoveryWait {
+  /** So many of the `awaited` nodes must still start with the option. */
+  missing: number;
+  awaited: readonly string[];
+  /** The awaited nodes that run in another cluster, so that the option has no effect on them. */
+  strangers: readonly string[];
+}
+
 /** An announcement. */
 export interface Presence extends NodeState, Settings {
   /** The node's id. It comes from the subject, which the server checks. */
   id: string;
   /** The unique name of the launcher. */
   owner: string;
+  /** The id of the launcher's process. Earlier versions lack it. */
+  ownerPid?: number | undefined;
   host: string;
   /** The launcher's start on its wall clock, in ms. It only decides which of two gives way. */
   startedAt: number;

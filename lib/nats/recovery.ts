@@ -3,25 +3,27 @@
  * journal, under a new id. The option names the old id, so it works only once.
  */
 import { setTimeout as delay } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { journalsIn } from "../raft/file_journal.ts";
 import { clusterIdOf, uniqueName } from "../raft/identity.ts";
 import { MemoryJournal } from "../raft/journal.ts";
+import { nameOf, storageIn } from "../raft/journal_contents.ts";
 import { Log } from "../raft/log.ts";
-import { memberOf, serverOf } from "../raft/messages.ts";
+import { type Member, memberOf, serverOf } from "../raft/messages.ts";
 import { RaftStorage } from "../raft/storage.ts";
-import type { Presence, Source } from "./presence.ts";
+import { listed } from "../util/listed.ts";
+import { clusterOf } from "./election.ts";
+import type { Presence, RecoveryWait, Source } from "./presence.ts";
 
 /** The time between two looks at the other nodes, in ms. */
 const POLL_MS = 100;
 
-/** Returns the name of a cluster in `--recover`. Clusters of earlier versions have no id. */
-export function nameOf(clusterId: string | undefined): string {
-  return clusterId ?? "0";
-}
-
 /** Returns the journal that a node's cluster continues from. The name of its only founder records that. */
 export function sourceOf({ replica }: Presence): Source | undefined {
-  const [founder = ""] = replica?.raft?.founders ?? [];
+  return sourceIn(replica?.raft?.founders ?? []);
+}
+
+function sourceIn([founder = ""]: readonly Member[]): Source | undefined {
   const [, cluster] = founder.split("@");
   return cluster === undefined ? undefined : { id: serverOf(founder), cluster };
 }
@@ -74,45 +76,79 @@ export function refuseReplaced(options: RecoveryOptions): void {
   );
 }
 
+/** Says what a node with `--recover` waits for. */
+export function describeWait(
+  { missing, awaited, strangers }: RecoveryWait,
+): string {
+  const who = missing < awaited.length
+    ? `${missing} more of ${awaited}`
+    : awaited;
+  const text = `waits for ${who} to start with the same --recover`;
+  return strangers.length === 0
+    ? text
+    : `${text}. Another cluster runs on ${
+      listed(strangers)
+    }: to give up its data, stop it, then use new directories there`;
+}
+
 /**
  * Prepares the journal of a node before its start. Other nodes set theirs aside
  * when the source runs. The source waits until a majority has left the old cluster,
  * which then can't serve again.
  *
+ * @param onWait Called when the node begins to wait, and when the reason changes.
  * @throws {Error} The old cluster has a leader.
  */
 export async function recover(
   source: Source,
   options: RecoveryOptions,
+  onWait: (wait: RecoveryWait) => void,
 ): Promise<void> {
   const { id, directory, nodeIds, running, print } = options;
   const cluster = clusterIn(options);
   if (cluster === undefined) return;
+  const isSource = id === source.id;
   if (cluster !== source.cluster) {
+    const isSpent =
+      sourceIn(storageOf(options).founders)?.cluster === source.cluster;
+    const advice = isSpent
+      ? ": the recovery is done, so leave it out"
+      : isSource
+      ? ""
+      : `: to give up its data for that of ${source.id}, start ${id} with a new directory and the same --recover`;
     return print(
-      `--recover has no effect, as the journal is of cluster ${cluster}, not ${source.cluster}: leave it out`,
+      `--recover has no effect, as the journal is of cluster ${cluster}, not ${source.cluster}${advice}`,
     );
   }
-  const isSource = id === source.id;
-  const needed = Math.floor(nodeIds.length / 2);
-  const blank = () => running().filter(({ replica }) => replica?.waiting);
-  const isReady = () =>
-    isSource
-      ? new Set(blank().map(({ id }) => id)).size >= needed
-      : running().some((one) =>
+  const waitNow = (): RecoveryWait => {
+    const idsOf = (holds: (one: Presence) => unknown) =>
+      nodeIds.filter((id) =>
+        running().some((one) => one.id === id && holds(one))
+      );
+    if (!isSource) {
+      const ready = idsOf((one) =>
         one.id === source.id && one.source?.cluster === cluster
       );
+      return { missing: 1 - ready.length, awaited: [source.id], strangers: [] };
+    }
+    const blank = idsOf(({ replica }) => replica?.waiting);
+    return {
+      missing: Math.floor(nodeIds.length / 2) - blank.length,
+      awaited: nodeIds.filter((one) => one !== id && !blank.includes(one)),
+      strangers: idsOf((one) => (clusterOf(one) ?? cluster) !== cluster),
+    };
+  };
   const isDone = () =>
     running().some((one) => sourceOf(one)?.cluster === cluster);
   const journal = journalsIn(directory)(id);
-  for (let polls = 0;; polls++) {
+  let last: RecoveryWait | undefined;
+  for (;;) {
     if (isDone()) return journal.setAside(print);
     checkLeaderless(cluster, running());
-    if (isReady()) break;
-    if (polls === 0) {
-      const awaited = isSource ? `${needed} more of ${nodeIds}` : source.id;
-      print(`waits for ${awaited} to start with the same --recover`);
-    }
+    const wait = waitNow();
+    if (wait.missing <= 0) break;
+    if (!isDeepStrictEqual(wait, last)) onWait(wait);
+    last = wait;
     await delay(POLL_MS, undefined, { ref: false });
   }
   if (!isSource) return journal.setAside(print);
@@ -140,9 +176,7 @@ function checkLeaderless(cluster: string, running: readonly Presence[]): void {
 function storageOf(
   { id, directory, nodeIds }: RecoveryOptions,
 ): RaftStorage {
-  const copy = new MemoryJournal();
-  for (const line of journalsIn(directory)(id).read()) copy.append(line);
-  return new RaftStorage(copy, memberOf(id, ""), [], nodeIds);
+  return storageIn(journalsIn(directory)(id).read(), id, nodeIds);
 }
 
 /** Returns a journal with the same log, of a new cluster whose only member is this node. */

@@ -1,4 +1,5 @@
 /** The launcher's side of the messages in `lib/raft/status.ts`. */
+import { nameOf } from "../raft/journal_contents.ts";
 import { serverOf } from "../raft/messages.ts";
 import {
   type Launch,
@@ -22,6 +23,14 @@ export interface ReplicaWatchOptions extends Launch {
   print(text: string): void;
   /** Called if the node can't take part with its data. */
   onRefused(error: Error): void;
+}
+
+/** Names the choices of a node whose peers are in another cluster. */
+function waysOut(id: string, raft: RaftState | undefined): string {
+  if (raft?.hasJournal === false) return "to join them, start it again";
+  return `to join them, start it with another directory. To continue from its data instead of theirs, stop all nodes, give the others new directories, and start all with --recover ${id}@${
+    nameOf(raft?.cluster)
+  }`;
 }
 
 /** Keeps the latest status of the replica of one process, and logs its changes. */
@@ -62,7 +71,7 @@ export class ReplicaWatch {
     this.#logWait(status.waiting ?? "");
     if (status.raft) this.#logRaft(status.raft, before?.raft);
     if (status.refusal && !before?.refusal) {
-      onRefused(new Error(status.refusal));
+      onRefused(new Error(`${status.refusal}: ${waysOut(id, status.raft)}`));
     }
   }
 

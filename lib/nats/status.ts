@@ -1,14 +1,18 @@
 /** Finds out which nodes of a cluster run, and whether it can serve requests. */
+import { setTimeout as delay } from "node:timers/promises";
 import { serverOf } from "../raft/messages.ts";
 import type { Role } from "../raft/raft.ts";
 import { deferred } from "../util/deferred.ts";
-import { type Election, electionOf } from "./election.ts";
+import { clusterOf, clustersOf, type RaftCluster } from "./election.ts";
 import type { Connection } from "./connection.ts";
 import { ANNOUNCE_MS, callRoll, listen, type Presence } from "./presence.ts";
+import { describeWait } from "./recovery.ts";
 import type { Subjects } from "./subjects.ts";
 
 /** How long to wait for silent nodes, in ms. */
 const SILENCE_MS = 1.5 * ANNOUNCE_MS;
+/** How long to wait for further processes once all nodes have answered, in ms. */
+const RIVALS_MS = 250;
 /** A replica whose last report is older has frozen. In ms. */
 const FROZEN_MS = 2000;
 
@@ -23,6 +27,8 @@ export interface NodeStatus {
   pendingRpcs?: number | undefined;
   /** The number of messages that were dropped because the node didn't read them. */
   dropped?: number | undefined;
+  /** The id of its Raft cluster. */
+  cluster?: string | undefined;
   role?: Role | "joining" | "waiting" | undefined;
   term?: number | undefined;
   /** The id of its leader. */
@@ -35,11 +41,13 @@ export interface NodeStatus {
 
 /** The status of a cluster. */
 export interface ClusterStatus {
-  /** With Raft: whether a majority follows a running leader. Otherwise: whether all nodes run. */
+  /** With Raft: whether exactly one cluster serves, on most nodes. Otherwise: whether all nodes run. */
   canServe: boolean;
   nodes: NodeStatus[];
-  /** With Raft, if it can't serve: the members that can vote, and those that can't. */
-  election?: Election | undefined;
+  /** The Raft clusters of the running nodes, if there are any. More than one is a mistake. */
+  clusters?: RaftCluster[];
+  /** Present while a node waits for others to start with `--recover`. */
+  isRecovering?: true;
 }
 
 /**
@@ -55,8 +63,9 @@ export async function statusOf(
   const { promise: complete, resolve } = deferred<void>();
   const isAllowed = await listen(connection, subjects, "*", (presence) => {
     if (presence === undefined || presence.isStarting) return;
-    found.set(presence.id, presence);
-    if (idsOf(found).length === found.size) resolve();
+    found.set(`${presence.owner} ${presence.id}`, presence);
+    const all = [...found.values()];
+    if (idsOf(all).every((id) => all.some((one) => one.id === id))) resolve();
   });
   if (!isAllowed) {
     throw new Error(
@@ -67,48 +76,50 @@ export async function statusOf(
   const timer = setTimeout(resolve, SILENCE_MS);
   await complete;
   clearTimeout(timer);
-  return summarize(found);
+  await delay(RIVALS_MS);
+  return summarize([...found.values()]);
 }
 
-function idsOf(found: ReadonlyMap<string, Presence>): string[] {
-  const listed = [...found.values()].flatMap(({ nodeIds }) => nodeIds);
-  return [...new Set([...listed, ...found.keys()])];
+function idsOf(found: readonly Presence[]): string[] {
+  const listed = found.flatMap(({ nodeIds }) => nodeIds);
+  return [...new Set([...listed, ...found.map(({ id }) => id)])];
 }
 
-/** Makes the status of a cluster from the announcements of its nodes, by id. */
-function summarize(found: ReadonlyMap<string, Presence>): ClusterStatus {
-  const replicas = [...found.values()].flatMap(({ replica }) => replica ?? []);
-  const committed = Math.max(
-    ...replicas.map(({ raft }) => raft?.commitIndex ?? 0),
+/** Makes the status of a cluster from the announcements of its nodes. A node that runs twice is listed twice. */
+function summarize(found: readonly Presence[]): ClusterStatus {
+  const ids = idsOf(found);
+  const processesOf = (id: string) => found.filter((one) => one.id === id);
+  const nodes = ids.flatMap((id): NodeStatus[] =>
+    processesOf(id).length === 0
+      ? [{ id, state: "not running" }]
+      : processesOf(id).map((one) => nodeStatusOf(one, found))
   );
-  const nodes = idsOf(found).map((id): NodeStatus => {
-    const presence = found.get(id);
-    if (presence === undefined) return { id, state: "not running" };
-    return nodeStatusOf(presence, committed);
-  });
-  const running = nodes.filter(({ state }) => state === "running");
-  const hasMajority = ({ id, term }: NodeStatus) =>
-    2 *
-        running.filter((one) =>
-          one.leader === id && one.term === term && one.role !== "joining"
-        ).length > nodes.length;
-  const canServe = replicas.length > 0
-    ? running.some((one) => one.role === "leader" && hasMajority(one))
-    : nodes.length > 0 && running.length === nodes.length;
-  if (canServe) return { canServe, nodes };
-  const replicaOf = ({ id }: NodeStatus) =>
-    [id, found.get(id)!.replica] as const;
-  const election = electionOf(new Map(running.map(replicaOf)));
-  return { canServe, nodes, election };
+  const clusters = clustersOf(
+    ids.flatMap(processesOf).filter((one) => stateOf(one) === "running"),
+  );
+  const [serving, rival] = clusters.filter(({ serves }) => serves);
+  const canServe = found.some(({ replica }) => replica)
+    ? !rival && 2 * (serving?.nodes.length ?? 0) > ids.length
+    : nodes.length > 0 && nodes.every(({ state }) => state === "running");
+  return {
+    canServe,
+    nodes,
+    ...clusters.length > 0 && { clusters },
+    ...found.some(({ recovery }) => recovery) && { isRecovering: true },
+  };
 }
 
-function nodeStatusOf(presence: Presence, committed: number): NodeStatus {
+function stateOf({ uptimeMs, replica }: Presence): NodeStatus["state"] {
+  if (uptimeMs === undefined) return "starting";
+  return (replica?.ageMs ?? 0) > FROZEN_MS ? "frozen" : "running";
+}
+
+function nodeStatusOf(
+  presence: Presence,
+  all: readonly Presence[],
+): NodeStatus {
   const { id, host, pid, uptimeMs, pendingRpcs, dropped, replica } = presence;
-  const state = uptimeMs === undefined
-    ? "starting"
-    : (replica?.ageMs ?? 0) > FROZEN_MS
-    ? "frozen"
-    : "running";
+  const state = stateOf(presence);
   const status: NodeStatus = {
     id,
     state,
@@ -117,14 +128,21 @@ function nodeStatusOf(presence: Presence, committed: number): NodeStatus {
     uptimeMs,
     pendingRpcs,
     dropped,
+    problem: presence.recovery && describeWait(presence.recovery),
   };
   if (replica === undefined || state !== "running") return status;
   const { raft, journalError, refusal, waiting } = replica;
   const problem = journalError ?? refusal ?? waiting;
   if (raft === undefined) return { ...status, role: "waiting", problem };
   const { role, isMember, term, leader, commitIndex } = raft;
+  const cluster = clusterOf(presence);
+  const committed = Math.max(
+    ...all.filter((one) => clusterOf(one) === cluster)
+      .map(({ replica }) => replica!.raft!.commitIndex),
+  );
   return {
     ...status,
+    cluster,
     role: isMember || role === "leader" ? role : "joining",
     term,
     leader: leader && serverOf(leader),

@@ -69,19 +69,23 @@ export class Founding {
       const difference = this.#differenceOf(peer);
       if (difference) return `${id} ${difference}: start all nodes alike`;
     }
-    const blank = peers.filter(([, { founders }]) => !founders).map(([id]) =>
-      id
+    const blank = peers.filter(([, peer]) => !peer.founders).map(([id]) => id);
+    const awaited = listed(
+      nodeIds.filter((id) => id !== nodeId && !blank.includes(id)),
     );
-    const others = nodeIds.filter((id) => id !== nodeId && !blank.includes(id));
-    if (peers.some(([, { founders }]) => founders)) {
-      return `${nodeId} has no data, and waits for ${
-        listed(others)
-      } to elect a leader that admits it`;
+    const clusters = new Set(
+      peers.filter(([, peer]) => peer.founders).map(([, peer]) =>
+        `${peer.founders}`
+      ),
+    ).size;
+    if (clusters > 1) {
+      return `${nodeId} has no data, and ${awaited} are not in one cluster`;
     }
-    if (others.length > 0) {
-      return `${nodeId} has no data, and waits for ${
-        listed(others)
-      }: a new cluster needs all nodes once, or --new on a majority`;
+    if (clusters > 0) {
+      return `${nodeId} has no data, and waits for ${awaited} to elect a leader`;
+    }
+    if (awaited) {
+      return `${nodeId} has no data, and waits for ${awaited}: a new cluster needs all nodes once, or --new on a majority, without the data of ${awaited}`;
     }
     return this.#mayFound
       ? `${nodeId} is founding a cluster`
@@ -100,7 +104,7 @@ export class Founding {
     if (2 * strangers.length <= nodeIds.length) return undefined;
     return `${nodeId} has the data of another cluster than ${
       listed(strangers)
-    }: to join them, keep its journal and start it with another directory`;
+    }`;
   }
 
   /** Introduces a node without a leader to all others. Call it regularly. */
@@ -123,7 +127,7 @@ export class Founding {
   #handle(src: string, peer: Introduction): void {
     const before = `${this.#own.candidates}`;
     this.#peers.set(src, { ...peer, atMs: this.#node.now() });
-    if (this.#differenceOf(peer) === undefined) {
+    if (!this.#differenceOf(peer)) {
       if (peer.founders) this.#meet(peer.founders, peer.hasLeader);
       else if (this.#member.isBlank) this.#tryToFound();
     }
@@ -187,7 +191,7 @@ export class Founding {
 
   get #blankPeers(): Introduction[] {
     return [...this.#peers.values()].filter((peer) =>
-      !peer.founders && this.#differenceOf(peer) === undefined
+      !peer.founders && !this.#differenceOf(peer)
     );
   }
 

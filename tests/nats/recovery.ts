@@ -18,26 +18,29 @@ async function site() {
   const directory = await Deno.makeTempDir({ dir: temporary });
   const c1 = await client(server.address);
   const nats = ["--nats", server.address];
-  const args = (line: string) => [
+  const args = (line: string, folder = "") => [
     ...["lin-kv", ...line.split(" ").filter(Boolean), ...nats],
-    ...["--", "--journal", directory],
+    ...["--", "--journal", `${directory}${folder}`],
   ];
+  const status = (pattern: RegExp) =>
+    retry(async () => {
+      const { stdout } = await output(["status", ...nats]);
+      assertMatch(stdout, pattern);
+      return stdout;
+    });
   return {
     directory,
     nats,
     args,
-    up: (line = "") => Up.start(args(line)),
+    up: (line = "", folder = "") => Up.start(args(line, folder)),
     write: (id: string, key: string, value: number) =>
       retry(() => c1.node.rpc(id, { type: "write", key, value })),
     read: async (id: string, key: string) =>
       (await retry(() => c1.node.rpc(id, { type: "read", key })))["value"],
-    /** Waits until `gyre status` matches, and returns the value of `--recover` in it. */
-    advice: (pattern: RegExp) =>
-      retry(async () => {
-        const { stdout } = await output(["status", ...nats]);
-        assertMatch(stdout, pattern);
-        return /--recover \S+@\w+/.exec(stdout)![0];
-      }),
+    status,
+    /** Waits until `gyre status` matches, and returns the first value of `--recover` in it. */
+    advice: async (pattern: RegExp) =>
+      /--recover \S+@\w+/.exec(await status(pattern))![0],
     async [Symbol.asyncDispose]() {
       await c1[Symbol.asyncDispose]();
       await server[Symbol.asyncDispose]();
@@ -82,7 +85,7 @@ test("a start without a journal and a lost disk: gyre status says why, and --rec
     await at.write("n1", "y", 4); // which n2 lacks
   }
   await using again = await at.up(recover); // left in a service file
-  await again.line(/^n2 .* --recover has no effect/);
+  await again.line(/^n2 .* --recover has no effect.*: the recovery is done/);
   assertEquals(await at.read("n2", "y"), 4);
   assert(!existsSync(`${at.directory}/n2.old.2`));
 });
@@ -94,10 +97,13 @@ test("--recover changes nothing while the old members can still form a majority"
     await at.write("n2", "x", 1);
   }
   const alone = await at.up("--only n2");
-  const recover = await at.advice(/n1 is not running.*\n {2}n3 is not running/);
+  const recover = await at.advice(
+    /n1 is not running.* may be the one to keep\n {2}n3 is not running/,
+  );
   await alone.end("SIGTERM");
   await using n2 = new Up(at.args(`--only n2 ${recover}`));
-  await n2.line(/waits for 1 more of n1,n2,n3/);
+  await n2.line(/waits for 1 more of n1,n3/);
+  await at.status(/^n2 +starting .* waits for 1 more of n1,n3 to start with/m);
   const another = at.args(`--only n1 ${recover.replace("n2@", "n1@")}`);
   assertMatch((await output(["up", ...another])).stderr, /use the same value/);
   await using _old = await at.up("--only n1,n3");
@@ -123,6 +129,65 @@ test("old members that come back as a majority don't serve beside the recovered 
   await blank.end("SIGTERM");
   const { stderr } = await output(["up", ...at.args("--only n1,n3")]);
   assertMatch(stderr, RegExp(`^gyre up: .*: add ${recover}, `));
+});
+
+test("gyre status lists each cluster with its own --recover, and prefers none", async () => {
+  await using at = await site();
+  for (const [folder, writes] of [["/ours", 1], ["/theirs", 5]] as const) {
+    await using _up = await at.up("", folder);
+    for (let i = 0; i < writes; i++) await at.write("n3", "x", i);
+    await at.write("n1", "x", writes);
+    await at.read("n1", "x");
+  }
+  const n1 = await at.up("--only n1", "/ours");
+  await using _n3 = await at.up("--only n3", "/theirs");
+  const recover = await at.advice(
+    /^cluster (\w+) is on n1: last entry \d+, --recover n1@\1\ncluster (\w+) is on n3: last entry \d+, --recover n3@\2\n.*which is yours\n {2}n2 is not running.* may be the one to keep\n/m,
+  );
+  await n1.end("SIGTERM");
+  await using _n2 = await at.up(`--only n2 ${recover}`, "/new");
+  await using _n1 = await at.up(`--only n1 ${recover}`, "/ours");
+  assertEquals(await at.read("n2", "x"), 1);
+});
+
+test("gyre status shows two clusters that both serve", async () => {
+  await using at = await site();
+  await using first = await at.up("", "/first");
+  await at.write("n1", "x", 1);
+  await first.signalAll("SIGSTOP");
+  await using _second = await at.up("", "/second");
+  await at.write("n1", "x", 2);
+  await first.signalAll("SIGCONT");
+  await at.status(
+    /\nn3 .*\nn3 .*\n(cluster \w+ serves on n1, n2 and n3: .*\n){2}several clusters serve/,
+  );
+  assertEquals((await output(["status", ...at.nats])).code, 1);
+});
+
+test("after --new without the node that has the data, each node names the way back", async () => {
+  await using at = await site();
+  {
+    await using _up = await at.up();
+    await at.write("n1", "x", 1);
+  }
+  const empty = await at.up("--only n2,n3 --new", "/empty");
+  await at.write("n2", "x", 2);
+  const { stderr } = await output(["up", ...at.args("--only n1")]);
+  const [, recover] = /new directories, .* (--recover n1@\w+)/.exec(stderr)!;
+  await empty.end("SIGTERM");
+  await using n1 = new Up(at.args(`--only n1 ${recover}`));
+  await n1.line(/waits for 1 more/);
+  {
+    await using others = await at.up(`--only n2,n3 ${recover}`, "/empty");
+    await others.line(/no effect.* start n2 with a new directory and the same/);
+    await n1.line(/Another cluster runs on n2 and n3: .* new directories/);
+    const shown = await at.status(/^n1 +starting .* Another cluster runs on/m);
+    assert(!/--recover n[23]@/.test(shown), shown);
+    assertEquals(await at.read("n2", "x"), 2);
+  }
+  await using _others = await at.up(`--only n2,n3 ${recover}`, "/new");
+  assertEquals(await at.read("n2", "x"), 1);
+  assert(!(await at.status(/can serve/)).includes("--recover"));
 });
 
 for (const format of ["format-1", "format-2", "format-3"]) {

@@ -65,7 +65,7 @@ test("a second n1 is refused with the process of the first one, and Ctrl-C ends 
   )!;
   assertEquals(host, Deno.hostname());
   const started = await descendants(up.pid);
-  assert(started.includes(Number(pid)), `${pid} is not one of ${started}`);
+  assertEquals(Number(pid), up.pid); // it would restart the node's own process
   assert(started.length >= 4, "three nodes and a server");
   assertEquals(await up.end("SIGINT"), 0);
   // The shell that guards them ends last.

@@ -38,6 +38,7 @@ Deno.test("founding: a new cluster waits for all nodes, and says for which", asy
   cluster.start("n1", UP);
   cluster.start("n2", UP, { isNew: true });
   await assertRefuses(cluster, "n1", "waits for n3: a new cluster needs all");
+  await assertRefuses(cluster, "n1", "without the data of n3");
   cluster.start("n3", UP);
   await cluster.advance(1000);
   await write(cluster, "n3", 1);
@@ -107,6 +108,22 @@ Deno.test("founding: a node with another workload or node list stays out", async
   await cluster.kill("n3");
   cluster.start("n3", { ...UP, node_ids: [...NODE_IDS, "n4"] });
   await assertRefuses(cluster, "n1", "n3 has the nodes n1,n2,n3,n4, not");
+});
+
+Deno.test("founding: a blank node expects no leader from peers of different clusters", async () => {
+  const cluster = await founded(0);
+  for (const id of NODE_IDS) await cluster.kill(id);
+  for (const id of ["n2", "n3"]) {
+    cluster.journal(id).wipe();
+    cluster.start(id, UP, { isNew: true });
+  }
+  await cluster.advance(2000);
+  await write(cluster, "n2", 2);
+  await cluster.kill("n2");
+  cluster.journal("n2").wipe();
+  await cluster.advance(3000);
+  for (const id of ["n1", "n2"]) cluster.start(id, UP);
+  await assertRefuses(cluster, "n2", "n1 and n3 are not in one cluster");
 });
 
 Deno.test("founding: the journal of another cluster is refused, and changes nothing", async () => {
