@@ -115,8 +115,8 @@ export class Experiment {
   }
 
   /** Lets the node run for a moment, and measures it. */
-  async step(): Promise<Sample> {
-    await this.#machine.time.sleep(Math.max(MIN_STEP_MS, this.#ms * STEP));
+  async step(ms = Math.max(MIN_STEP_MS, this.#ms * STEP)): Promise<Sample> {
+    await this.#machine.time.sleep(ms);
     const sample = { ms: this.#ms, ...this.process!.usage!(), ...this.#counts };
     this.samples.push(sample);
     return sample;

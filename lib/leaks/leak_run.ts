@@ -20,6 +20,7 @@ const MAX_USAGE: Usage = { bytes: 800e6, threads: 4000, files: 4000 };
 /** Threads and files are too scarce to wait for timeouts. After this many more, a pause lets the timeouts expire. */
 const MORE_HANDLES = 600;
 const PAUSE_MS = 300_000;
+const AFTER_PAUSE_MS = 100;
 /** Two runs are alike if one has this share of the other's usage and growth. */
 const ALIKE = 0.75;
 /** Go's linker keeps this name only if the program uses the method. */
@@ -68,9 +69,11 @@ export class LeakRun {
       verdict: "leak",
       resource,
       per,
-      each: per === "hour"
-        ? hourly
-        : growthPer(per === "message" ? "unanswered" : "requests"),
+      each: per === "message"
+        ? growthPer("unanswered")
+        : per === "request"
+        ? growthPer("requests")
+        : hourly,
       hourly,
       usesGoLibrary: per === "message" &&
         [readFileSync(this.#options.bin), ...programs].some((file) =>
@@ -100,8 +103,8 @@ export class LeakRun {
     }
   }
 
-  async #step(node: Experiment): Promise<Sample> {
-    const sample = await node.step();
+  async #step(node: Experiment, ms?: number): Promise<Sample> {
+    const sample = await node.step(ms);
     this.#onSample(sample);
     const resources = Object.keys(MAX_USAGE) as (keyof Usage)[];
     if (resources.some((name) => sample[name] > MAX_USAGE[name])) {
@@ -112,22 +115,33 @@ export class LeakRun {
 
   async #watch(node: Experiment): Promise<Growing | NoLeak | NoVerdict> {
     const first = await this.#step(node);
-    /** The samples after the latest pauses, as long as each has more than the one before. */
-    const stairs = { threads: [first], files: [first] };
+    /** For threads and files: the samples after the latest pauses, each with more than the one before, and the count that starts the next pause. */
+    const handles = (["threads", "files"] as const).map((resource) => (
+      { resource, stairs: [first], limit: first[resource] + MORE_HANDLES }
+    ));
+    let pausedAtMs = 0;
     for (;;) {
-      let sample = await this.#step(node);
-      for (const resource of ["threads", "files"] as const) {
-        const more = stairs[resource].at(-1)![resource] + MORE_HANDLES;
-        if (sample[resource] < more) continue;
+      const sample = await this.#step(node);
+      for (const one of handles) {
+        const { resource, stairs, limit } = one;
+        if (sample[resource] < limit) continue;
         await node.pause(PAUSE_MS);
-        sample = await this.#step(node);
-        if (sample[resource] < more) stairs[resource] = [];
-        const [, a, b] = stairs[resource];
-        if (a && b) return { resource, growth: [a, b, sample] };
-        stairs[resource].push(sample);
+        pausedAtMs = sample.ms;
+        const after = await this.#step(node, AFTER_PAUSE_MS);
+        const remain =
+          after[resource] >= stairs.at(-1)![resource] + MORE_HANDLES;
+        const [, a, b] = stairs;
+        if (remain && a && b) return { resource, growth: [a, b, after] };
+        one.stairs = remain ? [...stairs, after] : [after];
+        one.limit = remain
+          ? after[resource] + MORE_HANDLES
+          : 2 * sample[resource];
       }
+      // A pause empties a correct node. Filling up again must not count as growth.
       const growth = lastingGrowth(node.samples);
-      if (growth) return { resource: "bytes", growth };
+      if (growth && growth[0].ms >= 2 * pausedAtMs) {
+        return { resource: "bytes", growth };
+      }
       const verdict = acquit(node.samples);
       if (verdict) return verdict;
     }
@@ -153,7 +167,7 @@ export class LeakRun {
         ? half
         : await compare(middle, to);
     });
-    if ("verdict" in found) return "hour";
+    if ("verdict" in found) return undefined;
     const sendsRpcs = (to.rpcs - from.rpcs) * MAX_REQUESTS_PER_MESSAGE >
       to.requests - from.requests;
     if (found.growth > 1 / 2) return sendsRpcs ? "message" : "hour";

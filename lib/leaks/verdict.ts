@@ -5,9 +5,9 @@ import type { Sample } from "./experiment.ts";
 export interface Leak {
   verdict: "leak";
   resource: keyof Usage;
-  /** The thing that the resource grows with: unanswered messages, clients' requests, or only time. */
-  per: "message" | "request" | "hour";
-  /** The growth for each of them. */
+  /** The thing that the resource grows with: unanswered messages, clients' requests, or only time. It is missing if the run ended too early to tell. */
+  per: "message" | "request" | "hour" | undefined;
+  /** The growth for each message or request, or else in an hour. */
   each: number;
   /** The growth in an hour in which the node runs. */
   hourly: number;

@@ -42,7 +42,7 @@ function leakLines(
   }`;
   // Pauses distort the hourly growth of threads and files.
   const isMemory = resource === "bytes";
-  const rate = isMemory && per !== "hour"
+  const rate = isMemory && (per === "message" || per === "request")
     ? `: ${amount(resource, hourly)} an hour`
     : "";
   const sent = per === "request"
@@ -67,8 +67,11 @@ function leakLines(
       isMemory
         ? `grows by ${kept} an hour`
         : `has more and more ${NOUNS[resource]}s`,
+      ...per ? [] : [
+        "The run ended before it had found the cause. For a longer run, raise --max-seconds.",
+      ],
     ],
-  }[per];
+  }[per ?? "hour"];
   return [
     `Leak: ${node} ${claim}.`,
     `Its peers were silent for ${

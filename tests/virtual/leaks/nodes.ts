@@ -71,6 +71,7 @@ const VARIANTS: Record<keyof typeof PROGRAMS, Record<string, string>> = {
     fixed: NONE,
     patient: NONE,
     threaded: NONE,
+    closes: NONE,
     alone: NONE,
   },
   node: { table: CALLBACKS, small: CALLBACKS, fixed: NONE, patient: NONE },

@@ -9,7 +9,8 @@ Usage: main.py VARIANT
   ticks     sends nothing, and keeps a record of each tick
   fixed     removes a callback after a second
   patient   removes a callback after a minute
-  threaded  has a thread for each message, which waits for a minute
+  threaded  has a thread for each message, which waits for 15 s
+  closes    has a file and a buffer for each message, and frees them after 40 s
   once      keeps callbacks, but never sends a message again
   alone     sends nothing
 """
@@ -21,7 +22,7 @@ import threading
 import time
 
 VARIANT = sys.argv[1]
-DEADLINE = {"fixed": 1, "small": 1, "reads": 1, "patient": 60, "threaded": 60}.get(VARIANT)
+DEADLINE = {"fixed": 1, "small": 1, "reads": 1, "patient": 60, "threaded": 15, "closes": 40}.get(VARIANT)
 lock = threading.Lock()
 ids = itertools.count(1)
 values, unacknowledged, callbacks, records = set(), set(), {}, []
@@ -34,7 +35,8 @@ def send(dest, body):
 
 def gossip(peer, value):
     msg_id = next(ids)
-    log = open(os.devnull) if VARIANT == "files" else None
+    log = open(os.devnull) if VARIANT in ("files", "closes") else None
+    buffer = bytearray(b"x") * (20_000 if VARIANT == "closes" else 0)
 
     if VARIANT == "small":
         sent.extend(b"x" * 80)
@@ -43,6 +45,7 @@ def gossip(peer, value):
         unacknowledged.discard((peer, value))
         if log:
             log.close()
+        buffer.clear()
 
     if VARIANT in ("waits", "threaded"):
         replied = threading.Event()
