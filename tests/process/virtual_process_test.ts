@@ -19,6 +19,7 @@ function start(
     time,
     guests: {
       create: (_, host) => ({ ...idle, usage, ...guestOf(host) }),
+      blindSpots: () => [],
       close() {},
     },
     seed: 1,
