@@ -4,8 +4,9 @@ import type { Sample } from "./experiment.ts";
 import type { Leak, LeakResult, NoVerdict } from "./verdict.ts";
 
 const NOUNS = { bytes: "byte", threads: "thread", files: "open file" };
-const FIX =
-  "  Fix: give each callback a deadline, and remove it then. See docs/leaks.md.";
+const FIX = "  Fix: give each callback a deadline, and remove it then.";
+const GO_FIX =
+  " A context's timeout doesn't remove it: use Send, and a table of your own.";
 
 /** Returns the verdict, and then the evidence. */
 export function verdictLines(
@@ -57,7 +58,7 @@ function leakLines(
       usesGoLibrary
         ? "Likely cause: RPC and SyncRPC of Maelstrom's Go library keep a callback until its reply comes."
         : `Likely cause: ${holder} until its reply comes.`,
-      FIX,
+      `${FIX}${usesGoLibrary ? GO_FIX : ""} See docs/leaks.md of Gyre.`,
     ],
     request: [
       `keeps ${kept} for each request, although they add nothing to remember`,
@@ -67,9 +68,9 @@ function leakLines(
       isMemory
         ? `grows by ${kept} an hour`
         : `has more and more ${NOUNS[resource]}s`,
-      ...per ? [] : [
-        "The run ended before it had found the cause. For a longer run, raise --max-seconds.",
-      ],
+      per
+        ? "It grows without requests, too: look for a thread, a goroutine or a table entry that its timers or retries leave behind."
+        : "The run ended before it had found the cause. For a longer run, raise --max-seconds.",
     ],
   }[per ?? "hour"];
   return [
