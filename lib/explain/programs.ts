@@ -64,7 +64,7 @@ export function explainPrograms(run: ExplainedRun): (Cause | ProgramCause)[] {
     ...causesOf(subject),
     reusedId(traffic),
   ];
-  return found.filter((cause) => !!cause);
+  return found.flatMap((cause) => cause || []);
 }
 
 /** Finds a reply that its client could not recognize. */

@@ -177,10 +177,10 @@ export class Processes {
 
   /** Says which node fell silent after virtual time refused it an address, if any. */
   lackOfNetwork(): string | undefined {
-    for (const [node, { neededAddress }] of this.#processes) {
-      if (neededAddress === undefined) continue;
-      return `${node} sent nothing after it was refused ${neededAddress}, as virtual time has no network. ${IN_REAL_TIME}`;
-    }
+    const [node, process] =
+      [...this.#processes].find(([, one]) => one.neededAddress) ?? [];
+    return process &&
+      `${node} sent nothing after it was refused ${process.neededAddress}, as virtual time has no network. ${IN_REAL_TIME}`;
   }
 
   /** Returns an error in each node's log, or else its last warning. */
