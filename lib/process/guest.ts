@@ -4,6 +4,7 @@ import type {
   BlindSpot,
   ProcessExit,
   ProcessOptions,
+  Refusal,
   Usage,
 } from "./machine.ts";
 import type { NodeClock } from "./node_clock.ts";
@@ -42,18 +43,10 @@ export interface GuestHost {
   output(bytes: Uint8Array): void;
   /** Takes bytes of its stderr. The guest may reuse them afterwards. */
   log(bytes: Uint8Array): void;
-  /** It has tried to use an address. */
+  /** It has tried to use an address, or a system call, that virtual time doesn't have. */
   refused(refusal: Refusal): void;
   /** It has ended by itself, during {@linkcode Guest.run}. */
   exited(exit: ProcessExit): void;
-}
-
-/** A guest's attempt to use a socket's address. Virtual time has no network. */
-export interface Refusal {
-  /** For example "127.0.0.1:6379", or the path of a Unix socket. */
-  address: string;
-  /** Whether libraries try such addresses without needing them. */
-  isProbe: boolean;
 }
 
 /** Creates the guests of one test. */

@@ -52,6 +52,15 @@ export interface Usage {
   files: number;
 }
 
+/** A program's attempt to use something that virtual time doesn't have. */
+export interface Refusal {
+  kind: "address" | "call";
+  /** For example "127.0.0.1:6379", the path of a Unix socket, or "io_uring_setup". */
+  name: string;
+  /** Whether libraries try it without needing it. */
+  isProbe: boolean;
+}
+
 /** A running program, with all processes that it has started. */
 export interface NodeProcess {
   /** Resolves when it has ended and all of its output has been read. */
@@ -60,8 +69,8 @@ export interface NodeProcess {
   readonly log: readonly string[];
   /** The text in its stdout since the last line break. */
   readonly unfinished: string;
-  /** The address that virtual time has refused it, if it has sent nothing since. */
-  readonly neededAddress?: string | undefined;
+  /** The refusal that may have stopped it, as it has sent nothing since. */
+  readonly needed?: Refusal | undefined;
   /** Writes a line, without its line break, to its stdin. */
   send(line: string): void;
   /** Closes its stdin. Most programs then flush their output and end. */

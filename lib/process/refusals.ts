@@ -1,34 +1,35 @@
-/** Tells the addresses that a node needs from those that it can do without. */
-import type { Refusal } from "./guest.ts";
+/** Tells the addresses and system calls that a node needs from those that it can do without. */
+import type { Refusal } from "./machine.ts";
 
 /** The errors of a refused probe, in the words of C and of Node.js. */
-const REFUSED =
-  /connection ?refused|assign requested address|ECONNREFUSED|EADDRNOTAVAIL/i;
+const ERRORS: Readonly<Record<Refusal["kind"], RegExp>> = {
+  address:
+    /connection ?refused|assign requested address|ECONNREFUSED|EADDRNOTAVAIL/i,
+  call: /function not implemented|ENOSYS/i,
+};
 
-/** The addresses that virtual time has refused to one node. */
+/** The refusals of one node. */
 export class Refusals {
-  /** The addresses without which it has gone on. */
+  /** The names of those without which it has gone on. */
   readonly #needless = new Set<string>();
   readonly #recent = new Map<string, Refusal>();
 
   add(refusal: Refusal): void {
-    const { address } = refusal;
-    if (!this.#needless.has(address)) this.#recent.set(address, refusal);
+    const { name } = refusal;
+    if (!this.#needless.has(name)) this.#recent.set(name, refusal);
   }
 
   /** Notes that the node has sent a message. */
   wentOn(): void {
     if (this.#recent.size === 0) return;
-    for (const address of this.#recent.keys()) this.#needless.add(address);
+    for (const name of this.#recent.keys()) this.#needless.add(name);
     this.#recent.clear();
   }
 
-  /** Returns the address after which the node has fallen silent. A probe counts only if the log has its error. */
-  needed(log: readonly string[]): string | undefined {
-    const complains = log.some((line) => REFUSED.test(line));
+  /** Returns the refusal after which the node has fallen silent. A probe counts only if the log has its error. */
+  needed(log: readonly string[]): Refusal | undefined {
     const recent = [...this.#recent.values()];
-    const refusal = recent.findLast(({ isProbe }) => !isProbe) ??
-      (complains ? recent.at(-1) : undefined);
-    return refusal?.address;
+    return recent.findLast(({ isProbe }) => !isProbe) ??
+      recent.findLast(({ kind }) => log.some((one) => ERRORS[kind].test(one)));
   }
 }

@@ -6,6 +6,7 @@ import type {
   NodeProcess,
   ProcessExit,
   ProcessOptions,
+  Refusal,
   TestTime,
   Usage,
 } from "./machine.ts";
@@ -101,7 +102,7 @@ export class VirtualProcess implements NodeProcess {
     return this.#output.unfinished;
   }
 
-  get neededAddress(): string | undefined {
+  get needed(): Refusal | undefined {
     return this.#refusals.needed(this.log);
   }
 

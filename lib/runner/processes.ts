@@ -175,12 +175,16 @@ export class Processes {
     await wait();
   }
 
-  /** Says which node fell silent after virtual time refused it an address, if any. */
-  lackOfNetwork(): string | undefined {
-    const [node, process] =
-      [...this.#processes].find(([, one]) => one.neededAddress) ?? [];
-    return process &&
-      `${node} sent nothing after it was refused ${process.neededAddress}, as virtual time has no network. ${IN_REAL_TIME}`;
+  /** Says which node fell silent after virtual time refused it something, if any. */
+  refusal(): string | undefined {
+    for (const [node, { needed }] of this.#processes) {
+      if (needed === undefined) continue;
+      const what = needed.kind === "address"
+        ? `${needed.name}, as virtual time has no network`
+        : `the system call ${needed.name}, which virtual time doesn't have`;
+      return `${node} sent nothing after it was refused ${what}. ${IN_REAL_TIME}`;
+    }
+    return undefined;
   }
 
   /** Returns an error in each node's log, or else its last warning. */

@@ -314,7 +314,7 @@ export class TestRun {
     const { history } = this.#load;
     const outcome = failure === undefined ? outcomeOf(findings) : "failed";
     this.#countFrom(this.#startUs);
-    const lack = outcome !== "valid" && this.#processes.lackOfNetwork();
+    const lack = outcome !== "valid" && this.#processes.refusal();
     return {
       ...lack
         ? { outcome: "unknown", failure: lack, findings: [] }

@@ -1,23 +1,13 @@
 /** The seccomp filter, which decides at which system calls a thread stops. All others run at full speed. */
-import { ERRNO, PIPE_BUF, PROT } from "./linux.ts";
+import { PIPE_BUF, PROT } from "./linux.ts";
 import { type CallName, SYSCALL } from "./x86_64.ts";
 
 /** An instruction of BPF: its code, the numbers of instructions to skip if true and if false, and a constant. */
 type Instruction = readonly [number, number, number, number];
 
 const [LOAD, IF_EQUAL, IF_GREATER, IF_ANY_BIT, RETURN] = [32, 21, 37, 69, 6];
-const [ALLOW, STOP, FAIL] = [0x7fff0000, 0x7ff00000, 0x50000];
+const [ALLOW, STOP] = [0x7fff0000, 0x7ff00000];
 const [STDOUT, STDERR] = [1, 2];
-
-/** Programs are told that these calls don't exist, and use older ones. */
-const HIDDEN: readonly CallName[] = [
-  "rseq",
-  "io_uring_setup",
-  "sendmmsg",
-  "clone3",
-  "epoll_pwait2",
-  "futex_waitv",
-];
 
 const loadArgument = (i: number): Instruction => [LOAD, 0, 0, 16 + 8 * i];
 const result = (action: number): Instruction => [RETURN, 0, 0, action];
@@ -66,7 +56,6 @@ export function filterFor(
   const program: Instruction[] = [
     [LOAD, 0, 0, 0],
     ...calls.flatMap((call) => when(call, narrowed[call] ?? [result(STOP)])),
-    ...HIDDEN.flatMap((call) => when(call, [result(FAIL | ERRNO.ENOSYS)])),
     result(ALLOW),
   ];
   const words = program.flatMap(([code, ifTrue, ifFalse, constant]) => [

@@ -46,9 +46,7 @@ export class Scheduler {
   next(last: Thread | undefined): Thread | undefined {
     const { tasks: { threads }, timers, clock: { ns } } = this.#node;
     if (timers.size > 0) timers.fireDue(ns);
-    const goesOn = last !== undefined && this.#goesOn(last);
-    last?.process.goMonitor?.stopped(last);
-    if (goesOn) return last;
+    if (last !== undefined && this.#goesOn(last)) return last;
     let ready = threads.filter((thread) => canRun(thread, ns));
     if (ready.some(({ hasYielded }) => hasYielded)) {
       const others = ready.filter(({ hasYielded }) => !hasYielded);

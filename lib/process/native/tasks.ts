@@ -40,6 +40,8 @@ export interface Wait {
 
 /** The parts of a node that all of its threads share. */
 export interface TracedNode {
+  /** The number of system calls at which it has stopped. */
+  calls: number;
   readonly clock: NodeClock;
   readonly tasks: Tasks;
   readonly timers: Timers;

@@ -88,6 +88,7 @@ export class TracedProgram implements Guest {
       order: host.random("threads"),
       entropy: host.random("entropy"),
       realStartMs,
+      calls: 0,
       refused: host.refused,
     };
     this.#host = host;
@@ -130,8 +131,10 @@ export class TracedProgram implements Guest {
     const untilNs = clock.ns + MAX_AHEAD_NS;
     for (; calls > 0 && clock.ns < untilNs && !this.#root.exit; calls--) {
       thread = this.#scheduler.next(thread);
-      if (thread !== undefined) this.#step(thread);
-      else if (!this.#moveBytes()) {
+      if (thread !== undefined) {
+        this.#step(thread);
+        thread.process.goMonitor?.stopped(thread);
+      } else if (!this.#moveBytes()) {
         noteTakenSignals(this.#node.tasks);
         return this.#scheduler.dueNs;
       }
@@ -275,6 +278,7 @@ function decide(thread: Thread): Outcome {
   thread.wait = undefined;
   if (isAtCall) {
     thread.node.clock.ns += CALL_NS;
+    thread.node.calls++;
     return HANDLERS.get(thread.get(REGISTERS.call))!(thread);
   }
   if (wait === undefined) return undefined;

@@ -37,6 +37,7 @@ for call in [
 
 const CONNECT = "socket.socket().connect(('127.0.0.1', 4711))";
 const PROBE = "socket.socket(socket.AF_UNIX).connect_ex('missing')";
+const RING = "ctypes.CDLL(None).syscall(425, 8, 0)";
 
 /** Code before a node's loop and in it, with the exit code and the first line of its test. */
 const NODES: Record<string, [string, string, number, RegExp]> = {
@@ -60,6 +61,18 @@ const NODES: Record<string, [string, string, number, RegExp]> = {
     2,
     /it was refused missing,/,
   ],
+  "a node that needs io_uring gets no verdict": [
+    `if ${RING} < 0: os._exit(1)`,
+    "pass",
+    2,
+    /no verdict\. n0 .* refused the system call io_uring_setup, .* real time/,
+  ],
+  "a crash after a node has done without io_uring is a crash": [
+    `${RING}; import decimal, unittest; 1 / 0`,
+    "pass",
+    255,
+    /ZeroDiv/,
+  ],
   "a node that waits for an address gets no verdict": [
     "",
     "while 'echo' in body and socket.socket(socket.AF_INET6).connect_ex(('::1', 4711)): time.sleep(1)",
@@ -70,7 +83,10 @@ const NODES: Record<string, [string, string, number, RegExp]> = {
 
 for (const [name, [before, inLoop, code, line]] of Object.entries(NODES)) {
   Deno.test(`--virtual-time: ${name}`, async () => {
-    const node = echoInPython(`import socket, time\n${before}`, inLoop);
+    const node = echoInPython(
+      `import ctypes, os, socket, time\n${before}`,
+      inLoop,
+    );
     const ended = await run("1 --seed 1", [PYTHON, "-c", node]);
     match(ended.stdout.split("\n")[0]!, line);
     assertEquals(ended.code, code);

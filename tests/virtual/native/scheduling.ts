@@ -2,10 +2,13 @@
 import { assert, assertEquals } from "@std/assert";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Elf } from "../../../lib/process/native/elf.ts";
 import { findLockSites } from "../../../lib/process/native/lock_sites.ts";
+import { outcome } from "../../command.ts";
 import { BUGS, programOf } from "../bugs/bugs.ts";
+import { GYRE } from "./gyre.ts";
 import { transcriptOf } from "./transcript.ts";
 
 async function withGoBuild(
@@ -32,6 +35,15 @@ Deno.test("native: Go's monitor promptly frees the processor of a busy or blocke
       const lateMs = timesUs.map((us) => us % 60e6 / 1000);
       assert(lateMs.every((ms) => ms < 200), `${lateMs}`);
     }
+  }));
+
+Deno.test("native: a Go node with random amounts of work passes 500 seeds", () =>
+  withGoBuild(["programs", "works.go"], async (bin) => {
+    const { code, stdout } = await outcome(
+      [...GYRE, "sim", "1", "--seeds=500", "--bin", bin],
+      { cwd: dirname(bin) },
+    );
+    assertEquals(code, 0, stdout);
   }));
 
 for (const bug of BUGS.filter(({ name }) => name === "check-then-act")) {

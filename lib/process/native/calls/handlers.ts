@@ -4,6 +4,7 @@ import { type CallName, SYSCALL } from "../x86_64.ts";
 import { CLOCK_CALLS } from "./clocks.ts";
 import { FILE_CALLS } from "./files.ts";
 import { FUTEX_CALLS } from "./futex.ts";
+import { HIDDEN_CALLS } from "./hidden.ts";
 import { HOST_CALLS } from "./host.ts";
 import { POLL_CALLS } from "./polling.ts";
 import { PROCESS_CALLS } from "./processes.ts";
@@ -24,6 +25,7 @@ const ALL = Object.entries({
   ...TIMER_CALLS,
   ...SOCKET_CALLS,
   ...HOST_CALLS,
+  ...HIDDEN_CALLS,
 }) as [CallName, Handler][];
 
 export const HANDLED: readonly CallName[] = ALL.map(([name]) => name);

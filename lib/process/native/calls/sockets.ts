@@ -61,7 +61,7 @@ function refuse(
   error: keyof typeof ERRNO,
 ): number {
   // Libraries look for local services, and offer some, without needing them.
-  node.refused({ address: name, isProbe: isUnix });
+  node.refused({ kind: "address", name, isProbe: isUnix });
   return -ERRNO[error];
 }
 

@@ -1,0 +1,31 @@
+/** System calls that can't be simulated. Programs are told that they don't exist, and most use older ones. */
+import { ERRNO } from "../linux.ts";
+import type { Handler, Handlers } from "../tasks.ts";
+import type { CallName } from "../x86_64.ts";
+
+/** A program that makes this many further calls has found another way, as Node.js does without io_uring. */
+const CALLS_TO_GO_ON = 50;
+
+/** @param isProbe Whether the C library tries the call in every program. */
+function hidden(name: CallName, isProbe = false): [CallName, Handler] {
+  return [name, ({ node }) => {
+    const { calls } = node;
+    node.refused({
+      kind: "call",
+      name,
+      get isProbe(): boolean {
+        return isProbe || node.calls > calls + CALLS_TO_GO_ON;
+      },
+    });
+    return -ERRNO.ENOSYS;
+  }];
+}
+
+export const HIDDEN_CALLS: Handlers = Object.fromEntries([
+  hidden("rseq", true),
+  hidden("clone3", true),
+  hidden("io_uring_setup"),
+  hidden("sendmmsg"),
+  hidden("epoll_pwait2"),
+  hidden("futex_waitv"),
+]);
