@@ -1,6 +1,7 @@
 /** The command line, output and files of `gyre leaks`. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
+import { fileURLToPath } from "node:url";
 import { runsPage } from "../../../lib/report/runs_page.ts";
 import { readResults, storedRuns } from "../../../lib/report/store.ts";
 import { outcome } from "../../command.ts";
@@ -134,7 +135,7 @@ Deno.test("leaks: wrong arguments have exit code 2", async () => {
   }
 });
 
-Deno.test("leaks: the fix in the docs is the code of go/fixed, which passes 3c", async () => {
+Deno.test("leaks: the fix in the docs is the code of go/fixed, which passes gyre sim with its race detector", async () => {
   await using project = new Project();
   const docs = Deno.readTextFileSync(new URL("docs/leaks.md", root));
   const [, fix] = /^```go\n([^`]+)```/m.exec(docs)!;
@@ -143,7 +144,15 @@ Deno.test("leaks: the fix in the docs is the code of go/fixed, which passes 3c",
     fix!,
   );
   const { code, stdout } = await outcome(
-    [...GYRE, "test", "--virtual-time", "--seed=1", ...argsOf("go/fixed")],
+    [
+      ...GYRE,
+      "sim",
+      "3c",
+      "--seeds=6",
+      "--bin",
+      fileURLToPath(new URL("go", import.meta.url)),
+      "fixed",
+    ],
     { cwd: project.dir },
   );
   assertEquals(code, 0, stdout);

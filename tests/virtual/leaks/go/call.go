@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"sync"
 	"sync/atomic"
 
@@ -16,8 +17,9 @@ func call(ctx context.Context, n *maelstrom.Node, dest string, body map[string]a
 	id, acked := lastCall.Add(1), make(chan struct{})
 	waiting.Store(id, acked)
 	defer waiting.Delete(id) // the line that the library lacks
-	body["call"] = id
-	n.Send(dest, body)
+	request := maps.Clone(body) // other goroutines may be sending it, too
+	request["call"] = id
+	n.Send(dest, request)
 	select {
 	case <-acked:
 		return nil

@@ -52,7 +52,6 @@ var attempts = map[string]func(context.Context, string, body) bool{
 		defer sending.RUnlock()
 		for {
 			attempt, cancel := context.WithTimeout(context.Background(), time.Second)
-			request["msg_id"] = 1
 			err := call(attempt, n, peer, request)
 			cancel()
 			if err == nil {
@@ -74,10 +73,10 @@ func await(ctx context.Context, done chan bool) bool {
 	}
 }
 
-func deliver(peer string, value int) {
+func deliver(peer string, request body) {
 	for done := false; !done; {
 		ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
-		done = attempts[os.Args[1]](ctx, peer, body{"type": "gossip", "message": value})
+		done = attempts[os.Args[1]](ctx, peer, request)
 		cancel()
 	}
 }
@@ -95,10 +94,10 @@ func main() {
 		return n.Reply(message, body{"type": "topology_ok"})
 	})
 	n.Handle("broadcast", func(message maelstrom.Message) error {
-		value := store(message)
+		request := body{"type": "gossip", "message": store(message)}
 		for _, peer := range n.NodeIDs() {
 			if peer != n.ID() {
-				go deliver(peer, value)
+				go deliver(peer, request)
 			}
 		}
 		return n.Reply(message, body{"type": "broadcast_ok"})

@@ -5,6 +5,7 @@ package maelstrom
 import (
 	"bufio"
 	"encoding/json"
+	"maps"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -57,8 +58,9 @@ func (n *Node) Reply(request Message, body map[string]any) error {
 func (n *Node) RPC(dest string, body map[string]any, callback HandlerFunc) error {
 	id := n.lastID.Add(1)
 	n.callbacks.Store(id, callback)
-	body["msg_id"] = id
-	return n.Send(dest, body)
+	request := maps.Clone(body)
+	request["msg_id"] = id
+	return n.Send(dest, request)
 }
 
 func (n *Node) Run() {
