@@ -1,6 +1,5 @@
 /** `gyre leaks`: finds leaked callbacks in any program. */
 import { join } from "node:path";
-import process from "node:process";
 import type { LeakOptions } from "../leaks/experiment.ts";
 import { LeakRun } from "../leaks/leak_run.ts";
 import { saveLeaks } from "../leaks/report.ts";
@@ -17,17 +16,21 @@ import {
   type Flags,
   numberIn,
   parseFlags,
-  runCommand,
   UsageError,
 } from "../util/command_line.ts";
 import { quoted } from "../util/shell.ts";
 import { COMMANDS } from "./commands.ts";
+import { eachChallenge } from "./each_challenge.ts";
+import { onInterrupt } from "./interrupt.ts";
 import { build } from "./source/build.ts";
-import { TEST, testCommandOf } from "./test_options.ts";
+import {
+  randomSeed,
+  TEST,
+  testCommandOf,
+  withLateChallenge,
+} from "./test_options.ts";
 
 const EXIT_CODES = { "no-leak": 0, leak: 1, unknown: 3, interrupted: 130 };
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-const MAX_SEED = 1e6;
 
 const { workload: { default: _, ...workload }, bin, topology, date } =
   TEST.flags;
@@ -67,7 +70,8 @@ const LEAKS: CommandLine<typeof FLAGS> = {
 
 /** Runs `gyre leaks`, and returns its exit code. */
 export function main(args: readonly string[]): Promise<number> {
-  return runCommand(LEAKS, args, async (parsed) => {
+  const codes = [EXIT_CODES["no-leak"], EXIT_CODES.unknown, EXIT_CODES.leak];
+  return eachChallenge(LEAKS, args, codes, async (parsed, args) => {
     const { options, challenge } = await planOf(parsed, args);
     const { json, "max-seconds": seconds } = parsed.values;
     try {
@@ -124,13 +128,13 @@ async function planOf(
       ...test.values,
       ...Object.fromEntries(given.map((name) => [name, parsed.values[name]])),
     },
-  }, args);
+  }, withLateChallenge(parsed, args));
   if (hasDefaultWorkload) {
     throw new UsageError(
       "name a challenge or a workload: gyre leaks 3c --bin …, or gyre leaks -w broadcast --bin …",
     );
   }
-  const seed = options.seed ?? Math.floor(Math.random() * MAX_SEED);
+  const seed = options.seed ?? randomSeed();
   const { leakLoad, ...load } = createWorkload(options.workload, {
     ...options,
     seed,
@@ -163,13 +167,12 @@ async function watch(
     (sample) => status.show(progressText(sample)),
   );
   const timer = setTimeout(() => run.abandon("out-of-time"), seconds * 1000);
-  const interrupt = () => run.abandon("interrupted");
-  for (const signal of SIGNALS) process.once(signal, interrupt);
+  const stopListening = onInterrupt(() => run.abandon("interrupted"));
   try {
     return await run.run();
   } finally {
     status.end();
     clearTimeout(timer);
-    for (const signal of SIGNALS) process.off(signal, interrupt);
+    stopListening();
   }
 }

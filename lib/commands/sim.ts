@@ -11,16 +11,18 @@ import { playIn, type Task } from "../search/programs/tasks.ts";
 import { Search, type SearchPlan } from "../search/search.ts";
 import { WorkerError } from "../search/watched_worker.ts";
 import { Workers } from "../search/workers.ts";
-import { runCommand, UsageError } from "../util/command_line.ts";
+import { UsageError } from "../util/command_line.ts";
 import type { Self } from "./commands.ts";
+import { eachChallenge } from "./each_challenge.ts";
+import { onInterrupt } from "./interrupt.ts";
 import { argumentsWith, type Parsed, SIM } from "./sim/flags.ts";
 import { nodeSearchOf } from "./sim/node_options.ts";
 import { programSearchOf } from "./sim/program_options.ts";
 import { build } from "./source/build.ts";
 import { typedCommand } from "./typed.ts";
 
-/** Signals that end the search, and its nodes. */
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+/** The exit codes of a pass, of no verdict, and of a failure. */
+const CODES = [0, 3, 1];
 /** The flags that the command for a single run leaves out. */
 const NOT_REPEATED = Object.fromEntries(
   "seeds minutes json sometimes log-level trace diagram from to"
@@ -50,10 +52,19 @@ export function sim(
   typed: readonly string[],
 ): Promise<number> {
   const isHelp = args.join(" ") === "--bin --help";
-  return runCommand(SIM, isHelp ? ["--help"] : args, async (parsed) => {
-    const prepare = parsed.given.includes("bin") ? forProgram : forNodes;
-    return await search(await prepare(parsed, args), args, typedCommand(typed));
-  });
+  return eachChallenge(
+    SIM,
+    isHelp ? ["--help"] : args,
+    CODES,
+    async (parsed, args) => {
+      const prepare = parsed.given.includes("bin") ? forProgram : forNodes;
+      return await search(
+        await prepare(parsed, args),
+        args,
+        typedCommand(typed),
+      );
+    },
+  );
 }
 
 async function forProgram(
@@ -101,11 +112,7 @@ async function search(
     controller.abort();
     workers.end();
   };
-  const cleanUps = [() => workers.end()];
-  for (const name of SIGNALS) {
-    process.once(name, interrupt);
-    cleanUps.push(() => process.off(name, interrupt));
-  }
+  const cleanUps = [() => workers.end(), onInterrupt(interrupt)];
   try {
     const engine = await start(cleanUps);
     if (typeof engine === "number") return engine;

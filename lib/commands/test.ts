@@ -1,6 +1,7 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
 import { join } from "node:path";
 import process from "node:process";
+import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { type Machine, MachineError } from "../process/machine.ts";
 import { openMachine } from "../process/open_machine.ts";
 import { showProgress } from "../report/progress.ts";
@@ -12,10 +13,18 @@ import { verdictLines } from "../report/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
-import { runCommand, UsageError } from "../util/command_line.ts";
+import { UsageError } from "../util/command_line.ts";
 import { stringifyExact } from "../util/exact_json.ts";
+import { quoted } from "../util/shell.ts";
+import { eachChallenge } from "./each_challenge.ts";
+import { onInterrupt } from "./interrupt.ts";
 import { build } from "./source/build.ts";
-import { TEST, type TestCommand, testCommandOf } from "./test_options.ts";
+import {
+  randomSeed,
+  TEST,
+  type TestCommand,
+  testCommandOf,
+} from "./test_options.ts";
 
 /** Exit codes, as in Maelstrom. */
 const EXIT_CODES: Readonly<Record<TestResult["outcome"], number>> = {
@@ -24,23 +33,17 @@ const EXIT_CODES: Readonly<Record<TestResult["outcome"], number>> = {
   unknown: 2,
   failed: 255,
 };
-/** Signals that end a test, and its nodes. */
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-const MAX_SEED = 1e6;
-
 /** Runs `gyre test`, and returns its exit code. */
 export function main(args: readonly string[]): Promise<number> {
-  return runCommand(
-    TEST,
-    args,
-    (parsed) => {
-      const { date, "virtual-time": isVirtual } = parsed.values;
-      if (date === undefined || isVirtual) {
-        return test(testCommandOf(parsed, args), args);
-      }
-      throw new UsageError("--date needs --virtual-time");
-    },
-  );
+  const { valid, unknown, invalid, failed } = EXIT_CODES;
+  const codes = [valid, unknown, invalid, failed];
+  return eachChallenge(TEST, args, codes, (parsed, args) => {
+    const { date, "virtual-time": isVirtual } = parsed.values;
+    if (date === undefined || isVirtual) {
+      return test(testCommandOf(parsed, args), args);
+    }
+    throw new UsageError("--date needs --virtual-time");
+  });
 }
 
 async function test(
@@ -57,9 +60,7 @@ async function test(
     );
   }
   if (command.hasDefaultWorkload) {
-    console.error(
-      `gyre test: the workload is ${command.options.workload}. For another, use -w, or start with a challenge: gyre test 3b --bin …`,
-    );
+    console.error(`gyre test: ${defaultWorkloadText(command, args)}`);
   }
   const { source, options } = command;
   if (source) {
@@ -82,6 +83,20 @@ async function test(
   }
 }
 
+/** Warns of the default workload, which is rarely meant. */
+function defaultWorkloadText(
+  { options }: TestCommand,
+  args: readonly string[],
+): string {
+  const id = options.args.find((word) => CHALLENGES.has(word));
+  const at = id === undefined ? -1 : args.lastIndexOf(id);
+  if (at === -1 || args.slice(0, at).includes("--")) {
+    return `the workload is ${options.workload}. For another, use -w, or start with a challenge: gyre test 3b --bin …`;
+  }
+  const meant = [id!, ...args.toSpliced(at, 1)].map(quoted).join(" ");
+  return `as in Maelstrom, ${id} is an argument for the program, and the workload is ${options.workload}. For challenge ${id}, run: gyre test ${meant}`;
+}
+
 async function testOnce(
   { options: { seed, ...chosen }, challenge, strict, json }: TestCommand,
   args: readonly string[],
@@ -89,7 +104,7 @@ async function testOnce(
   const start = performance.now();
   const options = {
     ...chosen,
-    seed: seed ?? Math.floor(Math.random() * MAX_SEED),
+    seed: seed ?? randomSeed(),
   };
   const machine = await openMachine(options);
   const { directory, shown } = createStore(options.workload);
@@ -133,12 +148,11 @@ async function runTest(
       : undefined,
   });
   const removeProgress = showProgress(options.timeLimitMs, () => run.progress);
-  const interrupt = () => run.abandon("interrupted");
-  for (const signal of SIGNALS) process.once(signal, interrupt);
+  const stopListening = onInterrupt(() => run.abandon("interrupted"));
   try {
     return await run.run();
   } finally {
     removeProgress();
-    for (const signal of SIGNALS) process.off(signal, interrupt);
+    stopListening();
   }
 }

@@ -30,6 +30,8 @@ import { type Source, sourceAt } from "./source/source.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
 import { WORKLOAD_NAMES, WORKLOADS } from "../maelstrom/workloads.ts";
 
+/** The form of a challenge's number. */
+export const CHALLENGE = /^\d[a-z]?$/i;
 const COUNT = numberIn({ min: 1 });
 const AMOUNT = numberIn({ min: 0, whole: false });
 const SECONDS = numberIn({ min: 0.001, whole: false });
@@ -193,6 +195,11 @@ const NODE_FLAGS = ["node-count", "nodes", "node", "nodes-file"];
 /** The flags that leave a challenge as it is. */
 const NEUTRAL = /^(bin|log-.*|test-count|seed|virtual-time|date|strict|json)$/;
 
+/** Returns a seed for a command that names none. */
+export function randomSeed(): number {
+  return Math.floor(Math.random() * 1e6);
+}
+
 /** Lists the challenges for the help. */
 function challengesHelp(): string {
   const entries = [...CHALLENGES].map(([id, { title, options, limits }]) => {
@@ -213,13 +220,13 @@ export const TEST: CommandLine<typeof FLAGS> = {
   about:
     "Starts several processes of a program, sends them requests, and checks their replies. The options and exit codes are those of maelstrom test.",
   usage: [
-    "CHALLENGE --bin PROGRAM [options] [-- ARGUMENTS]",
+    "CHALLENGE… --bin PROGRAM [options] [-- ARGUMENTS]",
     "-w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS]",
   ],
   flags: FLAGS,
   notes: [
     challengesHelp(),
-    "Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
+    "Several challenges run in turn, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
   ],
   positionals: true,
   repeats: true,
@@ -324,7 +331,7 @@ function challengeOf(
   { values, given, positionals: [word] }: Parsed,
   args: readonly string[],
 ): string | undefined {
-  if (word === undefined || !/^\d[a-z]?$/i.test(word)) return undefined;
+  if (word === undefined || !CHALLENGE.test(word)) return undefined;
   const id = word.toLowerCase();
   const hasWorkload = given.includes("workload");
   const isBare = id.length === 1;
@@ -337,11 +344,23 @@ function challengeOf(
     );
   }
   if (workload !== undefined) return id;
-  throw new UsageError(
+  throw unknownChallenge(word);
+}
+
+export function unknownChallenge(word: string): UsageError {
+  return new UsageError(
     `there is no challenge '${word}': choose one of ${
       [...CHALLENGES.keys()].join(", ")
     }`,
   );
+}
+
+/** Lets a bare number name a challenge after options, too. Only `gyre test` must keep Maelstrom's meaning. */
+export function withLateChallenge(
+  { given, positionals }: Pick<Arguments<Flags>, "given" | "positionals">,
+  args: readonly string[],
+): readonly string[] {
+  return given.includes("workload") ? args : positionals;
 }
 
 /** Returns the values of the challenge, or else the workload's own defaults. */

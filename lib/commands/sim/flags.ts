@@ -203,8 +203,8 @@ export const SIM: CommandLine<typeof FLAGS> = {
   about:
     "Tries many short, different runs in virtual time. Shrinks the first one that fails, shows it, and stores it in store/latest.",
   usage: [
-    "CHALLENGE --bin PROGRAM [options] [-- ARGUMENTS]",
-    "CHALLENGE --node FILE [options]",
+    "CHALLENGE… --bin PROGRAM [options] [-- ARGUMENTS]",
+    "CHALLENGE… --node FILE [options]",
     "[options]",
   ],
   flags: FLAGS,

@@ -6,6 +6,7 @@ import type { SearchPlan } from "../../search/search.ts";
 import { FAULT_KINDS } from "../../sim/mod.ts";
 import { SCENARIOS } from "../../sim/scenarios/scenarios.ts";
 import { oneOf, parseFlags, UsageError } from "../../util/command_line.ts";
+import { CHALLENGE } from "../test_options.ts";
 import {
   listOrNone,
   type Name,
@@ -58,7 +59,7 @@ export async function nodeSearchOf(
 ): Promise<{ plan: SearchPlan; settings: NodeSettings }> {
   const { values, given } = parsed;
   const { replay, "only-faults": onlyFaults, "only-ops": requests } = values;
-  const id = parsed.positionals.find((word) => /^\d[a-z]?$/i.test(word));
+  const id = parsed.positionals.find((word) => CHALLENGE.test(word));
   if (id === undefined) parseFlags({ ...SIM, repeats: false }, args);
   const count = values.nodes ?? values["node-count"]?.toString();
   const nodes = count === undefined ? undefined : NODE_COUNT(count, "nodes");

@@ -7,6 +7,7 @@ import { CUT_FLAGS, faultsOf } from "../../search/programs/engine.ts";
 import type { SearchPlan } from "../../search/search.ts";
 import { numberIn, UsageError } from "../../util/command_line.ts";
 import type { Source } from "../source/source.ts";
+import { withLateChallenge } from "../test_options.ts";
 import {
   NUMBERS,
   type Parsed,
@@ -47,7 +48,7 @@ export function programSearchOf(
   if (values.seed === undefined || seeds.seeds > 1) {
     refuse(parsed, Object.values(CUT_FLAGS), "needs one seed: add --seed N");
   }
-  const command = testOf(parsed, args);
+  const command = testOf(parsed, withLateChallenge(parsed, args));
   if (command.hasDefaultWorkload) {
     throw new UsageError(
       "name a challenge or a workload: gyre sim 3b --bin …, or gyre sim -w broadcast --bin …",
