@@ -1,6 +1,7 @@
 /** The problems of a valid test: real bugs and risks that Maelstrom overlooks. */
 import type { Fault } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
+import { silentNodes } from "../runner/threads/evidence.ts";
 import { listed } from "../util/listed.ts";
 import { hintOf, seconds } from "./cause_lines.ts";
 import { shown } from "./cause_words.ts";
@@ -22,17 +23,40 @@ export function hintsOf(result: TestResult): string[] {
   ];
 }
 
-/** Returns the hints that prove no mistake, so that they don't fail a strict test. */
-export function cautionsOf(result: TestResult): string[] {
+/** Returns the hints that prove no mistake, so that they don't fail a strict test, by their kind. */
+export function cautionsOf(result: TestResult): Map<string, string> {
   const blocked = stuckNodes(result).find(({ waits }) => waits.length > 0);
-  return [
-    ...heldBackHints(result),
-    ...blocked
+  const kinds = {
+    heldBack: heldBackHints(result),
+    stuck: blocked
       ? asHint(waitLines(blocked)).map((hint) =>
         `${blocked.node} may be stuck, as it left a request unanswered. ${hint}`
       )
-      : [],
-  ];
+      : silenceHints(result),
+  };
+  return new Map(
+    Object.entries(kinds).flatMap(([kind, [text]]) =>
+      text ? [[kind, text]] : []
+    ),
+  );
+}
+
+/** Names a node that has answered nothing since some request, although no fault explains that. */
+function silenceHints({ history, causedFaults }: TestResult): string[] {
+  const faults = causedFaults.filter(({ kind }) => kind !== "pause");
+  const calmMs = Math.max(-1, ...faults.map(({ untilUs }) => untilUs / 1000));
+  return silentNodes(history, false).flatMap((node) => {
+    const own = history.filter((one) => one.node === node);
+    const lastMs = own.findLast(({ unanswered }) => !unanswered)?.invokedAt;
+    const silent = own.filter(({ invokedAt }) => invokedAt > (lastMs ?? -1));
+    if (!silent.some(({ invokedAt }) => invokedAt > calmMs)) return [];
+    // The checks report a final request without a reply.
+    if (silent.some(({ final }) => final)) return [];
+    const which = silent.length === 1
+      ? "its last request"
+      : `its last ${silent.length} requests`;
+    return `${node} may be stuck, as it left ${which} unanswered`;
+  });
 }
 
 /** Joins a heading and its indented lines. */

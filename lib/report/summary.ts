@@ -96,7 +96,7 @@ export function summaryOf(
     failure: result.failure,
     findings: result.findings,
     rejectedOutput: result.faults.slice(0, MAX_REJECTED),
-    hints: isValid ? [...hints, ...cautionsOf(result)] : [],
+    hints: isValid ? [...hints, ...cautionsOf(result).values()] : [],
     figures,
     limits,
     durationMs: Math.round(durationMs),

@@ -4,6 +4,7 @@ import type { TestResult } from "../runner/result.ts";
 import type { Frame } from "../runner/threads/frames.ts";
 import type { Race } from "../runner/threads/races.ts";
 import type { Stacks } from "../runner/threads/stacks.ts";
+import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
 import { problemsOf } from "./test_causes.ts";
 
@@ -18,7 +19,7 @@ export function threadLines(result: TestResult): string[] {
   const pointers = stuck.slice(0, 1).map(({ node, unit }) =>
     `The log of ${node} ends with the stacks of its ${unit}s.`
   );
-  return [...raceLines(result), ...blocked ? waitLines(blocked) : pointers];
+  return [...blocked ? waitLines(blocked) : pointers, ...raceLines(result)];
 }
 
 /**
@@ -39,24 +40,29 @@ export function stuckNodes(result: TestResult): Stacks[] {
   ];
 }
 
-/** Describes the first data race of a run, if it has one. */
+/** Describes each data race of a run. */
 export function raceLines({ races = [] }: TestResult): string[] {
-  const [race, ...others] = races;
-  if (race === undefined) return [];
-  const rest = others.length === 0
-    ? ""
-    : ` The logs have ${plural(others.length, "other data race")}.`;
-  const lacksLines = race.accesses.every(({ frame }) => !frame?.line);
-  return [
-    `Two accesses in ${race.node} are a data race:`,
+  if (races.length === 0) return [];
+  const lacksLines = races.every(({ accesses }) =>
+    accesses.every(({ frame }) => !frame?.line)
+  );
+  const logged = races.filter(({ seed }) => seed === undefined);
+  const nodes = [...new Set(logged.map(({ node }) => node))];
+  const notes = [
+    nodes.length === 1 && `The log of ${nodes[0]} has their stacks.`,
+    nodes.length > 1 && `The logs of ${listed(nodes)} have their stacks.`,
+    lacksLines && "For files and lines, build with -g.",
+  ].filter(Boolean).join(" ");
+  return races.flatMap((race) => [
+    `Two accesses in ${race.node} are a data race${
+      race.seed === undefined ? "" : `, in seed ${race.seed}`
+    }:`,
     ...table(race.accesses.map(({ isWrite, frame }) => [
       ...frame ? [placeOf(frame), nameOf(frame)] : ["?", "?"],
       isWrite ? "write" : "read",
     ])),
-    `  The log of ${race.node} has their stacks.${rest}${
-      lacksLines ? " For files and lines, build with -g." : ""
-    }`,
-  ];
+    ...race === (logged.at(-1) ?? races.at(-1)) && notes ? [`  ${notes}`] : [],
+  ]);
 }
 
 /** Names the node and the places of a data race. */

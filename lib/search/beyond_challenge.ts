@@ -5,6 +5,7 @@ import type { ChosenChallenge } from "../report/summary.ts";
 import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
 import type { Engine, Played } from "./engine.ts";
+import { hasOnlyRaces } from "./judge.ts";
 import { Seeds } from "./seeds.ts";
 
 /** The limits of the search that stays within the challenge. */
@@ -35,6 +36,8 @@ export async function beyondChallenge(
     const flags = listed(changed.map((name) => `--${name}`));
     return [`This run differs from the official challenge in ${flags}.`];
   }
+  // Maelstrom overlooks a data race in any case.
+  if (hasOnlyRaces(result)) return [];
   const clients = mostAtOnce(result.history);
   const faults = addedFaults.filter((kind) =>
     result.causedFaults.some(({ scripted }) => scripted?.kind === kind)
@@ -45,13 +48,15 @@ export async function beyondChallenge(
   const plan = { ...limits, demands, cut: undefined };
   const seeds = new Seeds(plan, engine.withinChallenge());
   const last = await seeds.run(width, () => {});
-  if (last.result.outcome !== "valid") return [];
+  const passed = seeds.passed + seeds.onlyRaced;
+  if (passed < seeds.passed + seeds.failed.length) return [];
+  if (last.result.outcome !== "valid" && !hasOnlyRaces(last.result)) return [];
   const needs = isCrowded ? [`${clients} clients on one node`] : [];
   const has = isCrowded ? [`${plural(clientsPerNode, "client")} per node`] : [];
   return [
     `This failure needs ${listed([...needs, ...faults])}. Challenge ${id} has ${
       listed([...has, ...faults.map((kind) => `no ${kind}`)])
-    }, and ${plural(seeds.passed, "seed")} passed that way. ${
+    }, and ${plural(passed, "seed")} passed that way. ${
       faults.length === 0 ? "It is a bug, but " : ""
     }Maelstrom will probably pass it.`,
   ];

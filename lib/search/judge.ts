@@ -23,15 +23,16 @@ export function judged(result: TestResult, demands: Demands): TestResult {
     kind === "invalid-output"
   );
   // A node whose output is ignored only seems to be stuck.
-  const findings = [...dataRaces(result), ...judgedFindings(result, demands)]
+  const findings = judgedFindings(result, demands)
     .filter(({ kind }) => !isRejected || kind !== "no-progress");
   const fails = isRejected ||
     findings.some(({ outcome }) => outcome === "fail");
+  const races = fails ? [] : dataRaces(result);
   return {
     ...result,
     isShort: true,
-    outcome: fails ? "invalid" : "valid",
-    findings,
+    outcome: fails || races.length > 0 ? "invalid" : "valid",
+    findings: [...races, ...findings],
     hints: result.hints.filter((hint) => counts(hint, demands)),
   };
 }
@@ -54,7 +55,12 @@ function counts({ outcome, kind, type }: Finding, demands: Demands): boolean {
     : outcome !== "unknown";
 }
 
-/** Returns the first data race. It comes before other problems, as it may have caused them. */
+/** Whether a judged run fails only because of a data race, which may be harmless. */
+export function hasOnlyRaces({ findings }: TestResult): boolean {
+  return findings[0]?.kind === "data-race";
+}
+
+/** Returns the first data race as a finding. */
 function dataRaces({ races = [] }: TestResult): Finding[] {
   return races.slice(0, 1).map((race) => ({
     check: "threads",

@@ -15,11 +15,12 @@ import { createStore, type StoredResults } from "../report/store.ts";
 import { summaryOf } from "../report/summary.ts";
 import { coloured } from "../report/terminal.ts";
 import type { TestResult } from "../runner/result.ts";
+import { raceKey } from "../runner/threads/races.ts";
 import { stringifyExact } from "../util/exact_json.ts";
 import { plural } from "../util/plural.ts";
 import { beyondChallenge, type SearchedChallenge } from "./beyond_challenge.ts";
 import type { Engine, Played, Smallest } from "./engine.ts";
-import { failureKind } from "./judge.ts";
+import { failureKind, hasOnlyRaces } from "./judge.ts";
 import { type SeedPlan, Seeds } from "./seeds.ts";
 import { StatusLine } from "./status_line.ts";
 
@@ -27,6 +28,8 @@ import { StatusLine } from "./status_line.ts";
 const TERMINAL_STEPS = 30;
 const REPORT_STEPS = 300;
 const INTERRUPTED = 130;
+/** A search that passes with fewer seeds says so. */
+const ENOUGH_SEEDS = 100;
 
 /** The search that a command line asks for. */
 export interface SearchPlan extends SeedPlan {
@@ -132,17 +135,30 @@ export class Search {
       `${who} passed in ${seconds} s. ${sum("ok")} of ${
         plural(sum("sent"), "request")
       } succeeded.`,
-      ...hints.flatMap(({ seed, text }) => {
-        const [first, ...rows] = text.split("\n");
-        return [
-          `Hint: in seed ${seed}, ${first}${rows.length > 0 ? "" : "."}`,
-          ...rows.map((row) => `  ${row}`),
-        ];
-      }),
+      ...this.#fewSeedsLines(),
+      ...[...hints.values()].sort((a, b) => a.seed - b.seed).flatMap(
+        ({ seed, text }) => {
+          const [first, ...rows] = text.split("\n");
+          return [
+            `Hint: in seed ${seed}, ${first}${rows.length > 0 ? "" : "."}`,
+            ...rows.map((row) => `  ${row}`),
+          ];
+        },
+      ),
       ...last.blindSpots ? [blindSpotLine(last.blindSpots)] : [],
     ];
     if (this.#plan.seeds === 1) this.#show(last, () => lines);
     else this.#say(lines, "valid");
+  }
+
+  /** Warns if time has ended the search after few seeds. */
+  #fewSeedsLines(): string[] {
+    const { passed } = this.#seeds;
+    if (passed >= ENOUGH_SEEDS || this.#plan.maxMs === Infinity) return [];
+    const minutes = Math.ceil(this.#elapsedMs() / passed * ENOUGH_SEEDS / 60e3);
+    return [
+      `That is little: many bugs need up to ${ENOUGH_SEEDS} seeds. For that many, add --minutes ${minutes}.`,
+    ];
   }
 
   #noVerdict(run: Played): void {
@@ -165,7 +181,11 @@ export class Search {
     const { small, isCutShort } = shrinks && await this.#shrink(found) ||
       { small: found, isCutShort: false };
     const again = small === found ? second : await this.#again(small);
+    const { passed, onlyRaced } = this.#seeds;
     const notes = [
+      ...hasOnlyRaces(small.result) && passed + onlyRaced > 1
+        ? [`No other check failed in ${passed + onlyRaced} seeds.`]
+        : [],
       ...changeLines(found.result, small.result),
       ...shrinks ? await this.#beyondChallenge(small) : [],
       ...isCutShort
@@ -180,10 +200,21 @@ export class Search {
         `${small === found ? "The run" : "Smallest failing run"}: ${
           sizeOfRun(small)
         }`,
-        ...runLines(small, steps),
+        ...runLines(this.#withAllRaces(small), steps),
       ],
       ...notes,
     ]);
+  }
+
+  /** Adds the data races that only other runs of the search had. */
+  #withAllRaces(run: Played): Played {
+    const { races = [] } = run.result;
+    const own = new Set(races.map(raceKey));
+    const others = [...this.#seeds.races.values()]
+      .filter((race) => !own.has(raceKey(race))).sort((a, b) =>
+        a.seed - b.seed
+      );
+    return { ...run, result: { ...run.result, races: [...races, ...others] } };
   }
 
   /** Plays a run a second time, unless it hangs or the user has interrupted. */

@@ -1,7 +1,8 @@
 /** Tries seeds on all cores. */
 import { cautionsOf } from "../report/hints.ts";
+import { type Race, raceKey } from "../runner/threads/races.ts";
 import type { Cut, Engine, Played } from "./engine.ts";
-import type { Demands } from "./judge.ts";
+import { type Demands, hasOnlyRaces } from "./judge.ts";
 import { WorkerError } from "./watched_worker.ts";
 
 /** It is a failure if this many requests of one type all fail. Fewer may be bad luck. */
@@ -36,10 +37,14 @@ export class Seeds {
   passed = 0;
   /** The seeds that did not pass. */
   readonly failed: number[] = [];
-  /** The requests of the seeds that passed, by type. */
+  /** The requests of the seeds that broke no check, by type. */
   readonly tallies: Map<string, Tally> = new Map();
-  /** The hint of the lowest seed that passed with one: of a stricter check, and of the start gate. */
-  readonly hints: { seed: number; text: string }[] = [];
+  /** The number of seeds that broke no check, but had a data race. */
+  onlyRaced = 0;
+  /** For each kind of hint, that of the lowest seed. */
+  readonly hints: Map<string, { seed: number; text: string }> = new Map();
+  /** For each pair of places, the data race of the lowest seed. */
+  readonly races: Map<string, Required<Race>> = new Map();
   readonly #plan: SeedPlan;
   readonly #engine: Engine;
 
@@ -50,6 +55,7 @@ export class Seeds {
 
   /**
    * Runs the seeds. Returns the lowest one that does not pass, or else the last one.
+   * A data race that broke no check may hide a worse bug, so the search goes on after it.
    *
    * @param width The number of seeds that run at once.
    * @param onEnded Called after each seed.
@@ -58,6 +64,7 @@ export class Seeds {
     const { firstSeed, seeds, maxMs, playsAll, demands } = this.#plan;
     const untilMs = performance.now() + maxMs;
     let found: Played | undefined;
+    let raced: Played | undefined;
     let last: Played | undefined;
     let next = firstSeed;
     const goesOn = () =>
@@ -70,9 +77,15 @@ export class Seeds {
     await Promise.all(Array.from({ length: width }, async () => {
       while (goesOn()) {
         last = await this.#play(next++, demands);
+        this.#noteRaces(last);
+        if (last.result.outcome === "valid") this.passed++;
+        else this.failed.push(last.seed);
         if (last.result.outcome === "valid") this.#count(last);
-        else {
-          this.failed.push(last.seed);
+        else if (hasOnlyRaces(last.result)) {
+          this.#count(last);
+          this.onlyRaced++;
+          if (last.seed < (raced?.seed ?? Infinity)) raced = last;
+        } else {
           [found] = [last, found ?? last]
             .sort((a, b) => rank(a) - rank(b) || a.seed - b.seed);
         }
@@ -80,7 +93,14 @@ export class Seeds {
       }
     }));
     this.failed.sort((a, b) => a - b);
-    return found ?? await this.#neverSucceeded() ?? last!;
+    if (found?.result.outcome === "unknown") return raced ?? found;
+    return found ?? await this.#neverSucceeded() ?? raced ?? last!;
+  }
+
+  #noteRaces({ seed, result: { races = [] } }: Played): void {
+    for (const race of races) {
+      keepLowest(this.races, raceKey(race), { ...race, seed });
+    }
   }
 
   async #play(seed: number, demands: Demands): Promise<Played> {
@@ -96,15 +116,12 @@ export class Seeds {
   }
 
   #count({ seed, result }: Played): void {
-    this.passed++;
-    const [finding] = result.hints;
-    const strict = finding &&
-      `${finding.text}. Maelstrom accepts that, but --strict doesn't`;
-    [strict, ...cautionsOf(result)].forEach((text, i) => {
-      if (text && seed < (this.hints[i]?.seed ?? Infinity)) {
-        this.hints[i] = { seed, text };
-      }
-    });
+    const strict = result.hints.map(({ check, text }) =>
+      [check, `${text}. Maelstrom accepts that, but --strict doesn't`] as const
+    );
+    for (const [kind, text] of [...strict, ...cautionsOf(result)]) {
+      keepLowest(this.hints, kind, { seed, text });
+    }
     for (const { request, status } of result.history) {
       const { type } = request!;
       const tally = this.tallies.get(type) ??
@@ -135,4 +152,12 @@ export class Seeds {
     const [mustSucceed, { firstSeed }] = first;
     return await this.#play(firstSeed, { ...demands, mustSucceed });
   }
+}
+
+function keepLowest<T extends { seed: number }>(
+  kept: Map<string, T>,
+  key: string,
+  value: T,
+): void {
+  if (value.seed < (kept.get(key)?.seed ?? Infinity)) kept.set(key, value);
 }

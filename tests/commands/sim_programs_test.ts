@@ -180,6 +180,71 @@ Deno.test("sim --bin: a search that passes says if a message was held back until
   assertEquals(code, 0);
 });
 
+/** Makes a program report a data race at its start, in a line that depends on its node. */
+const racing = (program: FakeProgram): FakeProgram => (node) => {
+  const access = (verb: string) => [
+    `${verb} at 0x1 by goroutine 9:`,
+    "main.f()",
+    `\t/a.go:${node.options.node === "n0" ? 7 : 8} +0x1`,
+  ];
+  [
+    "WARNING: DATA RACE",
+    ...access("Read"),
+    ...access("Previous write"),
+    "=".repeat(18),
+  ]
+    .forEach((line) => node.options.onLog!(line));
+  return program(node);
+};
+
+Deno.test("sim --bin: a data race hides no failed check, and fails on its own", async () => {
+  const races = (text: string) => text.match(/a\.go:\d(?= .* read)/g);
+  const worse = await sim("4 --bin BIN --seeds 50", racing(counter("write")));
+  assertMatch(worse.text, /^Seed \d of 50 fails: n\d's final read returned/);
+  assertEquals(races(worse.text), ["a.go:7", "a.go:8"]);
+  const alone = await sim("4 --bin BIN --seeds 5", racing(counter("cas")));
+  assertMatch(alone.text, /^Seed 1 of 5 fails: n0 has a data race at a.go:7/);
+  assertMatch(
+    alone.text,
+    /race, in seed 1:\n.*\n.*\nNo other check failed in 5 seeds/,
+  );
+  assertEquals(races(alone.text), ["a.go:7", "a.go:8"]);
+  assertEquals([worse.code, alone.code], [1, 1]);
+});
+
+Deno.test("sim --bin: a search that time has ended after few seeds says so", async () => {
+  const { code, text } = await sim(
+    "4 --bin BIN --minutes 0.01 --ops 3000",
+    counter("cas"),
+  );
+  assertMatch(text, /passed.*\nThat is little: .* add --minutes \d+\./);
+  assertEquals(code, 0);
+});
+
+Deno.test("sim --bin: each kind of hint is kept, and a node that hangs needs no stacks for one", async () => {
+  let starts = 0;
+  const { text } = await sim("1 --bin BIN --nodes 2 --seeds 6", (node) => {
+    const [write, isEarly] = [node.print, starts++ < 4];
+    node.print = (message) => {
+      write(message);
+      if (!isEarly || message.body.type !== "init_ok") return;
+      for (const peer of node.peers) node.call(peer, { type: "hello" });
+    };
+    return ({ echo }) =>
+      isEarly || node.id === "n0" ? { echo } : new Promise(() => {});
+  });
+  assertMatch(text, /\nHint: in seed [12], n\d sent "hello"/);
+  assertMatch(
+    text,
+    /\nHint: in seed 3, n1 may be stuck, as it left its last .*unanswered/,
+  );
+});
+
+Deno.test("sim --bin: a challenge may follow the options", () => {
+  assertEquals(read("--seeds 9 4 --bin BIN").plan.challenge?.id, "4");
+  assertEquals(read("-w echo --bin BIN 4").space.test.args, ["4"]);
+});
+
 Deno.test("sim --bin: a single number after --nodes is a count", async () => {
   const ids = (line: string) => read(`${line} --bin BIN`).space.test.nodeIds;
   assertEquals(ids("3b --nodes 2"), ["n0", "n1"]);

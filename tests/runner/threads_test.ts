@@ -53,7 +53,10 @@ Deno.test("a race names the user's innermost frames, once for each pair of place
     "Two accesses in n1 are a data race:",
     "  main.go:5    add            write",
     "  store.go:12  (*Store).Send  read",
-    "  The log of n1 has their stacks. The logs have 1 other data race.",
+    "Two accesses in n1 are a data race:",
+    "  main.go:5  add  write",
+    "  main.go:5  add  read",
+    "  The log of n1 has their stacks.",
   ]);
   assertEquals(racesIn(log, false), []);
 });

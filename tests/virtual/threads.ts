@@ -27,7 +27,7 @@ async function assertRepeats(project: Project, stdout: string) {
 
 Deno.test("threads: a data race in Go fails a search, shrinks and repeats", async () => {
   using project = withGo("race.go");
-  const { code, stdout } = await project.gyre("sim 2 --bin .");
+  const { code, stdout } = await project.gyre("sim 2 --bin . --seeds 6");
   assertEquals(code, 1);
   match(stdout, /^Seed \d.* fails: n0 has a data race at race.go:1[01]/);
   match(stdout, /Smallest failing run: 1 node, 2 requests/);
@@ -52,7 +52,9 @@ Deno.test("threads: ThreadSanitizer fails a search, and is a hint in real and vi
   const flags = "-std=c++17 -g -fsanitize=thread -pthread -o node".split(" ");
   await project.run(["g++", ...flags, pathOf("race.cpp")]);
   const accesses = /data race:\n( {2}race.cpp:10 {2}note {2}write\n){2}/;
-  const { stdout } = await project.gyre("sim 2 --bin node --shrink-seconds 0");
+  const { stdout } = await project.gyre(
+    "sim 2 --bin node --seeds 6 --shrink-seconds 0",
+  );
   match(stdout, accesses);
   await assertRepeats(project, stdout);
   const test =

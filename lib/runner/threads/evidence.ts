@@ -1,6 +1,6 @@
 /** Collects the data races and the stacks that the nodes' runtimes print. */
 import type { HistoryEntry } from "../../checkers/history.ts";
-import { type Race, RaceReader } from "./races.ts";
+import { type Race, raceKey, RaceReader } from "./races.ts";
 import { GO_DEADLOCK, type Stacks, stacksIn } from "./stacks.ts";
 
 /** The largest number of lines of a node's stacks that are read. */
@@ -29,8 +29,7 @@ export class ThreadEvidence {
    */
   follow(node: string, counts: () => boolean): (line: string) => boolean {
     const reader = new RaceReader((accesses) => {
-      const key = accesses.map(({ frame }) => JSON.stringify(frame)).sort()
-        .join();
+      const key = raceKey({ accesses });
       if (!counts() || this.#races.has(key)) return;
       this.#races.set(key, { node, accesses });
     });

@@ -12,6 +12,13 @@ export interface Access {
 export interface Race {
   node: string;
   accesses: readonly [Access, Access];
+  /** The seed whose run had it, if that is not the run that is shown. */
+  seed?: number;
+}
+
+/** Returns a key that the races between the same two places share. */
+export function raceKey({ accesses }: Pick<Race, "accesses">): string {
+  return accesses.map(({ frame }) => JSON.stringify(frame)).sort().join();
 }
 
 /** The line before and after a report. */
