@@ -24,10 +24,16 @@ export interface Guest {
    */
   run(calls: number): number | undefined;
   usage(): Usage;
+  /** Measures its CPU time. Only the difference across a call of `run` has a meaning. */
+  cpuMs?(): number;
   /** Reads the executables that its processes run. */
   executables?(): Uint8Array[];
-  /** Sends the signals that make runtimes print their stacks. Returns whether any of its processes has one. */
-  askForStacks?(): boolean;
+  /**
+   * Sends the signals that make runtimes print their stacks. Returns whether any of its processes has one.
+   *
+   * @param loops Whether it is in an {@linkcode EndlessLoop}.
+   */
+  askForStacks?(loops: boolean): boolean;
   /** Ends it, if it still runs, and frees its resources. */
   kill(): void;
 }
@@ -73,6 +79,9 @@ export class Unsupported extends Error {
     this.nextStep = nextStep;
   }
 }
+
+/** A guest computes for so long that virtual time can't go on. */
+export class EndlessLoop extends Unsupported {}
 
 /** The next step for most programs that virtual time can't run. */
 export const IN_REAL_TIME =

@@ -33,6 +33,10 @@ export interface ProcessOptions {
   onExit?(exit: ProcessExit): void;
   /** It was ended because it did something that can't be simulated, such as "is a 32-bit program". The text ends with a next step. */
   onUnsupported?(action: string): void;
+  /** It seems to be in an endless loop. Its stacks follow in its log, and then `onUnsupported` is called. */
+  onLoop?(): void;
+  /** Called while it computes in virtual time without output. Returns whether to take that for an endless loop now. */
+  isStalled?: (() => boolean) | undefined;
 }
 
 /** The errors of a node's clocks. */

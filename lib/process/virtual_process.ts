@@ -1,6 +1,13 @@
 /** A guest as a node of a test: decides when it runs. */
 import { Random } from "../util/random.ts";
-import { type Guest, type Guests, Unsupported } from "./guest.ts";
+import {
+  EndlessLoop,
+  type Guest,
+  type Guests,
+  MAX_COMPUTE_MS,
+  Unsupported,
+} from "./guest.ts";
+import { LoopWatch } from "./loop_watch.ts";
 import type {
   ClockFault,
   NodeProcess,
@@ -24,6 +31,8 @@ const MAX_CALLS = 256;
 const MIN_CALLS = 16;
 /** Stacks end after this many bytes, about 300 goroutines. Go makes a system call for each word. */
 const MAX_DUMP_BYTES = 400_000;
+/** The maximum length of an input in a failure. */
+const MAX_SHOWN = 200;
 const KILLED: ProcessExit = { code: null, signal: "SIGKILL" };
 const encoder = new TextEncoder();
 
@@ -51,11 +60,14 @@ export class VirtualProcess implements NodeProcess {
   readonly #output: ProcessOutput;
   readonly #refusals = new Refusals();
   readonly #guest: Guest;
+  readonly #watch: LoopWatch;
   #resolve!: (exit: ProcessExit) => void;
   /** The input that arrived while it was busy, and the time at which it gets it. */
   #input = "";
   #inputUs = Infinity;
   #endsInput = false;
+  /** The last lines that it got before it began to compute. */
+  #lastInput = "";
   #next: { us: number; cancel(): void } | undefined;
   #calls = MAX_CALLS;
   #logBytes = 0;
@@ -81,6 +93,7 @@ export class VirtualProcess implements NodeProcess {
       output: (bytes) => {
         this.#calls = MAX_CALLS;
         this.#refusals.wentOn();
+        this.#watch.wentOn();
         this.#output.stdout(bytes);
       },
       log: (bytes) => {
@@ -90,6 +103,7 @@ export class VirtualProcess implements NodeProcess {
       refused: (refusal) => this.#refusals.add(refusal),
       exited: (exit) => this.#exit = exit,
     });
+    this.#watch = new LoopWatch(this.#guest, options.isStalled);
     this.#output = new ProcessOutput(options);
     this.#runAt(time.nowUs() + this.#random.int(MAX_START_US));
   }
@@ -136,15 +150,18 @@ export class VirtualProcess implements NodeProcess {
   }
 
   /** Runs the guest on its own clock, as the test's time has stopped. */
-  dumpStacks(): void {
-    if (this.#isOver || !this.#guest.askForStacks?.()) return;
+  dumpStacks(loops = false): void {
+    if (this.#isOver || !this.#guest.askForStacks?.(loops)) return;
     this.#output.divert();
     const clock = this.#clock;
     const endBytes = this.#logBytes + MAX_DUMP_BYTES;
     const endNs = clock.ns + DUMP_MS * 1e6;
+    // A loop may go on afterwards, and its clock hardly moves.
+    const endMs = loops ? performance.now() + MAX_COMPUTE_MS : Infinity;
     try {
       while (!this.#exit && clock.ns < endNs && this.#logBytes < endBytes) {
-        const untilNs = this.#guest.run(MAX_CALLS) ?? 0;
+        if (performance.now() > endMs) return;
+        const untilNs = this.#guest.run(loops ? MIN_CALLS : MAX_CALLS) ?? 0;
         clock.ns = Math.max(clock.ns, Math.min(untilNs, endNs));
       }
     } catch (error) {
@@ -183,13 +200,13 @@ export class VirtualProcess implements NodeProcess {
     this.#calls = Math.max(MIN_CALLS, calls / 2);
     let untilNs: number | undefined;
     try {
-      untilNs = this.#guest.run(calls);
+      untilNs = this.#watch.run(calls, nowUs);
     } catch (error) {
-      const { message, nextStep } = error instanceof Unsupported
-        ? error
-        : new Unsupported(`can't be simulated: ${error}`);
-      this.#options.onUnsupported?.(`${message}. ${nextStep}`);
-      return this.#end(KILLED);
+      return this.#giveUp(
+        error instanceof Unsupported
+          ? error
+          : new Unsupported(`can't be simulated: ${error}`),
+      );
     }
     if (this.#exit !== undefined) return this.#end(this.#exit);
     if (untilNs === undefined) return this.#runAt(nowUs + SLICE_US);
@@ -198,7 +215,20 @@ export class VirtualProcess implements NodeProcess {
     this.#runAt(Math.max(nowUs + 1, untilUs));
   }
 
+  #giveUp(error: Unsupported): void {
+    const sentences = [error.message];
+    if (error instanceof EndlessLoop) {
+      const line = this.#lastInput.split("\n").at(-2)?.slice(0, MAX_SHOWN);
+      if (line) sentences.push(`Its last input before that was ${line}`);
+      this.#options.onLoop?.();
+      this.dumpStacks(true);
+    }
+    this.#options.onUnsupported?.([...sentences, error.nextStep].join(". "));
+    this.#end(KILLED);
+  }
+
   #passInput(): void {
+    if (!this.#watch.isComputing) this.#lastInput = this.#input;
     if (this.#input !== "") this.#guest.write(encoder.encode(this.#input));
     if (this.#endsInput) this.#guest.endInput();
     this.#input = "";

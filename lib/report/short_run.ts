@@ -53,7 +53,7 @@ export function sizeOfRun({ options, result }: ShortRun): string {
 
 /** Whether the events of a run without a verdict can explain that. They can't if a program was refused. */
 export function isWorthShowing(result: TestResult): boolean {
-  return result.failure === undefined ||
+  return result.failure === undefined || result.looping !== undefined ||
     messagesPerRequest(result) >= STORM_PER_REQUEST;
 }
 

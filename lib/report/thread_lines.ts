@@ -10,6 +10,8 @@ import { problemsOf } from "./test_causes.ts";
 
 /** The largest number of places at which threads wait that are shown. */
 const MAX_PLACES = 8;
+/** The largest number of frames of a stack that are shown. */
+const MAX_FRAMES = 4;
 const NUMBERS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
 
 /** Describes the data races and the blocked threads of a run that did not pass. */
@@ -19,7 +21,30 @@ export function threadLines(result: TestResult): string[] {
   const pointers = stuck.slice(0, 1).map(({ node, unit }) =>
     `The log of ${node} ends with the stacks of its ${unit}s.`
   );
-  return [...blocked ? waitLines(blocked) : pointers, ...raceLines(result)];
+  const looping = stuck.find(({ node }) => node === result.looping);
+  return [
+    ...looping
+      ? [...stackLines(looping), ...pointers]
+      : blocked
+      ? waitLines(blocked)
+      : pointers,
+    ...raceLines(result),
+  ];
+}
+
+/** Shows the user's code in each different stack of a node. */
+function stackLines({ node, unit, threads }: Stacks): string[] {
+  const stacks = new Map(threads.map((frames) => {
+    const rows = frames.slice(0, MAX_FRAMES).map((frame, i) => [
+      i === 0 ? "at" : "  from",
+      placeOf(frame),
+      nameOf(frame),
+    ]);
+    return [rows.join(), rows];
+  }));
+  const rows = [...stacks.values()].slice(0, MAX_PLACES).flat();
+  if (rows.length === 0) return [];
+  return [`The ${unit}s of ${node} were:`, ...table(rows)];
 }
 
 /**

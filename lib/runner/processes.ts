@@ -6,6 +6,7 @@ import type {
   Machine,
   NodeProcess,
   ProcessExit,
+  ProcessOptions,
 } from "../process/machine.ts";
 import type { Message } from "../rpc/message.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
@@ -35,6 +36,7 @@ export interface ProcessesContext {
   logDirectory?: string | undefined;
   /** Gets each line of the nodes' logs, and whether it is part of a race report or of stacks. */
   onLog?: ((node: string, line: string, isDump: boolean) => void) | undefined;
+  isStalled?: ProcessOptions["isStalled"];
   /** Called when a process has crashed, or can't be started. */
   failed(text: string): void;
   /** Called when a node does something that can't be simulated. */
@@ -108,6 +110,11 @@ export class Processes {
       onLongLine: (start) => network.lineTooLong(node, start),
       onExit: (exit) => this.#exited(node, exit),
       onUnsupported: (action) => unsupported(`${node} ${action}`),
+      onLoop: () => {
+        this.#expectStacks(node);
+        this.threads.looping ??= node;
+      },
+      isStalled: this.#context.isStalled,
       onLog(line) {
         const isDump = read(line);
         onLog?.(node, line, isDump);
@@ -139,11 +146,14 @@ export class Processes {
   async dumpStacks(nodes: readonly string[]): Promise<void> {
     this.#isOver = true;
     await Promise.all(nodes.map((node) => {
-      const process = this.#processes.get(node)!;
-      this.#ownLogs.set(node, [...process.log]);
-      this.threads.expectStacks(node);
-      return process.dumpStacks?.();
+      this.#expectStacks(node);
+      return this.#processes.get(node)!.dumpStacks?.();
     }));
+  }
+
+  #expectStacks(node: string): void {
+    this.#ownLogs.set(node, [...this.#processes.get(node)!.log]);
+    this.threads.expectStacks(node);
   }
 
   /** Ends all processes. */

@@ -32,6 +32,8 @@ export interface TestResult {
   races?: readonly Race[];
   /** The stacks of the nodes that seemed to be stuck. */
   stacks?: readonly Stacks[];
+  /** The node whose endless loop ended the test. */
+  looping?: string | undefined;
   /** All operations. */
   history: readonly HistoryEntry[];
   /** The messages that were sent after the set-up; the first ones, if there are very many. */

@@ -53,6 +53,7 @@ export interface TestOutput {
   /** The directory of the nodes' logs, if they are written to files. */
   logDirectory?: string;
   onLog?: ProcessesContext["onLog"];
+  isStalled?: ProcessesContext["isStalled"];
   /** Prints a line while the test runs. */
   print(line: string): void;
 }
@@ -327,6 +328,7 @@ export class TestRun {
       pipeEvents: this.#processes.pipeEvents(this.#loadMs),
       races: this.#processes.threads.races,
       stacks: this.#processes.threads.stacks,
+      looping: this.#processes.threads.looping,
       history,
       messages: this.#messages.kept,
       messageCount: this.#messages.count,

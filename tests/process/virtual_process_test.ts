@@ -79,3 +79,51 @@ Deno.test("a guest that does something unsupported is killed, and its action is 
   await process.exited;
   assertEquals(events, ["flies. Land it", "killed"]);
 });
+
+/** Starts a guest that gets two lines, and uses `cpuMs` of CPU time and 1 ms of virtual time in each slice. */
+async function computing(
+  {
+    cpuMs = 1000,
+    slices = 100,
+    prints = (slice: number): boolean => slice === 1,
+  },
+  options: Partial<ProcessOptions> = {},
+): Promise<string[]> {
+  const events: string[] = [];
+  let [slice, inputs] = [0, 0];
+  const { now } = performance;
+  performance.now = () => slice * 1000; // the machine is busy if that exceeds `cpuMs`
+  const { time, process } = start((host) => ({
+    write: () => inputs++,
+    cpuMs: () => slice * cpuMs,
+    askForStacks: (loops) => !events.push(`stacks ${loops}`),
+    run() {
+      if (inputs === 0) return Infinity;
+      if (prints(++slice)) host.output(Uint8Array.of(10));
+      if (slice === 2) process.send("later");
+      if (slice === slices) host.exited({ code: 0, signal: null });
+      return undefined;
+    },
+  }), { onUnsupported: (action) => events.push(action), ...options });
+  process.send("poison");
+  await process.exited;
+  time.stop();
+  performance.now = now;
+  return events;
+}
+
+Deno.test("a loop with system calls ends with its stacks, and with the input that began it", async () => {
+  assertEquals(await computing({}), [
+    "stacks true",
+    "computes for 10 s without sending a message. Its last input before that was poison. Look for a loop that never ends. If the node is only slow, test it in real time, with gyre test",
+  ]);
+  const [, text] = await computing({ slices: 5 }, { isStalled: () => true });
+  assert(/^computes for 1 s .* --stall-seconds$/.test(text!), text);
+});
+
+Deno.test("a slow start, slow replies, a busy machine and cheap polling are no endless loop", async () => {
+  assertEquals(await computing({ slices: 50, prints: () => false }), []);
+  assertEquals(await computing({ prints: (slice) => slice % 9 === 0 }), []);
+  assertEquals(await computing({ cpuMs: 50 }), []);
+  assertEquals(await computing({ cpuMs: 5, slices: 5000 }), []);
+});

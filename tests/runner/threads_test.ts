@@ -127,6 +127,7 @@ Deno.test("after a fault, a silent node counts as stuck only if it misses a fina
     node: "n1",
     unit: "thread",
     waits: [],
+    threads: [],
     isPartial: false,
   }] as const;
   const { result } = testOn(["3c"], [{ f: "read", node: "n1", result: [] }], {

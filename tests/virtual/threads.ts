@@ -175,3 +175,13 @@ os.execv(sys.argv[1], sys.argv[1:])`;
     );
   }
 });
+
+Deno.test("threads: a search names the node, the input and the stack of an endless loop", async () => {
+  using project = withGo("loop.go");
+  const { code, stdout } = await project.gyre(
+    "sim 1 --bin . --seed 1",
+  );
+  match(stdout, /^No verdict for seed 1: n0 computes .* was {.*"type":"echo"/);
+  match(stdout, /at +loop.go:[78] +retry\n +from +loop.go:15 +main.func1\n/);
+  assertEquals(code, 3);
+});

@@ -78,15 +78,20 @@ export function signalThread(
   libc.queueSignal(call, process.pid, tid, signal, info);
 }
 
-/** Sends a signal to a process. As in Linux, the first thread that doesn't block it gets it. */
+/**
+ * Sends a signal to a process. As in Linux, the first thread that doesn't block it gets it.
+ *
+ * @param preferred Threads that come before the others.
+ */
 export function signalProcess(
   tasks: Tasks,
   process: Process,
   signal: number,
   value?: number,
+  preferred: readonly Thread[] = [],
 ): void {
   if (process.exit !== undefined || signal === 0) return;
-  const taker = tasks.threadsOf(process).find((thread) => {
+  const taker = [...preferred, ...tasks.threadsOf(process)].find((thread) => {
     const { blocked = stateOf(thread).blocked, wanted = 0n } = thread.wait ??
       {};
     return (bitOf(signal) & (~blocked | wanted)) !== 0n || signal === SIGKILL;

@@ -40,7 +40,7 @@ import {
 } from "./tracee.ts";
 import { executablesOf, usageOf } from "./usage.ts";
 import { Vdso } from "./vdso.ts";
-import { Watchdog } from "./watchdog.ts";
+import { statOf, Watchdog } from "./watchdog.ts";
 import { REGISTERS } from "./x86_64.ts";
 
 /** A node's turn ends when its clock is this far ahead of the test, in ns. */
@@ -70,6 +70,10 @@ export class TracedProgram implements Guest {
   readonly #onExec: TraceSettings["onExec"];
   /** The filter, until the first process has it. */
   #filter: Uint8Array | undefined;
+  /** The thread that has not come to its next stop, if the watchdog gave up on it. */
+  #running: Thread | undefined;
+  /** Whether it prints its stacks during an endless loop. Ticks then preempt its threads. */
+  #loops = false;
 
   /** @throws {Error} The program can't be started, or tracing is refused. */
   constructor(
@@ -152,12 +156,27 @@ export class TracedProgram implements Guest {
     return executablesOf(this.#node.tasks);
   }
 
-  askForStacks(): boolean {
+  cpuMs(): number {
+    return this.#node.tasks.processes
+      .reduce((sum, { pid }) => sum + statOf(`${pid}`).cpuMs, 0);
+  }
+
+  askForStacks(loops: boolean): boolean {
     const { tasks } = this.#node;
+    this.#loops = loops;
+    const spinner = this.#running;
+    if (spinner) this.#stopped(spinner, this.#awaitStop(spinner));
     return tasks.processes.filter((process) => {
       const name = stackSignalFor(process.pid);
-      if (name !== undefined) signalProcess(tasks, process, SIGNAL[name]);
-      return name;
+      if (name === undefined) return false;
+      // A thread that never stops must print its own stack. One that stands at a
+      // system call can't always do that, so a waiting thread does it.
+      const printers = tasks.threadsOf(process)
+        .filter((thread) =>
+          spinner ? thread === spinner : loops && thread.wait
+        );
+      signalProcess(tasks, process, SIGNAL[name], undefined, printers);
+      return true;
     }).length > 0;
   }
 
@@ -208,8 +227,12 @@ export class TracedProgram implements Guest {
     const { tasks } = this.#node;
     for (let watchdog: Watchdog | undefined;;) {
       const status = thread.tryWait();
-      if (status !== undefined) return status;
+      if (status !== undefined) {
+        this.#running = undefined;
+        return status;
+      }
       if (watchdog === undefined) {
+        this.#running = thread;
         watchdog = new Watchdog(thread.tid);
         continue;
       }
@@ -217,7 +240,7 @@ export class TracedProgram implements Guest {
       for (const other of tasks.threadsOf(thread.process).slice(1)) {
         if (other !== thread && other.tryCollect()) tasks.remove(other);
       }
-      if (watchdog.tick()) thread.interrupt();
+      if (watchdog.tick() || this.#loops) thread.interrupt();
     }
   }
 

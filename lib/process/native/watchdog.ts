@@ -1,5 +1,5 @@
 /** Notices a thread that doesn't come to its next stop. */
-import { MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
+import { EndlessLoop, MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
 import { executableOf, type Runtime } from "./executable.ts";
 import { cString, libc, readProc, syscall } from "./libc.ts";
 import { ints, longs, SIGNAL, viewOf } from "./linux.ts";
@@ -19,7 +19,7 @@ const CPU_UNIT_MS = 10;
 
 const REAL_TIME = "test it in real time, with gyre test";
 const AFTER_POLLING =
-  `If a loop polls a variable, make it wait. Otherwise ${REAL_TIME}`;
+  `If a loop polls a variable, make it wait. Otherwise look for a loop that never ends, or ${REAL_TIME}`;
 /** The next step for a thread that doesn't stop computing, where its runtime is the likely cause. */
 const AFTER_SPINNING: Partial<Record<Runtime, string>> = {
   go:
@@ -47,6 +47,14 @@ export function startTicks(): () => void {
   return () => void libc.timer_delete(timer[0]!);
 }
 
+/** Reads the state and the CPU time of a process or thread, by its folder in `/proc`. */
+export function statOf(folder: string): { state: string; cpuMs: number } {
+  const stat = readProc(`${folder}/stat`);
+  const [state, ...fields] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  const units = Number(fields[10]) + Number(fields[11]) || 0;
+  return { state: state!, cpuMs: units * CPU_UNIT_MS };
+}
+
 /** Watches one thread until its next stop. CPU time counts, so a busy machine makes no difference. */
 export class Watchdog {
   readonly #tid: number;
@@ -64,13 +72,11 @@ export class Watchdog {
    * @throws {Unsupported} It computes or blocks for too long.
    */
   tick(): boolean {
-    const stat = readProc(`${this.#tid}/task/${this.#tid}/stat`);
-    const [state, ...fields] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    const cpuMs = (Number(fields[10]) + Number(fields[11])) * CPU_UNIT_MS;
+    const { state, cpuMs } = statOf(`${this.#tid}/task/${this.#tid}`);
     this.#firstCpuMs ??= cpuMs;
     if (cpuMs - this.#firstCpuMs > MAX_COMPUTE_MS) {
       const { runtime } = executableOf(this.#tid);
-      throw new Unsupported(
+      throw new EndlessLoop(
         `computes for ${
           MAX_COMPUTE_MS / 1000
         } s without waiting or reading the clock`,

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { moduleUrl } from "../../util/installation.ts";
-import { MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
+import { EndlessLoop, MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
 import { MachineError } from "../machine.ts";
 import { Channel, type Launch, Turn, Value } from "./channel.ts";
 
@@ -65,7 +65,9 @@ export class Thread {
   launch(launch: Launch): void {
     const { channel } = this;
     if (!channel.waitWhile(Turn.starting, MAX_START_MS)) {
-      this.#giveUp(`got no thread within ${MAX_START_MS / 1000} s`);
+      this.#end();
+      const action = `got no thread within ${MAX_START_MS / 1000} s`;
+      throw new Unsupported(action, WITHOUT_WASI);
     }
     channel.values.fill(0);
     channel.values[Value.keepsFiles] = Number(this.#hasFiles);
@@ -79,7 +81,7 @@ export class Thread {
   /**
    * Lets the program run, and returns the reason why it stopped.
    *
-   * @throws {Unsupported} It computed for too long.
+   * @throws {EndlessLoop} It computed for too long.
    */
   resume(): Turn {
     const { channel } = this;
@@ -91,8 +93,10 @@ export class Thread {
       calls = channel.values[Value.calls];
       silentMs = calls === before ? silentMs + CHECK_MS : 0;
       if (silentMs >= MAX_COMPUTE_MS) {
-        this.#giveUp(
+        this.#end();
+        throw new EndlessLoop(
           `computes for ${MAX_COMPUTE_MS / 1000} s without a system call`,
+          "Look for a loop that never ends. For its stack, test a build for your system instead of WebAssembly",
         );
       }
     }
@@ -107,11 +111,6 @@ export class Thread {
     channel.values[Value.killed] = 1;
     channel.pass(Turn.program);
     if (!channel.waitWhile(Turn.program, MAX_COMPUTE_MS)) this.#end();
-  }
-
-  #giveUp(action: string): never {
-    this.#end();
-    throw new Unsupported(action, WITHOUT_WASI);
   }
 
   #end(): void {

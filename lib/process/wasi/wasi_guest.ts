@@ -1,4 +1,5 @@
 /** A WebAssembly program, as its test sees it. */
+import process from "node:process";
 import { type Guest, type GuestHost, Unsupported } from "../guest.ts";
 import type { ProcessExit, Usage } from "../machine.ts";
 import { type Launch, TRAPPED, Turn, Value } from "./channel.ts";
@@ -16,6 +17,8 @@ export class WasiGuest implements Guest {
   /** The input that is not in the pipe yet. */
   readonly #input: Uint8Array[] = [];
   #inputEnds = false;
+  /** The times at the last call of `cpuMs`, and its result, in ms. */
+  #measured: { cpu: number; real: number; sum: number } | undefined;
 
   constructor(thread: Thread, launch: Launch, host: GuestHost) {
     this.#thread = thread;
@@ -53,6 +56,16 @@ export class WasiGuest implements Guest {
     const { values } = this.#thread.channel;
     const bytes = values[Value.memoryBytes]!;
     return { bytes, threads: 1, files: values[Value.openFiles]! };
+  }
+
+  /** Its thread can't be measured alone, so the process's time is capped at real time. */
+  cpuMs(): number {
+    const { user, system } = process.cpuUsage();
+    const [cpu, real] = [(user + system) / 1000, performance.now()];
+    const last = this.#measured ?? { cpu, real, sum: 0 };
+    const sum = last.sum + Math.min(cpu - last.cpu, real - last.real);
+    this.#measured = { cpu, real, sum };
+    return sum;
   }
 
   kill(): void {

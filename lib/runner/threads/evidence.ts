@@ -8,6 +8,8 @@ const MAX_DUMP_LINES = 200_000;
 
 /** The evidence on the threads of a test's nodes. */
 export class ThreadEvidence {
+  /** The node that seems to be in an endless loop. */
+  looping: string | undefined;
   /** The first race between each pair of places. */
   readonly #races = new Map<string, Race>();
   readonly #dumps = new Map<string, string[]>();

@@ -19,6 +19,8 @@ export interface Stacks {
   node: string;
   unit: "goroutine" | "thread";
   waits: readonly Wait[];
+  /** The frames of the user's code in each thread that has any, innermost first. */
+  threads: readonly (readonly Frame[])[];
   /** Whether further threads are missing in the dump. */
   isPartial: boolean;
 }
@@ -52,19 +54,27 @@ export function stacksIn(
 ): Stacks | undefined {
   const hasEnded = lines.includes(GO_DEADLOCK);
   const readers = [
-    ["goroutine", GOROUTINE, (one: string[]) => goWait(one, hasEnded)],
-    ["thread", JAVA_STATE, javaWait],
-    ["thread", PYTHON_THREAD, pythonWait],
+    [
+      "goroutine",
+      GOROUTINE,
+      goFrames,
+      (one: string[]) => goWait(one, hasEnded),
+    ],
+    ["thread", JAVA_STATE, javaFrames, javaWait],
+    ["thread", PYTHON_THREAD, pythonFrames, pythonWait],
   ] as const;
-  for (const [unit, heading, waitOf] of readers) {
+  for (const [unit, heading, framesOf, waitOf] of readers) {
     const starts = lines.flatMap((line, i) => heading.test(line) ? i : []);
     if (starts.length === 0) continue;
-    const waits = starts
-      .flatMap((start, i) => waitOf(lines.slice(start, starts[i + 1])) ?? []);
+    const parts = starts.map((start, i) => lines.slice(start, starts[i + 1]));
+    const waits = parts.flatMap((part) => waitOf(part) ?? []);
+    const threads = parts
+      .map((part) => framesOf(part).filter(({ isOwn }) => isOwn))
+      .filter(({ length }) => length > 0);
     const isPartial = unit === "goroutine"
       ? !hasEnded && !lines.some((line) => GO_END.test(line))
       : lines.includes(PYTHON_CUT);
-    return { node, unit, waits, isPartial };
+    return { node, unit, waits, threads, isPartial };
   }
   return undefined;
 }
@@ -98,17 +108,19 @@ function goWait(lines: string[], hasEnded: boolean): Wait | undefined {
   return isBlocked ? { frame, call, isLock } : undefined;
 }
 
-function javaWait(lines: string[]): Wait | undefined {
+function javaFrames(lines: string[]): Frame[] {
   // The stack ends before the next thread's name, and before the JVM's report of a deadlock.
   const end = lines.findIndex((line) => !/^\s/.test(line));
-  const [frame, called] = borderOf(
-    lines.slice(0, end === -1 ? undefined : end).flatMap((text) => {
-      const [, name, file, line] = JAVA_FRAME.exec(text) ?? [];
-      if (name === undefined) return [];
-      const isOwn = !JAVA_LIBRARY.test(name);
-      return { name, file, line: line ? Number(line) : undefined, isOwn };
-    }),
-  );
+  return lines.slice(0, end === -1 ? undefined : end).flatMap((text) => {
+    const [, name, file, line] = JAVA_FRAME.exec(text) ?? [];
+    if (name === undefined) return [];
+    const isOwn = !JAVA_LIBRARY.test(name);
+    return { name, file, line: line ? Number(line) : undefined, isOwn };
+  });
+}
+
+function javaWait(lines: string[]): Wait | undefined {
+  const [frame, called] = borderOf(javaFrames(lines));
   const [, state] = JAVA_STATE.exec(lines[0]!)!;
   const call = state === "BLOCKED"
     ? "synchronized"
@@ -116,14 +128,18 @@ function javaWait(lines: string[]): Wait | undefined {
   return frame && call ? { frame, call, isLock: true } : undefined;
 }
 
-/** Python's locks have no frames, so only the source shows that a line takes one. */
-function pythonWait(lines: string[]): Wait | undefined {
-  const [frame] = borderOf(lines.flatMap((text) => {
+function pythonFrames(lines: string[]): Frame[] {
+  return lines.flatMap((text) => {
     const [, file, line, name] = PYTHON_FRAME.exec(text) ?? [];
     if (name === undefined) return [];
     const isOwn = !PYTHON_LIBRARY.test(file!);
     return { name, file, line: Number(line), isOwn };
-  }));
+  });
+}
+
+/** Python's locks have no frames, so only the source shows that a line takes one. */
+function pythonWait(lines: string[]): Wait | undefined {
+  const [frame] = borderOf(pythonFrames(lines));
   const [call] = frame && PYTHON_LOCK.exec(sourceOf(frame)) || [];
   return frame && call
     ? { frame, call: call.replace(/:$/, ""), isLock: true }

@@ -27,19 +27,26 @@ export interface PlayedRun {
 /**
  * Plays and judges a run. It writes no files.
  *
- * @param onProgress Called as long as virtual time passes.
+ * @param onProgress Called as long as virtual time passes, or a node is known to compute.
+ * @param stallMs The real time after which a node that holds up virtual time ends the run.
  */
 export async function playRun(
   run: ScriptedRun,
   demands: Demands,
   machine: Machine,
   onProgress: () => void = () => {},
+  stallMs: number = Infinity,
 ): Promise<PlayedRun> {
   const { time } = machine;
   const logs: LogLine[] = [];
   const kept = KEPT_LINES * run.nodeIds.length;
+  let checkedMs = performance.now();
   const test = new TestRun(run, machine, {
     print() {},
+    isStalled() {
+      onProgress();
+      return performance.now() - checkedMs > stallMs;
+    },
     onLog(node, text, isDump) {
       if (isDump) onProgress(); // stacks are printed after time has stopped
       const line = { atMs: time.nowUs() / 1000, node, text, isDump };
@@ -58,6 +65,7 @@ export async function playRun(
       );
     }
     onProgress();
+    checkedMs = performance.now();
     time.schedule(time.nowUs() + CHECK_US, check);
   };
   time.schedule(CHECK_US, check);

@@ -12,13 +12,16 @@ export interface Task {
   demands: Demands;
   /** The worker's number, from 0. */
   core: number;
+  /** The time without progress after which the run is ended. */
+  stallMs: number;
 }
 
 /** Returns a function that plays runs in workers. It throws a `WorkerError` if a run can't start, or stalls. */
 export function playIn(workers: Workers<Task>): Play {
   return (run, demands) =>
     workers.use(async (worker, core) => {
-      const played = await worker.ask<PlayedRun>({ run, demands, core });
+      const task = { run, demands, core, stallMs: worker.stallSeconds * 1000 };
+      const played = await worker.ask<PlayedRun>(task);
       return withValues(played, (text) => parseExact(text as string));
     });
 }

@@ -11,10 +11,12 @@ const ALIVE_MS = 50;
 
 let aliveAt = 0;
 
-const say = joinParent<Task, Answer>(async ({ run, demands, core }) => {
+const say = joinParent<Task, Answer>(async (task) => {
+  const { run, demands, core, stallMs } = task;
   try {
     const machine = await openMachine(run, core);
-    say({ done: packed(await playRun(run, demands, machine, showLife)) });
+    const played = await playRun(run, demands, machine, showLife, stallMs);
+    say({ done: packed(played) });
   } catch (error) {
     const { message, stack = message } = error as Error;
     say({ error: error instanceof MachineError ? message : stack });
