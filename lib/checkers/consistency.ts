@@ -114,7 +114,6 @@ const MODELS: Readonly<Record<ConsistencyModel, Prohibited>> = {
   "prefix": READ_ATOMIC,
   "update-atomic": UPDATE_ATOMIC,
   "parallel-snapshot-isolation": UPDATE_ATOMIC,
-  // Elle finds non-repeatable reads of registers only under stronger models.
   "repeatable-read": SERIALIZABLE,
   "snapshot-isolation": SNAPSHOT_ISOLATION,
   "strong-session-snapshot-isolation": {
@@ -139,6 +138,7 @@ export type Anomaly =
   | "incompatible-order"
   | "G1a"
   | "G1b"
+  | "internal"
   | "non-repeatable-read"
   | "lost-update"
   | `${Cycle}${CycleOrder}`;
@@ -166,7 +166,11 @@ export function prohibitedBy(
         anomalies.add(name);
       }
     }
-    if (reads.nonRepeatableReads) anomalies.add("non-repeatable-read");
+    if (reads.nonRepeatableReads) {
+      anomalies.add("non-repeatable-read");
+      // Elle compares a transaction's reads with its own operations only from read-atomic upwards.
+      if (model !== "repeatable-read") anomalies.add("internal");
+    }
     if (reads.lostUpdates) anomalies.add("lost-update");
     for (const cycle of CYCLES.slice(0, CYCLES.indexOf(cycles) + 1)) {
       anomalies.add(cycle);
@@ -175,13 +179,4 @@ export function prohibitedBy(
   }
   if (anomalies.has("G2-item")) anomalies.delete("lost-update");
   return anomalies;
-}
-
-/** Whether some model requires that a transaction reads its own writes. Elle does from read-atomic upwards. */
-export function prohibitsInternal(
-  models: readonly ConsistencyModel[],
-): boolean {
-  return models.some((model) =>
-    MODELS[model].nonRepeatableReads && model !== "repeatable-read"
-  );
 }

@@ -84,7 +84,9 @@ export class Dependencies {
     prohibited: ReadonlySet<Anomaly>,
   ): void {
     if (prohibited.has("G0-realtime")) this.#inTime = transactions;
-    if (prohibited.has("G0-process")) this.#byProcess = transactions;
+    if (prohibited.has("G0-process")) {
+      this.#byProcess = transactions.filter(({ status }) => status === "ok");
+    }
   }
 
   /** Finds the most severe prohibited cycle in each strongly connected component. */

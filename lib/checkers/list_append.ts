@@ -26,6 +26,13 @@ export interface ListAppendOptions {
    * @default {true}
    */
   realTime?: boolean;
+  /**
+   * Whether to report only what Elle finds in Maelstrom. Elle accepts some
+   * `internal` anomalies, and a transaction's appends in any order.
+   *
+   * @default {false}
+   */
+  likeElle?: boolean;
 }
 
 /** An append to a list. */
@@ -85,27 +92,27 @@ export function checkListAppend(
   history: readonly HistoryEntry[],
   options: ListAppendOptions = {},
 ): Finding[] {
-  const { realTime = true } = options;
+  const { realTime = true, likeElle = false } = options;
   const prohibited = prohibitedBy(
     options.consistencyModels ??
       [realTime ? "strict-serializable" : "serializable"],
   );
   const problems: Problems = Object.fromEntries(
     [
-      ...["shape", "internal", "duplicates", "unwritten"],
+      ...["shape", ...likeElle ? [] : ["internal"], "duplicates", "unwritten"],
       ...[...prohibited].filter((name) => name !== "non-repeatable-read"),
     ].map((check) => [check, []]),
   );
   const { all, done, unchecked } = transactionsOf(history, isList, problems);
   for (const entry of done) {
-    checkInternal(entry, prohibited, problems["internal"]!);
+    checkInternal(entry, prohibited, likeElle, problems);
   }
   problems["lost-update"]?.push(...lostUpdates(done));
 
   const dependencies = new Dependencies();
   for (const list of listsOf(all, done)) {
     for (const read of list.reads) checkRead(list, read, problems);
-    const order = orderOf(list, problems["incompatible-order"] ?? []);
+    const order = orderOf(list, likeElle, problems["incompatible-order"] ?? []);
     if (order !== undefined) addDependencies(list, order, dependencies);
   }
   const perhaps = all.filter(({ status }) => status === "info");
@@ -184,19 +191,22 @@ interface Known {
   isAll: boolean;
   /** The elements that it has appended. */
   own: string[];
+  /** Whether its last operation on the list read `null`. */
+  isNull?: boolean;
 }
 
 /** Checks that a transaction's reads agree with its earlier reads and appends. */
 function checkInternal(
   entry: HistoryEntry,
   prohibited: ReadonlySet<Anomaly>,
-  problems: Problem[],
+  likeElle: boolean,
+  problems: Problems,
 ): void {
   const operations = operationsOf(entry.result);
   const lists = new Map<string, Known>();
   for (const [i, [f, key, value]] of operations.entries()) {
     const name = canonical(key);
-    const { elements, isAll, own } = lists.get(name) ??
+    const { elements, isAll, own, isNull } = lists.get(name) ??
       { elements: [], isAll: false, own: [] };
     if (f === "append") {
       const element = canonical(value);
@@ -208,12 +218,17 @@ function checkInternal(
       continue;
     }
     const read = elementsOf(value);
-    lists.set(name, { elements: read, isAll: true, own });
+    lists.set(name, {
+      elements: read,
+      isAll: true,
+      own,
+      isNull: value === null,
+    });
     const what = `${whatOf(entry, read)} of key ${name}`;
     if (!prohibited.has("non-repeatable-read")) {
       const missing = own.find((element) => !read.includes(element));
       if (missing !== undefined) {
-        problems.push(
+        problems["internal"]?.push(
           problem(
             "missing-values",
             [entry],
@@ -222,12 +237,12 @@ function checkInternal(
           ),
         );
       }
-    } else {
+    } else if (!(likeElle && isNull)) { // Elle forgets a read of null.
       const expected = textOf(elements);
       const end = isAll ? read : read.slice(read.length - elements.length);
       if (textOf(end) !== expected) {
         const list = isAll ? expected : `a list that ends with ${expected}`;
-        problems.push(
+        problems["internal"]?.push(
           problem(
             "wrong-value",
             [entry],
@@ -242,7 +257,7 @@ function checkInternal(
       read.includes(canonical(value))
     );
     if (later !== undefined && prohibited.has("G1c")) {
-      problems.push(
+      problems[likeElle ? "G1c" : "internal"]!.push(
         problem(
           "unsent-value",
           [entry],
@@ -311,6 +326,7 @@ function checkRead(
 /** Returns a list's elements in order, or `undefined` if the reads disagree. */
 function orderOf(
   { name, appends, reads }: List,
+  likeElle: boolean,
   problems: Problem[],
 ): string[] | undefined {
   let longest = {
@@ -342,7 +358,7 @@ function orderOf(
   const places = new Map(order.map((element, i) => [element, i]));
   const last = new Map<HistoryEntry, string>();
   let isOrdered = others.length === 0 && places.size === order.length;
-  for (const { element, by } of appends.values()) {
+  for (const { element, by } of likeElle ? [] : appends.values()) {
     const before = last.get(by);
     if (!places.has(element)) continue;
     last.set(by, element);

@@ -1,6 +1,7 @@
 /** The checker for transactions over registers. */
 import type { RwRegisterOperation } from "../node/protocols.ts";
 import { canonical } from "../util/canonical.ts";
+import type { FindingKind } from "./facts.ts";
 import {
   finding,
   type Problem,
@@ -33,10 +34,23 @@ export interface TransactionsOptions {
    * @default {false}
    */
   strictSerializable?: boolean;
+  /**
+   * Whether to report only what Elle finds in Maelstrom. Elle accepts values that
+   * nobody wrote and some `internal` anomalies, and doesn't order values by real time.
+   *
+   * @default {false}
+   */
+  likeElle?: boolean;
 }
 
 /** The order of a key's values: edges lead to later ones. */
 type Versions = Graph<string, undefined>;
+
+/** The transaction that wrote each {@linkcode version}. */
+type Writers = ReadonlyMap<string, HistoryEntry>;
+
+/** The transactions that read each {@linkcode version}. */
+type Readers = ReadonlyMap<string, readonly HistoryEntry[]>;
 
 /** A written value. */
 interface Written {
@@ -87,6 +101,7 @@ interface Seen {
  * The checker derives the order of a key's values from transactions that read one
  * value and wrote another, and from the final reads. With `monotonic`, it also uses
  * the order in which a node read them, and for strict serializability, real time.
+ * Only a committed transaction's last write to a key creates dependencies.
  *
  * @param history Operations `txn`. The final ones must only read.
  * @param options The guarantees to check.
@@ -96,7 +111,7 @@ export function checkTransactions(
   history: readonly HistoryEntry[],
   options: TransactionsOptions = {},
 ): Finding[] {
-  const { strictSerializable = false, consistencyModels } = options;
+  const { strictSerializable = false, consistencyModels, likeElle } = options;
   const prohibited = prohibitedBy(
     consistencyModels ??
       [strictSerializable ? "strict-serializable" : "read-committed"],
@@ -106,7 +121,9 @@ export function checkTransactions(
     .filter((name) => !UNUSED_ANOMALIES.includes(name));
   const problems: Problems = Object.fromEntries(
     [
-      ...["shape", "internal", "unwritten", ...anomalies],
+      "shape",
+      ...likeElle ? [] : ["internal", "unwritten"],
+      ...anomalies,
       ...comparesNodes ? ["own-writes", "monotonic", "agreement"] : [],
     ].map((check) => [check, []]),
   );
@@ -115,24 +132,28 @@ export function checkTransactions(
     (value) => value !== undefined,
     problems,
   );
-  const written = writtenBy(all);
-  for (const entry of done) checkReads(entry, written, prohibited, problems);
+  const readers = readersOf(done);
+  const context = { written: writtenBy(all), readers, prohibited, likeElle };
+  for (const entry of done) checkReads(entry, context, problems);
   problems["lost-update"]?.push(...lostUpdates(done));
 
   const finals = finalReads(done, problems["agreement"] ?? []);
   const versions = versionOrders(done, finals);
   if (comparesNodes) addSessions(done, versions, problems["monotonic"]!);
-  const dependencies = new Dependencies();
-  addWrites("ww", written, versions, dependencies);
-  if (prohibited.has("G1c")) addReads(done, written, dependencies);
-  if (prohibited.has("G-single-item")) {
-    addOverwrittenReads(done, written, versions, dependencies);
-  }
   const possible = [...done, ...all.filter(({ status }) => status === "info")];
-  if (prohibited.has("G2-item-realtime")) {
+  const usesTime = prohibited.has("G2-item-realtime") && !likeElle;
+  // Elle ignores writes with an unknown outcome, but their readers show when they happened.
+  const writers = writersOf(usesTime ? possible : done);
+  const dependencies = new Dependencies();
+  addWrites("ww", writers, versions, dependencies);
+  if (prohibited.has("G1c")) addReads(done, writers, dependencies);
+  if (prohibited.has("G-single-item")) {
+    addOverwrittenReads(readers, writers, versions, dependencies);
+  }
+  if (usesTime) {
     const inTime = versionsInTime(possible);
-    addWrites("realtime", written, inTime, dependencies);
-    addOverwrittenReads(done, written, inTime, dependencies);
+    addWrites("realtime", writers, inTime, dependencies);
+    addOverwrittenReads(readers, writers, inTime, dependencies);
   }
   dependencies.addOrders(possible, prohibited);
   for (const { check, cycle } of dependencies.cycles(prohibited)) {
@@ -181,10 +202,42 @@ function writtenBy(history: readonly HistoryEntry[]): Map<string, Written> {
   return written;
 }
 
+/** Returns the transaction of each value that is its last write to a key. */
+function writersOf(entries: readonly HistoryEntry[]): Writers {
+  const writers = new Map<string, HistoryEntry>();
+  for (const entry of entries) {
+    for (const [name, { written }] of accesses(entry)) {
+      if (written === undefined) continue;
+      writers.set(`[${name},${canonical(written)}]`, entry);
+    }
+  }
+  return writers;
+}
+
+/** Returns the transactions whose first operation on a key read each value. */
+function readersOf(done: readonly HistoryEntry[]): Readers {
+  const readers = new Map<string, HistoryEntry[]>();
+  for (const entry of done) {
+    for (const [name, { read }] of accesses(entry)) {
+      if (read === undefined) continue;
+      const key = `[${name},${canonical(read)}]`;
+      const known = readers.get(key);
+      if (known) known.push(entry);
+      else readers.set(key, [entry]);
+    }
+  }
+  return readers;
+}
+
+/** Checks that a transaction read only values that it may read. */
 function checkReads(
   entry: HistoryEntry,
-  written: ReadonlyMap<string, Written>,
-  prohibited: ReadonlySet<Anomaly>,
+  { written, readers, prohibited, likeElle }: {
+    written: ReadonlyMap<string, Written>;
+    readers: Readers;
+    prohibited: ReadonlySet<Anomaly>;
+    likeElle: boolean | undefined;
+  },
   problems: Problems,
 ): void {
   const known = new Map<string, { value: unknown; isOwn: boolean }>();
@@ -197,60 +250,48 @@ function checkReads(
       canonical(value)
     } of key ${name}`;
     if (canonical(value) === canonical(expected?.value) && expected) continue;
-    const facts = { keys: [key], values: [value] };
-    if (
-      expected?.isOwn || (expected && prohibited.has("non-repeatable-read"))
-    ) {
-      const how = expected.isOwn ? "written" : "read";
-      problems["internal"]!.push(
-        problem(
-          "wrong-value",
-          [entry],
-          `${what}, after it had ${how} ${canonical(expected.value)} itself`,
-          facts,
-        ),
+    const report = (
+      check: string,
+      kind: FindingKind,
+      text: string,
+      ...others: HistoryEntry[]
+    ) =>
+      problems[check]?.push(
+        problem(kind, [entry, ...others], `${what}, ${text}`, {
+          keys: [key],
+          values: [value],
+        }),
       );
-      continue;
+    // Elle forgets a read of null.
+    const mustRepeat = prohibited.has("non-repeatable-read") &&
+      !(likeElle && expected?.value === null);
+    if (expected && (expected.isOwn || mustRepeat)) {
+      const how = expected.isOwn ? "written" : "read";
+      const text = `after it had ${how} ${canonical(expected.value)} itself`;
+      report("internal", "wrong-value", text);
+      if (!likeElle) continue;
     }
     if (value === null) continue;
     const write = written.get(version(key, value));
     if (write === undefined || write.by.invokedAt > entry.completedAt) {
       const when = write === undefined ? "" : " before";
-      problems["unwritten"]!.push(
-        problem(
-          "unsent-value",
-          [entry],
-          `${what}, which nobody wrote${when}`,
-          facts,
-        ),
-      );
-    } else if (write.by === entry) {
-      problems["internal"]!.push(
-        problem(
-          "unsent-value",
-          [entry],
-          `${what}, which it wrote only after that`,
-          facts,
-        ),
-      );
-    } else if (write.by.status === "fail") {
-      problems["G1a"]?.push(
-        problem(
-          "dirty-read",
-          [entry, write.by],
-          `${what}, which operation ${write.by.index} wrote, and that failed`,
-          facts,
-        ),
-      );
-    } else if (!write.isLast) {
-      problems["G1b"]?.push(
-        problem(
-          "dirty-read",
-          [entry, write.by],
-          `${what}, which operation ${write.by.index} replaced itself`,
-          facts,
-        ),
-      );
+      report("unwritten", "unsent-value", `which nobody wrote${when}`);
+      if (write === undefined || !likeElle) continue;
+    }
+    const { by, isLast } = write;
+    if (by === entry) {
+      // Elle sees this cycle of one transaction only if the value has another reader.
+      const isCycle = isLast && !expected &&
+        readers.get(version(key, value))!.length > 1;
+      if (likeElle && !isCycle) continue;
+      const text = "which it wrote only after that";
+      report(likeElle ? "G1c" : "internal", "unsent-value", text);
+    } else if (by.status === "fail") {
+      const text = `which operation ${by.index} wrote, and that failed`;
+      report("G1a", "dirty-read", text, by);
+    } else if (!isLast) {
+      const text = `which operation ${by.index} replaced itself`;
+      report("G1b", "dirty-read", text, by);
     }
   }
 }
@@ -417,14 +458,14 @@ function versionsInTime(
 /** Adds a dependency for each overwritten value. The order comes from data (`ww`) or from real time. */
 function addWrites(
   kind: "ww" | "realtime",
-  written: ReadonlyMap<string, Written>,
+  writers: Writers,
   versions: ReadonlyMap<string, Versions>,
   dependencies: Dependencies,
 ): void {
   for (const [name, order] of versions) {
     for (const [from, to] of order.edges()) {
       const [before, after] = [from, to].map((value) =>
-        written.get(`[${name},${value}]`)?.by
+        writers.get(`[${name},${value}]`)
       );
       if (before === undefined || after === undefined) continue;
       const label = `wrote ${from} to key ${name}, overwritten with ${to} by`;
@@ -436,13 +477,13 @@ function addWrites(
 /** Adds a dependency for each value that another transaction has read. */
 function addReads(
   done: readonly HistoryEntry[],
-  written: ReadonlyMap<string, Written>,
+  writers: Writers,
   dependencies: Dependencies,
 ): void {
   for (const entry of done) {
     for (const [name, { read }] of accesses(entry)) {
       if (read === undefined) continue;
-      const writer = written.get(`[${name},${canonical(read)}]`)?.by;
+      const writer = writers.get(`[${name},${canonical(read)}]`);
       if (writer === undefined) continue;
       const label = `wrote ${canonical(read)} to key ${name}, read by`;
       dependencies.add("wr", writer, entry, label, name);
@@ -452,24 +493,14 @@ function addReads(
 
 /** Adds a dependency for each value that was overwritten after another transaction had read it. */
 function addOverwrittenReads(
-  done: readonly HistoryEntry[],
-  written: ReadonlyMap<string, Written>,
+  readers: Readers,
+  writers: Writers,
   versions: ReadonlyMap<string, Versions>,
   dependencies: Dependencies,
 ): void {
-  const readers = new Map<string, HistoryEntry[]>();
-  for (const entry of done) {
-    for (const [name, { read }] of accesses(entry)) {
-      if (read === undefined) continue;
-      const key = `[${name},${canonical(read)}]`;
-      const known = readers.get(key);
-      if (known) known.push(entry);
-      else readers.set(key, [entry]);
-    }
-  }
   for (const [name, order] of versions) {
     for (const [from, to] of order.edges()) {
-      const writer = written.get(`[${name},${to}]`)?.by;
+      const writer = writers.get(`[${name},${to}]`);
       if (writer === undefined) continue;
       const label = `read ${from} from key ${name}, overwritten with ${to} by`;
       for (const reader of readers.get(`[${name},${from}]`) ?? []) {

@@ -89,23 +89,6 @@ export function hadNoEffect(
     f === harmless && (code !== undefined || unanswered !== undefined);
 }
 
-/** Splits checks into those that Maelstrom makes, too, and the others. */
-export function lenient(
-  check: Workload["check"],
-  others: readonly string[],
-): Pick<TestWorkload, "check" | "checkMore"> {
-  const isOther = ({ check }: Finding) => others.includes(check);
-  let more: Finding[] = [];
-  return {
-    check(history) {
-      const findings = check(history);
-      more = findings.filter(isOther);
-      return findings.filter((one) => !isOther(one));
-    },
-    checkMore: () => more,
-  };
-}
-
 /** Counts the operations that succeeded before the final ones, of one kind or of all. */
 export function acknowledged(
   history: readonly HistoryEntry[],

@@ -32,18 +32,62 @@ function judge(args: string, ...steps: Step[]): string {
 }
 
 Deno.test("a transaction must read its own writes from read-atomic upwards, under any of Elle's names", () => {
-  const txn = {
-    f: "txn",
-    value: [["w", 1, 1], ["r", 1, null]],
-    result: [["w", 1, 1], ["r", 1, null]],
-  };
+  const missed = txn(["w", 1, 1], ["r", 1, null]);
   const models = ["read-atomic", "PL-SS", "PL-2", "repeatable-read", "causal"];
   assertEquals(
     models.map((model) =>
-      judge(`txn-rw-register --consistency-models ${model}`, txn)
+      judge(`txn-rw-register --consistency-models ${model}`, missed)
     ),
     ["invalid", "invalid", "hint", "hint", "hint"],
   );
+});
+
+/** Creates a successful transaction from its result. */
+function txn(...result: [f: string, key: number, value: unknown][]): Step {
+  const value = result.map(([f, key, v]) => [f, key, f === "r" ? null : v]);
+  return { f: "txn", value, result };
+}
+
+Deno.test("a value that its own transaction replaced doesn't order two transactions", () => {
+  const afterReading = (value: number) =>
+    judge(
+      "txn-rw-register --consistency-models read-uncommitted",
+      { ...txn(["r", 1, value], ["w", 1, 1], ["w", 2, 1]), completedAt: 9 },
+      txn(["w", 1, 2], ["w", 1, 3], ["r", 2, 1], ["w", 2, 2]),
+    );
+  assertEquals([afterReading(2), afterReading(3)], ["valid", "invalid"]);
+});
+
+Deno.test("anomalies of transactions that Elle overlooks get a hint", () => {
+  const registers = "txn-rw-register --consistency-models";
+  const lists = "txn-list-append --consistency-models";
+  const cases: Record<string, [args: string, ...Step[]]> = {
+    "a stale read that only real time shows": [
+      `${registers} strict-serializable`,
+      txn(["w", 1, 1]),
+      txn(["w", 1, 2]),
+      txn(["r", 1, 1]),
+    ],
+    "a register that changes after a read of null": [
+      `${registers} read-atomic`,
+      txn(["w", 1, 1]),
+      txn(["r", 1, null], ["r", 1, 1]),
+    ],
+    "a list that changes after a read of null": [
+      `${lists} read-atomic`,
+      txn(["append", 1, 1]),
+      txn(["r", 1, null], ["r", 1, [1]]),
+    ],
+    "appends in the wrong order": [
+      `${lists} read-committed`,
+      txn(["append", 1, 1], ["append", 1, 2]),
+      txn(["append", 1, 3]),
+      txn(["r", 1, [2, 1, 3]]),
+    ],
+  };
+  for (const [name, one] of Object.entries(cases)) {
+    assertEquals(judge(...one), "hint", name);
+  }
 });
 
 Deno.test("a set must keep an element that was read, even if its addition had no reply", () => {

@@ -1,12 +1,10 @@
 /** The parts that both workloads of transactions share. */
 import type { checkTransactions } from "../../checkers/transactions.ts";
 import { plural } from "../../util/plural.ts";
-import { prohibitsInternal } from "../../checkers/consistency.ts";
 import type { ReplySchemas, Schema } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
 import {
   acknowledged,
-  lenient,
   type TestWorkload,
   type WorkloadOptions,
 } from "../test_workload.ts";
@@ -91,11 +89,8 @@ export function transactionsTest(
         return [write, key, value];
       }),
     }),
-    // Elle overlooks values that nobody wrote.
-    ...lenient((history) => check(history, { consistencyModels }), [
-      ...write === "w" ? ["unwritten"] : [],
-      ...prohibitsInternal(consistencyModels) ? [] : ["internal"],
-    ]),
+    check: (history) => check(history, { consistencyModels, likeElle: true }),
+    checkMore: (history) => check(history, { consistencyModels }),
     keepsClient: () => true,
     leakLoad: {
       first: (key) => ({ f: "txn", value: [[write, key, 1]] }),
