@@ -108,6 +108,7 @@ const LAYERS = [
   "lib/sim/trace",
   "lib/sim/cluster",
   "lib/sim",
+  "lib/runtimes",
   "lib/process",
   "lib/nats",
   "lib/explain",
@@ -236,7 +237,9 @@ Deno.test("only two files use Deno, and only two files of the library use node:f
   ]);
   const others = touching(/\bfrom "node:(fs|tty|child_process)"|\bBun\b/)
     .filter((file) =>
-      !/^(commands|leaks|nats|process|report|runner|search)\//.test(file)
+      !/^(commands|leaks|nats|process|report|runner|runtimes|search)\//.test(
+        file,
+      )
     ); // `gyre test` and `gyre up`
   assertEquals(others, ["raft/file_journal.ts", "stdio/node.ts"]);
 });

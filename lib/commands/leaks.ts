@@ -22,7 +22,7 @@ import { quoted } from "../util/shell.ts";
 import { COMMANDS } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
 import { onInterrupt } from "./interrupt.ts";
-import { build } from "./source/build.ts";
+import { build } from "./build.ts";
 import {
   randomSeed,
   TEST,
@@ -121,14 +121,16 @@ async function planOf(
     typeof TEST.flags
   >;
   const given = parsed.given.filter((name) => name !== "max-seconds");
-  const { source, challenge, hasDefaultWorkload, options } = testCommandOf({
-    ...parsed,
-    given: [...given, ...test.given],
-    values: {
-      ...test.values,
-      ...Object.fromEntries(given.map((name) => [name, parsed.values[name]])),
-    },
-  }, withLateChallenge(parsed, args));
+  const { source, challenge, hasDefaultWorkload, options, warnings } =
+    testCommandOf({
+      ...parsed,
+      given: [...given, ...test.given],
+      values: {
+        ...test.values,
+        ...Object.fromEntries(given.map((name) => [name, parsed.values[name]])),
+      },
+    }, withLateChallenge(parsed, args));
+  for (const line of warnings) console.error(`gyre leaks: ${line}`);
   if (hasDefaultWorkload) {
     throw new UsageError(
       "name a challenge or a workload: gyre leaks 3c --bin …, or gyre leaks -w broadcast --bin …",

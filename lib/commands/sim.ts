@@ -1,5 +1,7 @@
 /** `gyre sim`: searches many short runs for a failure. */
 import process from "node:process";
+import { lackOfNative } from "../process/native/open.ts";
+import { isWebAssembly } from "../process/program_file.ts";
 import { StoreError } from "../report/store.ts";
 import type { Engine } from "../search/engine.ts";
 import { NodeEngine } from "../search/nodes/engine.ts";
@@ -18,7 +20,7 @@ import { onInterrupt } from "./interrupt.ts";
 import { argumentsWith, type Parsed, SIM } from "./sim/flags.ts";
 import { nodeSearchOf } from "./sim/node_options.ts";
 import { programSearchOf } from "./sim/program_options.ts";
-import { build } from "./source/build.ts";
+import { build } from "./build.ts";
 import { typedCommand } from "./typed.ts";
 
 /** The exit codes of a pass, of no verdict, and of a failure. */
@@ -71,11 +73,12 @@ async function forProgram(
   parsed: Parsed,
   args: readonly string[],
 ): Promise<Prepared> {
-  const { plan, space, source, ignored } = programSearchOf(parsed, args);
-  for (const name of ignored) {
-    console.error(`gyre sim: --${name} has no effect`);
-  }
+  const { plan, space, source, warnings } = programSearchOf(parsed, args);
+  for (const line of warnings) console.error(`gyre sim: ${line}`);
   if (source) space.test.bin = await build(source, "search");
+  if (isWebAssembly(space.test.bin)) {
+    plan.forNative = (await lackOfNative())?.step;
+  }
   const stallSeconds = parsed.values["stall-seconds"];
   const workers = new Workers<Task>("search/programs/worker", stallSeconds);
   const engine = new ProgramEngine(space, playIn(workers));

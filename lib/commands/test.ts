@@ -18,7 +18,7 @@ import { stringifyExact } from "../util/exact_json.ts";
 import { quoted } from "../util/shell.ts";
 import { eachChallenge } from "./each_challenge.ts";
 import { onInterrupt } from "./interrupt.ts";
-import { build } from "./source/build.ts";
+import { build } from "./build.ts";
 import {
   randomSeed,
   TEST,
@@ -50,9 +50,7 @@ async function test(
   command: TestCommand,
   args: readonly string[],
 ): Promise<number> {
-  for (const name of command.ignored) {
-    console.error(`gyre test: --${name} has no effect`);
-  }
+  for (const line of command.warnings) console.error(`gyre test: ${line}`);
   const [first, second] = command.options.nodeIds;
   if (second === undefined && /^\d+$/.test(first!)) {
     console.error(

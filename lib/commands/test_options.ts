@@ -6,6 +6,7 @@ import { firstOfMonth } from "../process/node_clock.ts";
 import {
   commandOf,
   findProgram,
+  interpreted,
   problemWithProgram,
 } from "../process/program_file.ts";
 import { MODEL_NAMES, modelsNamed } from "../maelstrom/consistency_names.ts";
@@ -26,7 +27,9 @@ import {
 } from "../util/command_line.ts";
 import type { ChosenChallenge } from "../report/summary.ts";
 import { COMMANDS } from "./commands.ts";
-import { type Source, sourceAt } from "./source/source.ts";
+import type { Source } from "../runtimes/runtime.ts";
+import { compiledLanguages } from "../runtimes/runtimes.ts";
+import { sourceAt } from "../runtimes/source.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
 import { WORKLOAD_NAMES, WORKLOADS } from "../maelstrom/workloads.ts";
 
@@ -58,7 +61,7 @@ const FLAGS = {
   bin: {
     value: "PROGRAM",
     help:
-      "the program that runs a node, or its source in Go or Rust; it gets ARGUMENTS",
+      `the program that runs a node, or its source in ${compiledLanguages()}; it gets ARGUMENTS`,
   },
   "node-count": {
     value: "N",
@@ -245,8 +248,8 @@ export interface TestCommand {
   hasDefaultWorkload: boolean;
   strict: boolean;
   json: boolean;
-  /** Flags that were given and have no effect. */
-  ignored: readonly string[];
+  /** Lines for stderr, such as on flags that have no effect. */
+  warnings: readonly string[];
 }
 
 /**
@@ -286,6 +289,8 @@ export function testCommandOf(
   const source = program || !values.bin ? undefined : sourceAt(values.bin);
   const programArgs = [...positionals, ...rest];
   if (source) program = { bin: source.folder, args: programArgs };
+  const { warning, ...command }: Program = program ??
+    programOf(values.bin, programArgs);
   return {
     source,
     testCount: values["test-count"],
@@ -295,10 +300,13 @@ export function testCommandOf(
     hasDefaultWorkload: id === undefined && !given.includes("workload"),
     strict: values.strict,
     json: values.json,
-    ignored: given.filter((name) => name in IGNORED),
+    warnings: [
+      ...given.filter((name) => name in IGNORED).map(hasNoEffect),
+      ...warning ? [warning] : [],
+    ],
     options: {
       workload: values.workload,
-      ...program ?? commandOf(programOf(values.bin), programArgs),
+      ...command,
       pace: values["virtual-time"] ? USUAL_PACE : undefined,
       date: values.date ?? firstOfMonth(),
       nodeIds,
@@ -421,25 +429,47 @@ function isOneOf(word: string | undefined, words: readonly string[]): boolean {
   return word !== undefined && words.includes(word);
 }
 
-function programOf(bin: string | undefined): string {
+export function hasNoEffect(flag: string): string {
+  return `--${flag} has no effect`;
+}
+
+/** The command of a node, and a line if Maelstrom couldn't start it. */
+type Program = Pick<TestOptions, "bin" | "args"> & { warning?: string };
+
+function programOf(bin: string | undefined, args: readonly string[]): Program {
   if (bin === undefined || bin === "") {
     throw new UsageError(
       "--bin is missing: name the program that runs a node, such as --bin ./node",
     );
   }
-  const problem = problemWithProgram(resolve(bin));
   // Maelstrom resolves links, so a wrapper finds the files beside it.
-  if (problem === undefined) return realpathSync(bin);
+  const path = existsSync(bin) ? realpathSync(bin) : resolve(bin);
+  const [problem, script] = [problemWithProgram(path), interpreted(path)];
+  if (!problem && !script) return commandOf(path, args);
   if (isNodeModule(bin)) {
     throw new UsageError(
       `--bin: ${bin} only exports a node: name the script that runs it, such as main.ts, or use gyre sim --node`,
     );
   }
-  const [, program, script = "SCRIPT"] = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/
+  if (script) {
+    const { interpreter, forMaelstrom } = script;
+    if (script.bin === undefined) {
+      throw new UsageError(
+        `--bin: ${bin} needs ${interpreter}, which is not in the PATH`,
+      );
+    }
+    return {
+      bin: script.bin,
+      args: [...script.args, ...args],
+      warning:
+        `starting ${bin} with ${interpreter}. Maelstrom needs more: ${forMaelstrom}`,
+    };
+  }
+  const [, program, file = "SCRIPT"] = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/
     .exec(bin) ?? [];
   if (program !== undefined && findProgram(program) !== undefined) {
     throw new UsageError(
-      `--bin: ${problem}. To test a script, name it instead of ${program}: --bin ./${script}`,
+      `--bin: ${problem}. To test a script, name it instead of ${program}: --bin ./${file}`,
     );
   }
   throw new UsageError(`--bin: ${problem}`);

@@ -1,12 +1,7 @@
 /** The interface of a program that runs only when it is told to: a traced process, or WebAssembly. */
+import type { Coverage } from "../runtimes/runtime.ts";
 import type { Random } from "../util/random.ts";
-import type {
-  BlindSpot,
-  ProcessExit,
-  ProcessOptions,
-  Refusal,
-  Usage,
-} from "./machine.ts";
+import type { ProcessExit, ProcessOptions, Refusal, Usage } from "./machine.ts";
 import type { NodeClock } from "./node_clock.ts";
 
 /** A program whose time, input and random numbers are all under control. */
@@ -24,6 +19,7 @@ export interface Guest {
    */
   run(calls: number): number | undefined;
   usage(): Usage;
+  coverage?(): Coverage | undefined;
   /** Measures its CPU time. Only the difference across a call of `run` has a meaning. */
   cpuMs?(): number;
   /** Reads the executables that its processes run. */
@@ -62,8 +58,6 @@ export interface Guests {
     program: Pick<ProcessOptions, "file" | "args" | "node">,
     host: GuestHost,
   ): Guest;
-  /** Returns the blind spots of the programs that have run. */
-  blindSpots(): BlindSpot[];
   /** Frees its resources, after all guests were killed. */
   close(): void;
 }

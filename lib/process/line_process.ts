@@ -1,15 +1,12 @@
 /** A node as a process: it exchanges lines through stdin and stdout, and logs to stderr. */
 import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
+import { variablesFor } from "../runtimes/runtimes.ts";
 import { guard, isPosix, release } from "./guard.ts";
 import type { NodeProcess, ProcessExit, ProcessOptions } from "./machine.ts";
 import { ProcessOutput } from "./output.ts";
 import { type Streams, withPipes } from "./pipes.ts";
-import {
-  askGroupForStacks,
-  DUMP_MS,
-  STACK_VARIABLES,
-} from "./stack_signals.ts";
+import { askGroupForStacks, DUMP_MS } from "./stack_signals.ts";
 
 /** Options of {@linkcode LineProcess.start}. */
 export interface LineProcessOptions extends ProcessOptions {
@@ -92,7 +89,7 @@ export class LineProcess implements NodeProcess {
         detached: isPosix, // a process group of its own
         stdio,
         windowsHide: true,
-        env: { ...STACK_VARIABLES, ...process.env, NO_COLOR: "1" }, // the log is a file
+        env: variablesFor(process.env),
         ...cwd === undefined ? {} : { cwd },
       })
     );

@@ -1,4 +1,5 @@
 /** The interface of all ways to run a user's program: real, traced, and WebAssembly. */
+import type { Coverage } from "../runtimes/runtime.ts";
 import type { Timeline } from "../util/timeline.ts";
 
 /** How a process ended: by itself, or by a signal. */
@@ -84,6 +85,8 @@ export interface NodeProcess {
   setClock?(fault: ClockFault): void;
   /** Measures it. A real process has no such method. */
   usage?(): Usage;
+  /** Says which kinds of bugs its run could show. It must still be running. */
+  coverage?(): Coverage | undefined;
   /** Reads the executables that its processes run. Only a traced program has any. */
   executables?(): Uint8Array[];
   /**
@@ -93,14 +96,6 @@ export interface NodeProcess {
   dumpStacks?(): Promise<void> | void;
   stop(): Promise<ProcessExit>;
 }
-
-/** A kind of bug between threads that a run can't show. */
-export type BlindSpot =
-  | "go-races"
-  | "cpp-races"
-  | "locks"
-  | "wasm-threads"
-  | "wasm-go-races";
 
 /** The time of one test: real or virtual. */
 export interface TestTime extends Timeline {
@@ -114,8 +109,6 @@ export interface Machine {
   readonly time: TestTime;
   /** @throws {Error} The program can't be started. */
   start(options: ProcessOptions): Promise<NodeProcess>;
-  /** Returns the blind spots of the programs that it has run in virtual time. */
-  blindSpots?(): BlindSpot[];
   /** Frees its resources, after all programs have ended. */
   close(): void;
 }

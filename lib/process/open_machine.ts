@@ -43,7 +43,6 @@ export async function openMachine(
     // deno-lint-ignore require-await -- errors become rejections
     start: async (process) =>
       new VirtualProcess(process, { ...context, index: index++ }),
-    blindSpots: () => guests.blindSpots(),
     close: () => guests.close(),
   };
 }

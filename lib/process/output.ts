@@ -8,7 +8,7 @@ export const MAX_LINE: number = 32 * 1024 * 1024;
 /** Longer lines of stderr are cut, except in the log file. */
 const MAX_LOG_LINE = 10_000;
 /** How many lines of stderr are kept in memory. */
-const KEPT_LINES = 100;
+export const KEPT_LINES = 100;
 
 /** Passes on the lines of stdout, and writes stderr to the log file. */
 export class ProcessOutput {

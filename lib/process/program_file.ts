@@ -3,6 +3,8 @@ import { Buffer } from "node:buffer";
 import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import process from "node:process";
+import { all, compiledLanguages, wasmExample } from "../runtimes/runtimes.ts";
+import { quoted } from "../util/shell.ts";
 import { problemWithFormat } from "./executable_format.ts";
 import { isPosix } from "./guard.ts";
 
@@ -39,11 +41,11 @@ export function problemWithProgram(path: string): string | undefined {
   }
   if (stat === undefined) return `${path} does not exist`;
   if (stat.isDirectory()) {
-    return `${path} is a directory without source code in Go or Rust: name the program in it`;
+    return `${path} is a directory without source code in ${compiledLanguages()}: name the program in it`;
   }
   if (isWebAssembly(path)) return undefined;
   if (path.endsWith(".wasm")) {
-    return `${path} is not WebAssembly: build it for wasip1, as in GOOS=wasip1 GOARCH=wasm go build`;
+    return `${path} is not WebAssembly: build it for wasip1, ${wasmExample()}`;
   }
   const foreign = problemWithFormat(path, startOf(path));
   if (foreign !== undefined || !isPosix) return foreign;
@@ -68,6 +70,49 @@ export function commandOf(
   return needsShell
     ? { bin: "/bin/sh", args: [path, ...args] }
     : { bin: path, args };
+}
+
+/** A script that Gyre starts with its interpreter. */
+export interface InterpretedScript {
+  /** The interpreter's name, and its path if it is installed. */
+  interpreter: string;
+  bin: string | undefined;
+  /** The arguments, up to the script. */
+  args: readonly string[];
+  /** The change with which Maelstrom could start it. */
+  forMaelstrom: string;
+}
+
+/** Returns the way to start a script in a known language, if the system can't start it. */
+export function interpreted(path: string): InterpretedScript | undefined {
+  const scripts = all("scripts").find(({ files }) => files.test(path));
+  if (!scripts || !existsSync(path) || !statSync(path).isFile()) {
+    return undefined;
+  }
+  const line = firstLine(path);
+  const hasLine = isPosix && line.startsWith("#!");
+  if (hasLine && statSync(path).mode & 0o111) return undefined;
+  const named = hasLine ? line.slice(2).trim().split(/\s+/) : [];
+  const [interpreter, ...args] = scripts.interpreter;
+  const chmod = `chmod +x ${quoted(path)}`;
+  // The script's own choice counts, unless that is the usual one or missing.
+  if (existsSync(named[0] ?? "") && !named.includes(interpreter)) {
+    const [bin, ...rest] = named as [string];
+    return {
+      interpreter: named.join(" "),
+      bin,
+      args: [...rest, path],
+      forMaelstrom: chmod,
+    };
+  }
+  const found = findProgram(interpreter);
+  return {
+    interpreter,
+    bin: found && (scripts.resolve?.(found) ?? found),
+    args: [...args, path],
+    forMaelstrom: hasLine ? chmod : scripts.forMaelstrom ??
+      `the first line #!/usr/bin/env ${interpreter}, and ${chmod}`,
+  };
 }
 
 /** Whether the first line of a file is text. Otherwise the file is a binary. */

@@ -1,42 +1,18 @@
-/** The signals that make runtimes print the stacks of their threads. */
-import { Buffer } from "node:buffer";
+/** Asks real processes for the stacks of their threads. */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import process from "node:process";
+import { programFile, runtimeOf } from "../runtimes/runtimes.ts";
 
-export type StackSignal = "SIGQUIT" | "SIGABRT";
-
-/** Makes Python print its stacks on SIGABRT. */
-export const STACK_VARIABLES = { PYTHONFAULTHANDLER: "1" } as const;
-/** The time that a runtime gets for printing, in ms. Go and Python end afterwards, and Java doesn't. */
+/** The time that a runtime gets for printing, in ms. Some end afterwards, and others don't. */
 export const DUMP_MS = 2000;
 
-/** Go marks its programs with this, for each system. */
-const GO_MARK = Buffer.concat([Buffer.of(0xff), Buffer.from(" Go buildinf:")]);
-
-/** Whether the bytes of an executable are those of a Go program. */
-export function isGoProgram(bytes: Buffer): boolean {
-  return bytes.includes(GO_MARK);
-}
-
-/**
- * Returns the signal for the program of a process. Other programs get none, as it would only end them.
- *
- * @param isGo Called if the path doesn't tell.
- */
-export function stackSignalOf(
-  path: string,
-  isGo: () => boolean,
-): StackSignal | undefined {
-  if (/\/(python|pypy)[\d.]*t?$/i.test(path)) return "SIGABRT";
-  return path.endsWith("/java") || isGo() ? "SIGQUIT" : undefined;
-}
-
-/** Sends the signal to each real process of a group that has one. Returns whether there was any. */
+/** Sends each process of a group the signal of its runtime. Others get none, as it would only end them. Returns whether there was any. */
 export function askGroupForStacks(group: number): boolean {
   return programsOf(group).filter(([pid, path]) => {
     try {
-      const signal = stackSignalOf(path, () => isGoProgram(readFileSync(path)));
+      const file = programFile(path, () => readFileSync(path));
+      const signal = runtimeOf(file)?.stacks?.signal;
       return signal !== undefined && process.kill(pid, signal);
     } catch {
       return false; // it has ended

@@ -1,4 +1,5 @@
 /** A guest as a node of a test: decides when it runs. */
+import type { Coverage } from "../runtimes/runtime.ts";
 import { Random } from "../util/random.ts";
 import {
   EndlessLoop,
@@ -143,6 +144,10 @@ export class VirtualProcess implements NodeProcess {
 
   usage(): Usage {
     return this.#guest.usage();
+  }
+
+  coverage(): Coverage | undefined {
+    return this.#guest.coverage?.();
   }
 
   executables(): Uint8Array[] {

@@ -1,19 +1,40 @@
 /** The line of a passing search on the bugs that it could not see. */
-import type { BlindSpot } from "../process/machine.ts";
+import { type Coverage, LOCK_COVERAGES } from "../runtimes/runtime.ts";
+import { RUNTIMES } from "../runtimes/runtimes.ts";
 import { listed } from "../util/listed.ts";
 
-const WORDS: Readonly<Record<BlindSpot, string>> = {
-  "go-races": "data races (build with go build -race)",
-  "cpp-races": "data races (build with -g -fsanitize=thread)",
-  "locks":
-    "thread switches at locks (this machine has no debug registers: search on another one)",
-  "wasm-threads":
-    "thread switches in WebAssembly (search with a native build on Linux x86-64)",
-  "wasm-go-races": "data races (use gyre test with go build -race)",
-};
+/** Returns the coverage of several runs or nodes together. */
+export function joinCoverage(
+  all: readonly (Coverage | undefined)[],
+): Coverage | undefined {
+  const known = all.filter((one) => one !== undefined);
+  return known[0] && {
+    ...known[0],
+    hasThreads: known.some(({ hasThreads }) => hasThreads),
+    locks: LOCK_COVERAGES.findLast((best) =>
+      known.some(({ locks }) => locks === best)
+    )!,
+  };
+}
 
-/** Names each blind spot, and the way to check it. No short run shows a leak. */
-export function blindSpotLine(spots: readonly BlindSpot[]): string {
-  const all = [...spots.map((spot) => WORDS[spot]), "leaks (use gyre leaks)"];
-  return `Not checked: ${listed(all)}.`;
+/**
+ * Names each blind spot, and the way to check it. No short run shows a leak.
+ *
+ * @param forNative The change after which virtual time could run native programs, if it can't.
+ */
+export function blindSpotLine(search: Coverage, forNative?: string): string {
+  const runtime = RUNTIMES.find(({ name }) => name === search.runtime);
+  const native = `search with a native build${
+    forNative ? `: ${forNative}` : ""
+  }`;
+  const spots = [
+    ...search.machine === "wasm"
+      ? [{ bugs: "thread switches in WebAssembly", step: native }]
+      : [],
+    ...runtime?.blindSpots(search) ?? [],
+    { bugs: "leaks", step: "use gyre leaks" },
+  ];
+  return `Not checked: ${
+    listed(spots.map(({ bugs, step }) => `${bugs} (${step})`))
+  }.`;
 }

@@ -1,6 +1,7 @@
 /** Advice on three mistakes of beginners. The problem's text says what happened. */
 import { clientOf } from "../explain/traffic.ts";
 import type { TestResult } from "../runner/result.ts";
+import { allAdvice } from "../runtimes/runtimes.ts";
 import { ErrorCode } from "../util/errors.ts";
 import { problemsOf } from "./test_causes.ts";
 
@@ -8,12 +9,8 @@ import { problemsOf } from "./test_causes.ts";
 export function firstMistakeLines(result: TestResult): string[] {
   const { history, faults, pipeEvents } = result;
   const crash = pipeEvents.find(({ e }) => e === "exit")?.text ?? "";
-  const [, reply] = /No handler for .*"type":"(\w+_ok)"/.exec(crash) ?? [];
-  if (reply !== undefined) {
-    return [
-      `  Fix: the reply to a message without a 'msg_id' goes to a handler: add one for "${reply}" that does nothing.`,
-    ];
-  }
+  const [fix] = allAdvice("fixFor").flatMap((fixFor) => fixFor(crash) ?? []);
+  if (fix !== undefined) return [`  Fix: ${fix}.`];
   // Only an addition can be answered before its work is done.
   const late = history.findLast((one) =>
     clientOf(one) === faults[0]?.goneClient

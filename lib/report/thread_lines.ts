@@ -1,7 +1,7 @@
 /** Data races and blocked threads in words. */
 import { basename } from "node:path";
 import type { TestResult } from "../runner/result.ts";
-import type { Frame } from "../runner/threads/frames.ts";
+import type { Frame } from "../runtimes/runtime.ts";
 import type { Race } from "../runner/threads/races.ts";
 import type { Stacks } from "../runner/threads/stacks.ts";
 import { listed } from "../util/listed.ts";
@@ -38,7 +38,7 @@ function stackLines({ node, unit, threads }: Stacks): string[] {
     const rows = frames.slice(0, MAX_FRAMES).map((frame, i) => [
       i === 0 ? "at" : "  from",
       placeOf(frame),
-      nameOf(frame),
+      frame.name,
     ]);
     return [rows.join(), rows];
   }));
@@ -68,22 +68,20 @@ export function stuckNodes(result: TestResult): Stacks[] {
 /** Describes each data race of a run. */
 export function raceLines({ races = [] }: TestResult): string[] {
   if (races.length === 0) return [];
-  const lacksLines = races.every(({ accesses }) =>
-    accesses.every(({ frame }) => !frame?.line)
-  );
+  const forLines = races.find(({ forLines }) => forLines)?.forLines;
   const logged = races.filter(({ seed }) => seed === undefined);
   const nodes = [...new Set(logged.map(({ node }) => node))];
   const notes = [
     nodes.length === 1 && `The log of ${nodes[0]} has their stacks.`,
     nodes.length > 1 && `The logs of ${listed(nodes)} have their stacks.`,
-    lacksLines && "For files and lines, build with -g.",
+    forLines && `For files and lines, ${forLines}.`,
   ].filter(Boolean).join(" ");
   return races.flatMap((race) => [
     `Two accesses in ${race.node} are a data race${
       race.seed === undefined ? "" : `, in seed ${race.seed}`
     }:`,
     ...table(race.accesses.map(({ isWrite, frame }) => [
-      ...frame ? [placeOf(frame), nameOf(frame)] : ["?", "?"],
+      ...frame ? [placeOf(frame), frame.name] : ["?", "?"],
       isWrite ? "write" : "read",
     ])),
     ...race === (logged.at(-1) ?? races.at(-1)) && notes ? [`  ${notes}`] : [],
@@ -107,7 +105,7 @@ export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
     (a.frame.line ?? 0) - (b.frame.line ?? 0) || a.call.localeCompare(b.call)
   );
   for (const { frame, call } of sorted) {
-    const cells = [placeOf(frame), nameOf(frame), call];
+    const cells = [placeOf(frame), frame.name, call];
     const count = (rows.get(cells.join())?.count ?? 0) + 1;
     rows.set(cells.join(), { cells, count });
   }
@@ -131,11 +129,6 @@ export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
 
 function placeOf({ file, line }: Frame): string {
   return file && line ? `${basename(file)}:${line}` : "?";
-}
-
-/** Leaves out the package of a Go function, as the file says where it is. */
-function nameOf({ name, file }: Frame): string {
-  return file?.endsWith(".go") ? name.replace(/^([^[(]*\/)?[^.]*\./, "") : name;
 }
 
 function table(rows: readonly string[][]): string[] {

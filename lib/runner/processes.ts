@@ -8,6 +8,7 @@ import type {
   ProcessExit,
   ProcessOptions,
 } from "../process/machine.ts";
+import { KEPT_LINES } from "../process/output.ts";
 import type { Message } from "../rpc/message.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
 import { findError, firstError } from "./first_error.ts";
@@ -54,8 +55,8 @@ export class Processes {
   readonly #ended = new Set<string>();
   readonly #events: TraceEvent[] = [];
   readonly #lastInputs = new Map<string, string>();
-  /** The logs of nodes before they printed their stacks. */
-  readonly #ownLogs = new Map<string, readonly string[]>();
+  /** The last lines that each node has logged, without stacks and reports of races. */
+  readonly #ownLogs = new Map<string, string[]>();
   #heldBack: string | undefined;
   #isOver = false;
 
@@ -96,6 +97,8 @@ export class Processes {
       this.#processes.get(node)!.send(line);
     });
     const read = this.threads.follow(node, () => this.#counts(node));
+    const own: string[] = [];
+    this.#ownLogs.set(node, own);
     const process = await machine.start({
       file: bin,
       node,
@@ -111,12 +114,13 @@ export class Processes {
       onExit: (exit) => this.#exited(node, exit),
       onUnsupported: (action) => unsupported(`${node} ${action}`),
       onLoop: () => {
-        this.#expectStacks(node);
+        this.threads.expectStacks(node);
         this.threads.looping ??= node;
       },
       isStalled: this.#context.isStalled,
       onLog(line) {
         const isDump = read(line);
+        if (!isDump && own.push(line) > KEPT_LINES) own.shift();
         onLog?.(node, line, isDump);
       },
     }).catch((error) => failed(`${bin} can't be started: ${error.message}`));
@@ -146,14 +150,9 @@ export class Processes {
   async dumpStacks(nodes: readonly string[]): Promise<void> {
     this.#isOver = true;
     await Promise.all(nodes.map((node) => {
-      this.#expectStacks(node);
+      this.threads.expectStacks(node);
       return this.#processes.get(node)!.dumpStacks?.();
     }));
-  }
-
-  #expectStacks(node: string): void {
-    this.#ownLogs.set(node, [...this.#processes.get(node)!.log]);
-    this.threads.expectStacks(node);
   }
 
   /** Ends all processes. */
@@ -200,8 +199,7 @@ export class Processes {
   /** Returns an error in each node's log, or else its last warning. */
   warnings(): Record<string, string> {
     const warnings: Record<string, string> = {};
-    for (const [node, process] of this.#processes) {
-      const log = this.#ownLogs.get(node) ?? process.log;
+    for (const [node, log] of this.#ownLogs) {
       const line = findError(log) ??
         log.findLast((line) => WARNING.test(line))?.trim();
       if (line !== undefined) warnings[node] = line;
@@ -225,9 +223,12 @@ export class Processes {
 
   #exited(node: string, { code, signal }: ProcessExit): void {
     if (!this.#counts(node)) return;
-    if (this.threads.isDeadlocked(node)) {
+    const runtime = this.threads.deadlockOf(node);
+    if (runtime !== undefined) {
       return this.#context.failed(
-        `${node} is deadlocked: Go ended it, as none of its goroutines could run`,
+        `${node} is deadlocked: ${runtime.name} ended it, as none of its ${
+          runtime.stacks!.unit
+        }s could run`,
       );
     }
     const how = signal === null ? `exited with code ${code}` : `got ${signal}`;

@@ -1,6 +1,7 @@
 /** The result of a test. */
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import type { Message } from "../rpc/message.ts";
+import type { Coverage } from "../runtimes/runtime.ts";
 import type { Cause } from "../explain/cause.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
 import type { CausedFault } from "./nemesis.ts";
@@ -34,6 +35,8 @@ export interface TestResult {
   stacks?: readonly Stacks[];
   /** The node whose endless loop ended the test. */
   looping?: string | undefined;
+  /** For each node of a short run, the kinds of bugs that it could show. */
+  coverage?: readonly (Coverage | undefined)[];
   /** All operations. */
   history: readonly HistoryEntry[];
   /** The messages that were sent after the set-up; the first ones, if there are very many. */

@@ -196,10 +196,12 @@ export class TestRun {
       ]);
       const { availability } = this.#options;
       const { history } = this.#load;
+      const coverage = this.#options.nodeIds.filter(() => this.#options.script)
+        .map((node) => this.#processes.get(node)?.coverage?.());
       await this.#dumpStacks(silentNodes(history, availability === 1));
       await this.#stop(); // checks take time, in which no node may crash or send
       const findings = checkHistory(this.#workload, history, availability);
-      return this.#result([...findings, ...ofSamples]);
+      return { ...this.#result([...findings, ...ofSamples]), coverage };
     } catch (error) {
       if (error instanceof NoVerdict) {
         const { message: failure } = error;

@@ -1,5 +1,4 @@
 /** The interface between the search and the two ways to run nodes. */
-import type { BlindSpot } from "../process/machine.ts";
 import type { ShortRun } from "../report/short_run.ts";
 import type { Demands } from "./judge.ts";
 
@@ -28,8 +27,6 @@ export interface Trial {
 export interface Played extends Trial, ShortRun {
   /** Whether it was stopped because a node hung. Playing it again would only cost time. */
   hangs?: boolean;
-  /** The kinds of bugs that a program's run could not show. */
-  blindSpots?: readonly BlindSpot[] | undefined;
 }
 
 /** The limits and the progress of shrinking. */

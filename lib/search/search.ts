@@ -36,6 +36,8 @@ export interface SearchPlan extends SeedPlan {
   /** The time for shrinking; 0 skips it. */
   shrinkMs: number;
   challenge: SearchedChallenge | undefined;
+  /** The change after which virtual time could run native programs, if it can't. */
+  forNative?: string | undefined;
   /** The exit code if there is no verdict. */
   noVerdictCode: number;
   /** Whether to print one line of JSON instead of text. */
@@ -126,7 +128,7 @@ export class Search {
   }
 
   #passed(last: Played): void {
-    const { passed, tallies, hints } = this.#seeds;
+    const { passed, tallies, hints, coverage } = this.#seeds;
     const sum = (field: "ok" | "sent") =>
       [...tallies.values()].reduce((sum, tally) => sum + tally[field], 0);
     const seconds = (this.#elapsedMs() / 1000).toFixed(1);
@@ -145,7 +147,7 @@ export class Search {
           ];
         },
       ),
-      ...last.blindSpots ? [blindSpotLine(last.blindSpots)] : [],
+      ...coverage ? [blindSpotLine(coverage, this.#plan.forNative)] : [],
     ];
     if (this.#plan.seeds === 1) this.#show(last, () => lines);
     else this.#say(lines, "valid");

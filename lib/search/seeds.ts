@@ -1,4 +1,6 @@
 /** Tries seeds on all cores. */
+import { joinCoverage } from "../report/blind_spots.ts";
+import type { Coverage } from "../runtimes/runtime.ts";
 import { cautionsOf } from "../report/hints.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
 import type { Cut, Engine, Played } from "./engine.ts";
@@ -45,6 +47,8 @@ export class Seeds {
   readonly hints: Map<string, { seed: number; text: string }> = new Map();
   /** For each pair of places, the data race of the lowest seed. */
   readonly races: Map<string, Required<Race>> = new Map();
+  /** The kinds of bugs that the seeds could show. */
+  coverage: Coverage | undefined;
   readonly #plan: SeedPlan;
   readonly #engine: Engine;
 
@@ -116,6 +120,7 @@ export class Seeds {
   }
 
   #count({ seed, result }: Played): void {
+    this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
     const strict = result.hints.map(({ check, text }) =>
       [check, `${text}. Maelstrom accepts that, but --strict doesn't`] as const
     );

@@ -19,7 +19,6 @@ function start(
     time,
     guests: {
       create: (_, host) => ({ ...idle, usage, ...guestOf(host) }),
-      blindSpots: () => [],
       close() {},
     },
     seed: 1,

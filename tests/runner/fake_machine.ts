@@ -79,6 +79,7 @@ function start(
     unfinished: "",
     crash(error) {
       log.push(error);
+      options.onLog?.(error);
       isOver = true;
       options.onExit?.({ code: 1, signal: null });
     },

@@ -27,6 +27,14 @@ const CASES: Readonly<Record<string, readonly [log: string, error: string]>> = {
     `Exception in thread Thread-1 (add):\nTraceback (most recent call last):\n  File "a.py", line 7, in add\n  File "/usr/lib/python3.11/json/encoder.py", line 180, in default\nTypeError: no`,
     "TypeError: no (a.py:7)",
   ],
+  "Python, installed in lib64": [
+    `Traceback (most recent call last):\n  File "/my code/a.py", line 7, in add\n  File "/usr/lib64/python3.12/json/decoder.py", line 355, in raw_decode\nValueError: no`,
+    "ValueError: no (/my code/a.py:7)",
+  ],
+  ".NET": [
+    `Unhandled exception. System.FormatException: no\n   at System.Int32.Parse(String s)\n   at Program.<<Main>$>g__F|0_0[T](T x) in /my code/Program.cs:line 2`,
+    "Unhandled exception. System.FormatException: no (/my code/Program.cs:2)",
+  ],
   "no known format": ["starting\nout of luck\n", "out of luck"],
 };
 

@@ -14,8 +14,11 @@ const BORDER = "==================";
 /** Returns Go's lines for frames such as "main.serve server.go:12". */
 const stack = (...frames: string[]) =>
   frames.flatMap((frame) => {
-    const [name, place = "other.go:1"] = frame.split(" ");
-    return [`${name}(0x1, {0x2})`, `\t/my code/${place} +0x1d`];
+    const [name, place] = frame.split(" ");
+    const path = place
+      ? `/my code/${place}`
+      : `/go/src/${name!.split(".")[0]}/a.go:1`;
+    return [`${name}(0x1, {0x2})`, `\t${path} +0x1d`];
   });
 const report = (later: string[], earlier: string[]) => [
   BORDER,

@@ -94,7 +94,7 @@ Deno.test("source: without the race detector or native virtual time, gyre sim bu
   const wasm = await project.gyre(search, { GYRE_NATIVE: "off" });
   match(
     wasm.stderr,
-    /^Built \. with GOOS=wasip1 GOARCH=wasm go build, as .*\n$/,
+    /^Built \. with GOOS=wasip1 GOARCH=wasm go build, as GYRE_NATIVE=off .*: unset that variable\.\n$/,
   );
   assertEquals([plain.code, wasm.code], [0, 0]);
 });
@@ -163,6 +163,35 @@ Deno.test("source: Cargo's workspaces, packages and programs, and a single file 
   await assertBuilds(project, "all/two/src/bin/y.rs", "y");
   await assertBuilds(project, "alone.rs", "alone");
   assert(!existsSync(`${project.folder}/all/target`));
+});
+
+Deno.test("source: Cargo's examples, its default program, and a root outside the default members", async () => {
+  using project = new Project({
+    "Cargo.toml": `${
+      crate("root")
+    }default-run = "y"\n[workspace]\nmembers = ["one"]\ndefault-members = ["one"]\n`,
+    "src/bin/x.rs": rustExit("x"),
+    "src/bin/y.rs": rustExit("y"),
+    "examples/z.rs": rustExit("z"),
+    "one/Cargo.toml": crate("one"),
+    "one/src/main.rs": rustExit("one"),
+  });
+  const [old, recent] = [15, 13].map((days) => {
+    const path = `${project.cache}/gyre/cargo/${days}`;
+    const time = new Date(Date.now() - days * 86_400_000);
+    Deno.mkdirSync(path, { recursive: true });
+    Deno.utimeSync(path, time, time);
+    return path;
+  });
+  await assertBuilds(project, ".", "y");
+  await assertBuilds(project, "examples/z.rs", "z");
+  assertEquals([existsSync(old!), existsSync(recent!)], [false, true]);
+});
+
+Deno.test("source: the user's GOOS and GOARCH don't reach the build", async () => {
+  using project = new Project({ ...MODULE, "main.go": goExit("a") });
+  const env = { GOOS: "windows", GOARCH: "arm64" };
+  match((await project.gyre(`${ECHO} --bin .`, env)).stdout, /I am a/);
 });
 
 Deno.test("source: a Go file that the shell runs is a program", async () => {

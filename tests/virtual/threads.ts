@@ -2,7 +2,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { GYRE } from "./native/gyre.ts";
+import { echoInPython, GYRE } from "./native/gyre.ts";
 import { PYTHON } from "./native/transcript.ts";
 import { bugsFile, Project } from "./project.ts";
 
@@ -65,7 +65,10 @@ Deno.test("threads: ThreadSanitizer fails a search, and is a hint in real and vi
   const strict = await project.gyre(`${test} --virtual-time --strict --seed 1`);
   match(strict.stdout, accesses);
   const fixed = await project.gyre("sim 2 --bin node --seeds 2 -- fixed");
-  match(fixed.stdout, /\nNot checked: leaks \(use gyre leaks\)\.\n$/);
+  match(
+    fixed.stdout,
+    /\nNot checked: thread switches at locks \(Gyre has found no lock .*\) and leaks/,
+  );
   assertEquals([real.code, strict.code, fixed.code], [0, 1, 0]);
 });
 
@@ -133,6 +136,20 @@ Deno.test("threads: Go, Python and Java print their stacks behind a wrapper, and
   );
 });
 
+Deno.test("threads: the advice for data races in WebAssembly finds one", async () => {
+  using project = withGo("race.go");
+  const search = "sim 2 --bin node.wasm --seed 1 --ops 1";
+  await project.run([
+    "sh",
+    "-c",
+    "GOOS=wasip1 GOARCH=wasm go build -o node.wasm *.go && go build -race -o node *.go",
+  ]);
+  const { stdout } = await project.gyre(search);
+  const [, flags] = /-race, and use gyre test (.*?)\)/.exec(stdout)!;
+  const test = await project.gyre(`test 2 --bin node --time-limit 1 ${flags}`);
+  match(test.stdout, /are a data race/);
+});
+
 Deno.test("threads: a deadlock that Go notices itself is shown in the same way", async () => {
   using project = withGo("stuck.go");
   const { stdout } = await project.gyre(
@@ -152,11 +169,17 @@ Deno.test("threads: a search that passes says what it can't see in that program"
   const unseen = ({ stdout }: { stdout: string }) =>
     /^Seed 1 passed.*\nNot checked: (.*)\.\n/.exec(stdout)?.[1]
       ?.replace(/ \(.*?\)/g, "") ?? stdout;
-  assertEquals(unseen(await project.gyre(search("1 --bin stuck.py"))), "leaks");
+  project.write({ "alone.py": echoInPython("", "") });
+  assertEquals(unseen(await project.gyre(search("1 --bin alone.py"))), "leaks");
   assertEquals(
-    unseen(await project.gyre(search("2 --bin node"))),
-    "data races and leaks",
+    unseen(await project.gyre(search("1 --bin stuck.py"))),
+    "races between threads and leaks",
   );
+  // Only the second seed holds threads up.
+  const calm = await project.gyre(search("2 --bin node"));
+  match(calm.stdout, /switches at locks \(no thread has stopped at one/);
+  const crowded = await project.gyre("sim 2 --bin node --seeds 2 --ops 1");
+  match(crowded.stdout, /\nNot checked: data races \(.*-race\) and leaks/);
   assertEquals(
     unseen(await project.gyre(search("2 --bin ."), { GYRE_NATIVE: "off" })),
     "thread switches in WebAssembly, data races and leaks",
@@ -169,10 +192,14 @@ libc = ctypes.CDLL(None); libc.prctl(38, 1, 0, 0, 0)
 libc.prctl(22, 2, struct.pack("HP", 6, ctypes.addressof(code)))
 os.execv(sys.argv[1], sys.argv[1:])`;
     const args = search("2 --bin node").split(" ");
-    assertEquals(
-      unseen(await project.run([PYTHON, "-c", machine, ...GYRE, ...args])),
-      "data races, thread switches at locks and leaks",
-    );
+    const { stdout } = await project.run([
+      PYTHON,
+      "-c",
+      machine,
+      ...GYRE,
+      ...args,
+    ]);
+    match(stdout, /switches at locks \(this machine has no debug registers/);
   }
 });
 

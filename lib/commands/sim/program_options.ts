@@ -6,8 +6,8 @@ import { drawRun, type RunSpace } from "../../search/programs/draw_run.ts";
 import { CUT_FLAGS, faultsOf } from "../../search/programs/engine.ts";
 import type { SearchPlan } from "../../search/search.ts";
 import { numberIn, UsageError } from "../../util/command_line.ts";
-import type { Source } from "../source/source.ts";
-import { withLateChallenge } from "../test_options.ts";
+import type { Source } from "../../runtimes/runtime.ts";
+import { hasNoEffect, withLateChallenge } from "../test_options.ts";
 import {
   NUMBERS,
   type Parsed,
@@ -22,12 +22,13 @@ const REQUESTS = numberIn({ min: 1, max: 100_000 });
 /** The flags of `gyre test` that have no effect. */
 const IGNORED = ["rate", "virtual-time"];
 
-/** The search for a program. `ignored` has the flags that were given and have no effect. */
+/** The search for a program. */
 export interface ProgramSearch {
   plan: SearchPlan;
   space: RunSpace;
   source: Source | undefined;
-  ignored: readonly string[];
+  /** Lines for stderr. */
+  warnings: readonly string[];
 }
 
 /**
@@ -69,9 +70,9 @@ export function programSearchOf(
     },
     space,
     source: command.source,
-    ignored: [
-      ...command.ignored,
-      ...given.filter((name) => IGNORED.includes(name)),
+    warnings: [
+      ...command.warnings,
+      ...given.filter((name) => IGNORED.includes(name)).map(hasNoEffect),
     ],
   };
 }

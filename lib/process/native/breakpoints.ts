@@ -11,7 +11,8 @@ const MAX_HITS = 500;
 export class Breakpoints {
   readonly #addresses: readonly number[];
   readonly #armed = new WeakSet<Tracee>();
-  #hits = 0;
+  /** The number of stops so far. */
+  hits = 0;
 
   constructor(addresses: readonly number[]) {
     this.#addresses = addresses;
@@ -35,7 +36,7 @@ export class Breakpoints {
 
   /** Prepares a thread that is about to run. Without debug registers, that has no effect. */
   arm(thread: Tracee): void {
-    if (this.#hits >= MAX_HITS) {
+    if (this.hits >= MAX_HITS) {
       if (this.#armed.delete(thread)) thread.setBreakpoints([]);
     } else if (!this.#armed.has(thread)) {
       this.#armed.add(thread);
@@ -48,7 +49,7 @@ export class Breakpoints {
     thread.loadRegisters();
     const address = thread.get(REGISTERS.instruction);
     if (!this.#addresses.includes(address)) return false;
-    this.#hits++;
+    this.hits++;
     return true;
   }
 }

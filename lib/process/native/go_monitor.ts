@@ -2,6 +2,8 @@
  * Go's monitor thread wakes every 20 µs to look at the other threads, which would be half
  * of all stops. A sleep may always take longer, so it sleeps until there is something to see.
  */
+import type { Variables } from "../../runtimes/runtime.ts";
+import type { Executable } from "./executable.ts";
 import type { Monitor, Thread, Wait } from "./tasks.ts";
 import { REGISTERS, SYSCALL } from "./x86_64.ts";
 
@@ -34,6 +36,12 @@ export class GoMonitor implements Monitor {
   /** @param processors The value of `GOMAXPROCS`. */
   constructor(processors: number) {
     this.#processors = processors;
+  }
+
+  /** Returns a monitor if a program is in Go. */
+  static of({ runtime }: Executable, env: Variables): GoMonitor | undefined {
+    if (runtime?.name !== "Go") return undefined;
+    return new GoMonitor(Number(env["GOMAXPROCS"]) || 1);
   }
 
   waitOf(thread: Thread, ns: number): Wait | undefined {

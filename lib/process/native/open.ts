@@ -1,17 +1,23 @@
 /** Checks whether this system can trace programs, and says what works otherwise. */
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import { wasmExample } from "../../runtimes/runtimes.ts";
 import { LIB } from "../../util/installation.ts";
 import { quoted } from "../../util/shell.ts";
 import type { Guests } from "../guest.ts";
 import { MachineError, type Pace } from "../machine.ts";
 
-const INSTEAD =
-  "use gyre test in real time, or a program compiled to WebAssembly, such as with GOOS=wasip1 GOARCH=wasm go build -o node.wasm";
 const DENO = "deno@2.9.6";
 
 type Tracer = typeof import("./traced_guests.ts");
-let tracer: Promise<Tracer> | undefined;
+
+/** The reason why virtual time can't run native programs here, and the change after which it can. */
+export interface Lack {
+  reason: string;
+  step: string;
+}
+
+let tracer: Promise<Tracer | Lack> | undefined;
 
 /**
  * Prepares this thread for the native programs of one test.
@@ -20,45 +26,54 @@ let tracer: Promise<Tracer> | undefined;
  * @throws {MachineError}
  */
 export async function openNative(pace: Pace, core?: number): Promise<Guests> {
-  tracer ??= loadTracer();
-  return (await tracer).tracedGuests(pace, core);
+  const loaded = await (tracer ??= loadTracer());
+  if ("tracedGuests" in loaded) return loaded.tracedGuests(pace, core);
+  throw new MachineError(
+    `${loaded.reason}: ${loaded.step}. Or use gyre test in real time, or a program compiled to WebAssembly, ${wasmExample()}`,
+  );
 }
 
-/** Whether this system and runtime can run native programs in virtual time. */
-export function hasNativeVirtualTime(): Promise<boolean> {
-  tracer ??= loadTracer();
-  return tracer.then(() => true, () => false);
+/** Returns `undefined` if virtual time can run native programs here. */
+export async function lackOfNative(): Promise<Lack | undefined> {
+  const loaded = await (tracer ??= loadTracer());
+  return "tracedGuests" in loaded ? undefined : loaded;
 }
 
-async function loadTracer(): Promise<Tracer> {
+async function loadTracer(): Promise<Tracer | Lack> {
   if (process.env["GYRE_NATIVE"] === "off") {
-    throw new MachineError(
-      `GYRE_NATIVE=off forbids native programs in virtual time: ${INSTEAD}`,
-    );
+    return {
+      reason: "GYRE_NATIVE=off forbids native programs in virtual time",
+      step: "unset that variable",
+    };
   }
   const { platform, arch, versions } = process;
   if (platform !== "linux" || arch !== "x64") {
-    throw new MachineError(
-      `virtual time runs native programs only on Linux x86-64, not on ${platform} ${arch}: ${INSTEAD}`,
-    );
+    return {
+      reason: `virtual time can't run native programs on ${platform} ${arch}`,
+      step: "use Linux on x86-64, for example in CI",
+    };
   }
   if (!("deno" in versions)) {
     const main = quoted(fileURLToPath(new URL("../gyre.js", LIB)));
-    throw new MachineError(
-      `virtual time needs Deno for native programs: replace npx gyre with npx -y ${DENO} run -A ${main}`,
-    );
+    return {
+      reason: "virtual time needs Deno for native programs",
+      step: `replace npx gyre with npx -y ${DENO} run -A ${main}`,
+    };
   }
-  const loaded = await import("./traced_guests.ts").catch((error) => {
-    throw new MachineError(
-      error.name === "NotCapable"
-        ? "virtual time needs more permissions for native programs: run Deno with -A"
-        : `virtual time needs glibc 2.29 or later for native programs: ${INSTEAD}`,
-      { cause: error },
-    );
-  });
+  let loaded: Tracer;
+  try {
+    loaded = await import("./traced_guests.ts");
+  } catch (error) {
+    const [need, step] = (error as Error).name === "NotCapable"
+      ? ["more permissions", "run Deno with -A"]
+      : ["glibc 2.29 or later", "use a system that has it, such as Debian 11"];
+    return { reason: `virtual time needs ${need} for native programs`, step };
+  }
   const refused = loaded.findRefusedCall();
-  if (refused === undefined) return loaded;
-  throw new MachineError(
-    `this system refuses ${refused}, which virtual time needs for native programs: in Docker, add --cap-add SYS_PTRACE --security-opt seccomp=unconfined; otherwise ${INSTEAD}`,
-  );
+  return refused === undefined ? loaded : {
+    reason:
+      `this system refuses ${refused}, which virtual time needs for native programs`,
+    step:
+      "in Docker, add --cap-add SYS_PTRACE --security-opt seccomp=unconfined",
+  };
 }

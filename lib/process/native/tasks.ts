@@ -78,6 +78,10 @@ export interface Process {
   hasLeft: boolean;
   /** Whether one of its threads may have a signal that it has not taken. */
   hasSignals: boolean;
+  /** Whether it has read from its stdin. */
+  readsInput?: boolean;
+  /** Whether it has started a second thread. */
+  hasThreads?: boolean;
   goMonitor?: Monitor | undefined;
   breakpoints?: Breakpoints | undefined;
   exit: ProcessExit | undefined;

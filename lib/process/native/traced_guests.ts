@@ -1,23 +1,20 @@
 /** Runs the Linux programs of one test under `ptrace`. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
+import { variablesFor } from "../../runtimes/runtimes.ts";
 import { Random } from "../../util/random.ts";
 import type { Guests } from "../guest.ts";
 import type { Pace } from "../machine.ts";
 import { NodeClock } from "../node_clock.ts";
 import { pinToCore } from "./affinity.ts";
-import { blindSpotsOf } from "./blind_spots.ts";
 import { HANDLED } from "./calls/handlers.ts";
-import { environmentIn } from "./environment.ts";
-import { type Executable, executableOf } from "./executable.ts";
 import { filterFor } from "./filter.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import { OutputPipes } from "./pipes.ts";
 import { Refused } from "./spawn.ts";
-import type { Thread } from "./tasks.ts";
 import { TracedProgram, type TraceSettings } from "./traced_program.ts";
 import { eventOf, signalOf } from "./tracee.ts";
 import { startTicks } from "./watchdog.ts";
@@ -36,23 +33,25 @@ export function tracedGuests(
   core?: number,
   onExec?: TraceSettings["onExec"],
 ): Guests {
-  const programs = new Set<Executable>();
   const outputs = new OutputPipes();
   const directory = mkdtempSync(join(tmpdir(), "gyre-nodes-"));
+  const cwd = join(directory, "work");
+  mkdirSync(cwd);
   const settings = {
     pace,
     outputs,
-    ...environmentIn(directory, pace),
+    cwd,
+    env: variablesFor(process.env, { ...pace, directory }),
     filter: filterFor(HANDLED, pace.interleaves),
     realStartMs: Date.now(),
-    onExec: onExec ?? (({ tid }: Thread) => programs.add(executableOf(tid))),
+    onExec,
+    hasBreakpoints,
   };
   const unpin = pinToCore(core);
   const stopTicks = startTicks();
   return {
     create: ({ file, args = [] }, host) =>
       new TracedProgram([file, ...args], host, settings),
-    blindSpots: () => blindSpotsOf([...programs], hasBreakpoints),
     close() {
       stopTicks();
       unpin();

@@ -2,6 +2,7 @@
  * A Linux program as a guest. One of its threads runs at a time, from one stop to the
  * next. A thread whose system call would block stays stopped until the call can go on.
  */
+import type { Coverage } from "../../runtimes/runtime.ts";
 import type { Guest, GuestHost } from "../guest.ts";
 import type { Pace, Usage } from "../machine.ts";
 import { CALL_NS } from "../node_clock.ts";
@@ -10,8 +11,9 @@ import { HANDLERS } from "./calls/handlers.ts";
 import { wakeJoiners } from "./calls/futex.ts";
 import { started } from "./calls/processes.ts";
 import { awaitRoom } from "./calls/transfers.ts";
+import { coverageOf } from "./coverage.ts";
 import { prepare } from "./exec.ts";
-import { executableOf, stackSignalFor } from "./executable.ts";
+import { executableOf } from "./executable.ts";
 import { GoMonitor } from "./go_monitor.ts";
 import { emulateFaulting } from "./instructions.ts";
 import { libc } from "./libc.ts";
@@ -55,7 +57,9 @@ export interface TraceSettings extends Pick<Command, "env" | "cwd"> {
   /** The real time at which the test began, in ms since 1970. */
   realStartMs: number;
   /** Called when a process stands before the first instruction of a new program. */
-  onExec(thread: Thread): void;
+  onExec: ((thread: Thread) => void) | undefined;
+  /** Whether this machine stops a thread at a hardware breakpoint. */
+  hasBreakpoints(): boolean;
 }
 
 export class TracedProgram implements Guest {
@@ -64,10 +68,8 @@ export class TracedProgram implements Guest {
   readonly #scheduler: Scheduler;
   readonly #streams: Streams;
   readonly #vdso: Vdso;
-  readonly #pace: Pace;
-  readonly #goProcessors: number;
+  readonly #settings: TraceSettings;
   readonly #root: Process;
-  readonly #onExec: TraceSettings["onExec"];
   /** The filter, until the first process has it. */
   #filter: Uint8Array | undefined;
   /** The thread that has not come to its next stop, if the watchdog gave up on it. */
@@ -79,8 +81,9 @@ export class TracedProgram implements Guest {
   constructor(
     argv: readonly string[],
     host: GuestHost,
-    { env, cwd, pace, filter, outputs, realStartMs, onExec }: TraceSettings,
+    settings: TraceSettings,
   ) {
+    const { env, cwd, pace, filter, outputs, realStartMs } = settings;
     const streams = this.#streams = new Streams(host, outputs);
     const pid = spawn({ argv, env, cwd, fds: streams.theirs });
     streams.awaitShell();
@@ -96,10 +99,8 @@ export class TracedProgram implements Guest {
       refused: host.refused,
     };
     this.#host = host;
-    this.#pace = pace;
-    this.#goProcessors = Number(env["GOMAXPROCS"]) || 1;
+    this.#settings = settings;
     this.#filter = filter;
-    this.#onExec = onExec;
     this.#scheduler = new Scheduler(node, pace);
     this.#vdso = new Vdso(host.clock);
     this.#root = node.tasks.addProcess(pid, node).process;
@@ -152,6 +153,10 @@ export class TracedProgram implements Guest {
     return usageOf(this.#node.tasks);
   }
 
+  coverage(): Coverage | undefined {
+    return coverageOf(this.#node.tasks, this.#settings.hasBreakpoints);
+  }
+
   executables(): Uint8Array[] {
     return executablesOf(this.#node.tasks);
   }
@@ -167,7 +172,7 @@ export class TracedProgram implements Guest {
     const spinner = this.#running;
     if (spinner) this.#stopped(spinner, this.#awaitStop(spinner));
     return tasks.processes.filter((process) => {
-      const name = stackSignalFor(process.pid);
+      const name = executableOf(process.pid).runtime?.stacks?.signal;
       if (name === undefined) return false;
       // A thread that never stops must print its own stack. One that stands at a
       // system call can't always do that, so a waiting thread does it.
@@ -256,7 +261,7 @@ export class TracedProgram implements Guest {
       thread.process.hasLeft = true;
       prepare(thread, this.#vdso.path, this.#filter);
       this.#filter = undefined;
-      this.#onExec(thread);
+      this.#settings.onExec?.(thread);
       this.#examine(thread.process);
     } else if (event !== 0) started(thread, event);
     else if (signal === CALL_ENDED) {
@@ -276,11 +281,10 @@ export class TracedProgram implements Guest {
 
   /** Fits the scheduling of a process to the program that it has just started. */
   #examine(process: Process): void {
+    const { env, pace } = this.#settings;
     const executable = executableOf(process.pid);
-    process.goMonitor = executable.runtime === "go"
-      ? new GoMonitor(this.#goProcessors)
-      : undefined;
-    process.breakpoints = this.#pace.interleaves
+    process.goMonitor = GoMonitor.of(executable, env);
+    process.breakpoints = pace.interleaves
       ? Breakpoints.atLocks(process.pid, executable, this.#node.order)
       : undefined;
   }

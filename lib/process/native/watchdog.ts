@@ -1,6 +1,7 @@
 /** Notices a thread that doesn't come to its next stop. */
+import { allAdvice } from "../../runtimes/runtimes.ts";
 import { EndlessLoop, MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
-import { executableOf, type Runtime } from "./executable.ts";
+import { executableOf } from "./executable.ts";
 import { cString, libc, readProc, syscall } from "./libc.ts";
 import { ints, longs, SIGNAL, viewOf } from "./linux.ts";
 import { SYSCALL } from "./x86_64.ts";
@@ -19,14 +20,7 @@ const CPU_UNIT_MS = 10;
 
 const REAL_TIME = "test it in real time, with gyre test";
 const AFTER_POLLING =
-  `If a loop polls a variable, make it wait. Otherwise look for a loop that never ends, or ${REAL_TIME}`;
-/** The next step for a thread that doesn't stop computing, where its runtime is the likely cause. */
-const AFTER_SPINNING: Partial<Record<Runtime, string>> = {
-  go:
-    `If a select in a loop has an empty default, remove that default. Otherwise look for a loop that never ends, or ${REAL_TIME}`,
-  haskell:
-    `Virtual time doesn't support Haskell with -N: remove -N, or ${REAL_TIME}`,
-};
+  "If a loop polls a variable, make it wait. Otherwise look for a loop that never ends";
 
 /** Interrupts the system calls of this thread at each tick. Returns a function that stops that. */
 export function startTicks(): () => void {
@@ -80,7 +74,7 @@ export class Watchdog {
         `computes for ${
           MAX_COMPUTE_MS / 1000
         } s without waiting or reading the clock`,
-        runtime && AFTER_SPINNING[runtime] || AFTER_POLLING,
+        `${runtime?.advice?.spinning ?? AFTER_POLLING}, or ${REAL_TIME}`,
       );
     }
     const isAsleep = state !== "R" && state !== "D";
@@ -90,7 +84,9 @@ export class Watchdog {
     if (this.#sleepingTicks < MAX_SLEEPING_TICKS) return call === SYSCALL.write;
     throw new Unsupported(
       `waits for something outside the node, such as a file lock, in system call ${call}`,
-      `If a script starts it with cargo run or go run, name the built program with --bin. Otherwise ${REAL_TIME}`,
+      `If a script starts it with ${
+        allAdvice("launcher").join(" or ")
+      }, name the built program with --bin. Otherwise ${REAL_TIME}`,
     );
   }
 }

@@ -1,5 +1,6 @@
 /** Compiles a WebAssembly file, and checks that it is a program for WASI preview 1. */
 import { readFileSync, statSync } from "node:fs";
+import { allAdvice } from "../../runtimes/runtimes.ts";
 import { MachineError } from "../machine.ts";
 
 /** This byte of the header is 0 in a module, and 1 in a component. */
@@ -7,7 +8,9 @@ const LAYER_AT = 6;
 
 /** Imports that Gyre doesn't provide, as "module.name". The first match counts. */
 const REFUSED_IMPORTS: readonly [RegExp, string][] = [
-  [/^go(js)?\./, "is built for browsers: use GOOS=wasip1 instead of GOOS=js"],
+  ...allAdvice("browserBuild").map((
+    { imports, fix },
+  ): [RegExp, string] => [imports, `is built for browsers: ${fix}`]),
   [
     /^wasi\.thread.spawn$/,
     "uses threads, which WASI preview 1 doesn't have: build it without them, or test a native build",

@@ -1,4 +1,5 @@
 /** The descriptors of stdin, stdout and stderr. */
+import { allAdvice } from "../../runtimes/runtimes.ts";
 import { Unsupported } from "../guest.ts";
 import type { Pipe } from "./pipe.ts";
 import type { Scheduler } from "./scheduler.ts";
@@ -56,7 +57,10 @@ export class Input extends Stream {
     const mustPoll = this.flags & wasi.FDFLAGS_NONBLOCK;
     if (mustPoll && this.#scheduler.hasInput && ++this.#yields > MAX_YIELDS) {
       throw new Unsupported(
-        "yields forever instead of reading its input. In WebAssembly, Go does so after a call of signal.Notify",
+        [
+          "yields forever instead of reading its input",
+          ...allAdvice("yielding"),
+        ].join(". "),
       );
     }
   }

@@ -1,5 +1,6 @@
 /** A WebAssembly program, as its test sees it. */
 import process from "node:process";
+import type { Coverage, Runtime } from "../../runtimes/runtime.ts";
 import { type Guest, type GuestHost, Unsupported } from "../guest.ts";
 import type { ProcessExit, Usage } from "../machine.ts";
 import { type Launch, TRAPPED, Turn, Value } from "./channel.ts";
@@ -12,6 +13,7 @@ const ABORTED: ProcessExit = { code: null, signal: "SIGABRT" };
 export class WasiGuest implements Guest {
   readonly #thread: Thread;
   readonly #host: GuestHost;
+  readonly #runtime: Runtime | undefined;
   /** The program, until its first run. */
   #launch: Launch | undefined;
   /** The input that is not in the pipe yet. */
@@ -20,7 +22,13 @@ export class WasiGuest implements Guest {
   /** The times at the last call of `cpuMs`, and its result, in ms. */
   #measured: { cpu: number; real: number; sum: number } | undefined;
 
-  constructor(thread: Thread, launch: Launch, host: GuestHost) {
+  constructor(
+    thread: Thread,
+    launch: Launch,
+    host: GuestHost,
+    runtime?: Runtime,
+  ) {
+    this.#runtime = runtime;
     this.#thread = thread;
     this.#launch = launch;
     this.#host = host;
@@ -66,6 +74,16 @@ export class WasiGuest implements Guest {
     const sum = last.sum + Math.min(cpu - last.cpu, real - last.real);
     this.#measured = { cpu, real, sum };
     return sum;
+  }
+
+  coverage(): Coverage {
+    return {
+      runtime: this.#runtime?.name,
+      machine: "wasm",
+      detectsRaces: false,
+      hasThreads: false,
+      locks: "none-found",
+    };
   }
 
   kill(): void {

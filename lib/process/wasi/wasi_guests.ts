@@ -1,4 +1,6 @@
 /** Runs programs for WASI preview 1, on any system. */
+import { readFileSync } from "node:fs";
+import { programFile, runtimeOf } from "../../runtimes/runtimes.ts";
 import type { Guests } from "../guest.ts";
 import { loadModule } from "./load_module.ts";
 import { Thread } from "./thread.ts";
@@ -14,8 +16,7 @@ const SEEDS = 2 ** 32;
  */
 export async function openWasiGuests(path: string): Promise<Guests> {
   const module = loadModule(path);
-  const isGo =
-    WebAssembly.Module.customSections(module, "go:buildid").length > 0;
+  const runtime = runtimeOf(programFile(path, () => readFileSync(path)));
   await Thread.prepare();
   /** The thread of each node, which holds its files. */
   const threads = new Map<string | number, Thread>();
@@ -25,10 +26,8 @@ export async function openWasiGuests(path: string): Promise<Guests> {
       const thread = threads.get(key) ?? Thread.take();
       threads.set(key, thread);
       const seed = host.random("bytes").int(SEEDS);
-      return new WasiGuest(thread, { module, args, seed }, host);
+      return new WasiGuest(thread, { module, args, seed }, host, runtime);
     },
-    blindSpots: () =>
-      isGo ? ["wasm-threads", "wasm-go-races"] : ["wasm-threads"],
     close() {
       for (const thread of threads.values()) thread.release();
       threads.clear();

@@ -1,7 +1,9 @@
 /** Collects the data races and the stacks that the nodes' runtimes print. */
 import type { HistoryEntry } from "../../checkers/history.ts";
+import type { Runtime } from "../../runtimes/runtime.ts";
+import { RUNTIMES } from "../../runtimes/runtimes.ts";
 import { type Race, raceKey, RaceReader } from "./races.ts";
-import { GO_DEADLOCK, type Stacks, stacksIn } from "./stacks.ts";
+import { type Stacks, stacksIn } from "./stacks.ts";
 
 /** The largest number of lines of a node's stacks that are read. */
 const MAX_DUMP_LINES = 200_000;
@@ -30,13 +32,13 @@ export class ThreadEvidence {
    * @returns Takes a line, and returns whether it belongs to a report or to stacks.
    */
   follow(node: string, counts: () => boolean): (line: string) => boolean {
-    const reader = new RaceReader((accesses) => {
-      const key = raceKey({ accesses });
+    const reader = new RaceReader((race) => {
+      const key = raceKey(race);
       if (!counts() || this.#races.has(key)) return;
-      this.#races.set(key, { node, accesses });
+      this.#races.set(key, { node, ...race });
     });
     return (line) => {
-      if (line === GO_DEADLOCK && counts()) this.expectStacks(node);
+      if (reporterOfDeadlock(line) && counts()) this.expectStacks(node);
       const dump = this.#dumps.get(node);
       if (dump === undefined) return reader.read(line);
       if (dump.length < MAX_DUMP_LINES) dump.push(line);
@@ -49,10 +51,14 @@ export class ThreadEvidence {
     if (!this.#dumps.has(node)) this.#dumps.set(node, []);
   }
 
-  /** Whether Go has ended a node because none of its goroutines could run. */
-  isDeadlocked(node: string): boolean {
-    return this.#dumps.get(node)?.[0] === GO_DEADLOCK;
+  /** Returns the runtime that has ended a node because none of its threads could run, if any. */
+  deadlockOf(node: string): Runtime | undefined {
+    return reporterOfDeadlock(this.#dumps.get(node)?.[0] ?? "");
   }
+}
+
+function reporterOfDeadlock(line: string): Runtime | undefined {
+  return RUNTIMES.find(({ stacks }) => stacks?.deadlock === line);
 }
 
 /**

@@ -1,5 +1,6 @@
-/** Reads the reports of Go's race detector and of ThreadSanitizer in a node's log. */
-import { type Frame, goFrames, MAELSTROM, sanitizerFrames } from "./frames.ts";
+/** Reads the reports of race detectors in a node's log. */
+import type { Frame, RaceFormat } from "../../runtimes/runtime.ts";
+import { all } from "../../runtimes/runtimes.ts";
 
 /** One side of a data race. */
 export interface Access {
@@ -12,6 +13,8 @@ export interface Access {
 export interface Race {
   node: string;
   accesses: readonly [Access, Access];
+  /** The way to get files and lines, if the report has none. */
+  forLines?: string | undefined;
   /** The seed whose run had it, if that is not the run that is shown. */
   seed?: number;
 }
@@ -23,7 +26,7 @@ export function raceKey({ accesses }: Pick<Race, "accesses">): string {
 
 /** The line before and after a report. */
 export const REPORT_BORDER = "==================";
-const START = /^WARNING: (DATA RACE|ThreadSanitizer: data race)/;
+const FORMATS = all("races");
 const ACCESS = /^\s*(?:previous )?(?:atomic )?(read|write) (?:at|of size) /i;
 /** The sections after the two accesses. */
 const FURTHER =
@@ -31,55 +34,46 @@ const FURTHER =
 /** A report that is longer has lost its end. */
 const MAX_LINES = 2000;
 
+type Report = Omit<Race, "node">;
+
 /** Follows the log of one process. */
 export class RaceReader {
-  readonly #onRace: (accesses: Race["accesses"]) => void;
-  /** The lines of the report that is being printed. */
-  #report: string[] | undefined;
+  readonly #onRace: (race: Report) => void;
+  /** The report that is being printed. */
+  #report: { format: RaceFormat; lines: string[] } | undefined;
 
-  constructor(onRace: (accesses: Race["accesses"]) => void) {
+  constructor(onRace: (race: Report) => void) {
     this.#onRace = onRace;
   }
 
   /** Takes a line of the log. Returns whether it stands in a report. */
   read(line: string): boolean {
-    if (START.test(line)) this.#report = [];
-    const report = this.#report;
-    if (report === undefined) return line === REPORT_BORDER;
-    if (line !== REPORT_BORDER && report.push(line) < MAX_LINES) return true;
+    const started = FORMATS.find(({ heading }) => line.startsWith(heading));
+    if (started) this.#report = { format: started, lines: [] };
+    if (this.#report === undefined) return line === REPORT_BORDER;
+    const { format, lines } = this.#report;
+    if (line !== REPORT_BORDER && lines.push(line) < MAX_LINES) return true;
     this.#report = undefined;
-    const accesses = accessesIn(report);
-    if (accesses !== undefined) this.#onRace(accesses);
+    const race = raceIn(lines, format);
+    if (race !== undefined) this.#onRace(race);
     return true;
   }
 }
 
-function accessesIn(report: readonly string[]): Race["accesses"] | undefined {
+function raceIn(
+  report: readonly string[],
+  { framesOf, forLines }: RaceFormat,
+): Report | undefined {
   const [later, earlier] = report.flatMap((line, i) => {
     const [, verb] = ACCESS.exec(line) ?? [];
     if (verb === undefined) return [];
     const rest = report.slice(i + 1);
     const end = rest.findIndex((one) => ACCESS.test(one) || FURTHER.test(one));
-    const lines = end === -1 ? rest : rest.slice(0, end);
-    const frames = [...goFrames(lines), ...sanitizerFrames(lines)];
-    return { isWrite: /write/i.test(verb), frames };
+    const frames = framesOf(end === -1 ? rest : rest.slice(0, end));
+    const isWrite = /write/i.test(verb);
+    return [frames && { isWrite, frame: frames.find(({ isOwn }) => isOwn) }];
   });
   if (!later || !earlier) return undefined;
-  if (isOfLibrary(later.frames) || isOfLibrary(earlier.frames)) {
-    return undefined;
-  }
-  const access = ({ isWrite, frames }: typeof later) => ({
-    isWrite,
-    frame: frames.find(({ isOwn }) => isOwn),
-  });
-  return [access(earlier), access(later)];
-}
-
-/**
- * Whether Maelstrom's Go library has made an access on its own. It stores the ids from
- * `init` without a lock, so any goroutine that is older races with that in `Send` or `ID`.
- */
-function isOfLibrary(frames: readonly Frame[]): boolean {
-  return frames.some(({ name }) => MAELSTROM.test(name)) &&
-    !frames.some(({ isOwn }) => isOwn);
+  const hasLines = earlier.frame?.line || later.frame?.line;
+  return { accesses: [earlier, later], ...!hasLines && { forLines } };
 }

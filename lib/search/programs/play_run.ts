@@ -1,5 +1,5 @@
 /** Plays one short run, and keeps what a search needs of it. */
-import type { BlindSpot, Machine } from "../../process/machine.ts";
+import type { Machine } from "../../process/machine.ts";
 import type { LogLine } from "../../report/timeline.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import { type Demands, judged } from "../judge.ts";
@@ -21,7 +21,6 @@ export interface PlayedRun {
   logs: LogLine[];
   /** The requests that the first problem names, by their place in the script. */
   suspects: number[];
-  blindSpots?: readonly BlindSpot[] | undefined;
 }
 
 /**
@@ -79,7 +78,7 @@ export async function playRun(
   const suspects = namedOperations(result)
     .flatMap((index) => test.originOf(index) ?? [])
     .map((request) => run.script.requests.indexOf(request));
-  return { result, logs, suspects, blindSpots: machine.blindSpots?.() };
+  return { result, logs, suspects };
 }
 
 /** Returns the operations of the first problem, and the one that added a missing value. */

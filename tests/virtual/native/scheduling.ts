@@ -4,8 +4,8 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { Elf } from "../../../lib/process/native/elf.ts";
-import { findLockSites } from "../../../lib/process/native/lock_sites.ts";
+import { Elf } from "../../../lib/runtimes/shared/elf.ts";
+import { lockSites } from "../../../lib/runtimes/go/locks.ts";
 import { outcome } from "../../command.ts";
 import { BUGS, programOf } from "../bugs/bugs.ts";
 import { GYRE } from "./gyre.ts";
@@ -81,14 +81,14 @@ Deno.test("native: only a Go program's own locks are chosen, even if it is strip
     ["../bugs/go", "-buildvcs=false", "-ldflags=-s -w"],
     (stripped) => {
       const elf = new Elf(readFileSync(programOf(BUGS[0]!).bin));
-      const sites = findLockSites(elf).flat();
+      const sites = lockSites(elf).flat();
       const owners = elf.functions()
         .filter(({ start, end }) => sites.some((at) => start <= at && at < end))
         .map(({ name }) => name);
       assert(owners.includes("main.(*counter).increment"));
       assertEquals(owners.filter((name) => !name.startsWith("main.")), []);
       assertEquals(
-        findLockSites(new Elf(readFileSync(stripped))).flat(),
+        lockSites(new Elf(readFileSync(stripped))).flat(),
         sites,
       );
     },

@@ -29,6 +29,7 @@ export function started(parent: Thread, event: number): void {
     ? node.tasks.addThread(message[0]!, node, process)
     : node.tasks.addProcess(message[0]!, node, process);
   child.waitFully();
+  if (child.process === process) process.hasThreads = true;
   if (flags & CLONE_PARENT_SETTID) {
     parent.write(parent.long(CLONE.parentTid), ints(child.id));
   }

@@ -73,6 +73,7 @@ function fillRandom(thread: Thread, [address, length]: Span): number {
 }
 
 function read(thread: Thread, firstSpan: (thread: Thread) => Span): Outcome {
+  if (thread.int(0) === 0) thread.process.readsInput = true;
   const copy = copyOf(thread, thread.int(0));
   const kind = kindOf(copy);
   if (kind === "other") return whenReady(copy, POLL.IN);

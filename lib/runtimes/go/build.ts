@@ -1,50 +1,56 @@
 /** Builds a package or a file of Go. */
 import { existsSync, readFileSync } from "node:fs";
-import { devNull } from "node:os";
 import { dirname, join } from "node:path";
-import type { Source } from "./source.ts";
-import { BuildFailure, onlyProgram, runTool } from "./toolchain.ts";
-
-/** The kind of program to build. "race" falls back to "plain". */
-export type GoTarget = "plain" | "race" | "wasm";
+import type { Compiler, Source, Target } from "../runtime.ts";
+import { BuildFailure, onlyProgram, runTool } from "../shared/toolchain.ts";
 
 const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
+const WASM_COMMAND = "GOOS=wasip1 GOARCH=wasm go build";
 /** The template with which `go list` prints the paths of the files in a package `main`. */
 const MAIN_FILES =
   '{{if eq .Name "main"}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\\n"}}{{end}}{{end}}';
 
-/**
- * Builds a program.
- *
- * @returns The command that has built it, for people.
- * @throws {BuildFailure | UsageError}
- */
-export function buildGo(
-  source: Source,
-  target: GoTarget,
-  output: string,
-): string {
-  const env = target === "wasm" ? WASM : {};
+export const compiler: Compiler = {
+  files: /\.go$/,
+  manifests: ["go.mod", "go.work"],
+  wasmCommand: WASM_COMMAND,
+  build,
+};
+
+/** The target "race" falls back to "plain". */
+function build(source: Source, target: Target, output: string): string {
+  const env = target === "wasm" ? WASM : thisSystem(source);
   const choices = inputsOf(source, env);
-  const build = (...flags: string[]) =>
+  const compile = (...flags: string[]) =>
     withFirstThatBuilds(choices, (inputs) => {
       // The state of the repository would change the program, and so its runs.
       const all = [...flags, "-buildvcs=false", "-o", output, ...inputs];
       runTool(source, ["go", "build", ...all], env);
     });
   if (target !== "race") {
-    build();
-    return target === "wasm" ? "GOOS=wasip1 GOARCH=wasm go build" : "go build";
+    compile();
+    return target === "wasm" ? WASM_COMMAND : "go build";
   }
   try {
-    build("-race");
+    compile("-race");
     return "go build -race";
   } catch (error) {
     if (!(error instanceof BuildFailure)) throw error;
-    build();
+    compile();
     const reason = error.output.split("\n").find((line) => line[0] !== "#");
     return `go build, as -race failed (${reason})`;
   }
+}
+
+/** Returns the variables for this system. The user's own may be set for another. */
+function thisSystem(source: Source): Record<string, string> {
+  const [GOOS = "", GOARCH = ""] = runTool(source, [
+    "go",
+    "env",
+    "GOHOSTOS",
+    "GOHOSTARCH",
+  ]).split(/\s+/);
+  return { GOOS, GOARCH };
 }
 
 /** Tries each choice in turn. If none builds, it throws the failure of the first. */
@@ -69,8 +75,8 @@ function inputsOf(source: Source, env: Record<string, string>): string[][] {
   const go = (args: string[], more = {}) =>
     runTool(source, ["go", ...args], { ...env, ...more })
       .split("\n").filter((line) => line !== "");
-  const [manifest = devNull] = go(["env", "GOMOD"]);
-  const isModule = manifest !== devNull && existsSync(manifest);
+  const [manifest = ""] = go(["env", "GOMOD"]);
+  const isModule = manifest.endsWith("go.mod");
   const files = go(
     ["list", "-e", "-f", '{{join .GoFiles "\\n"}}\n{{join .CgoFiles "\\n"}}'],
     isModule ? {} : { GO111MODULE: "off" },

@@ -4,7 +4,7 @@ import { relative } from "node:path";
 import process from "node:process";
 import { UsageError } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
-import type { Source } from "./source.ts";
+import type { Source } from "../runtime.ts";
 
 /** A tool has refused the source. */
 export class BuildFailure extends Error {

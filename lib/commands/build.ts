@@ -1,12 +1,10 @@
 /** Builds the source that `--bin` names, once, before a command's tests. */
-import { hasNativeVirtualTime } from "../../process/native/open.ts";
-import { StatusLine } from "../../search/status_line.ts";
-import { UsageError } from "../../util/command_line.ts";
-import { keepProgram } from "./cache.ts";
-import { buildGo } from "./go.ts";
-import { buildRust } from "./rust.ts";
-import type { Source } from "./source.ts";
-import { BuildFailure } from "./toolchain.ts";
+import { lackOfNative } from "../process/native/open.ts";
+import type { Source } from "../runtimes/runtime.ts";
+import { keepProgram } from "../runtimes/shared/cache.ts";
+import { BuildFailure } from "../runtimes/shared/toolchain.ts";
+import { StatusLine } from "../search/status_line.ts";
+import { UsageError } from "../util/command_line.ts";
 
 /** The use of a program. Only a search wants the race detector, which costs time and memory. */
 export type Purpose = "real-time" | "virtual-time" | "search";
@@ -18,21 +16,22 @@ export type Purpose = "real-time" | "virtual-time" | "search";
  * @throws {UsageError} It can't be built. The compiler's errors have been printed.
  */
 export async function build(source: Source, purpose: Purpose): Promise<string> {
-  const needsWasm = source.language === "go" && purpose !== "real-time" &&
-    !await hasNativeVirtualTime();
+  const { compiler } = source;
+  const lack = compiler.wasmCommand && purpose !== "real-time"
+    ? await lackOfNative()
+    : undefined;
+  const needsWasm = lack !== undefined;
   const target = needsWasm ? "wasm" : purpose === "search" ? "race" : "plain";
   const status = new StatusLine();
   status.show(`Building ${source.typed}`);
   let command = "";
   try {
     const path = keepProgram((output) => {
-      command = source.language === "go"
-        ? buildGo(source, target, output)
-        : buildRust(source, output);
+      command = compiler.build(source, target, output);
     });
     status.end();
-    const reason = needsWasm
-      ? ", as virtual time can't run native programs here"
+    const reason = lack
+      ? `, as ${lack.reason}. A native build shows more: ${lack.step}`
       : "";
     console.error(`Built ${source.typed} with ${command}${reason}.`);
     return path;

@@ -1,35 +1,45 @@
 /** Builds a program of a Cargo project, or a single file of Rust. */
 import { copyFileSync, existsSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
-import { cargoFolder } from "./cache.ts";
-import type { Source } from "./source.ts";
-import { onlyProgram, runTool } from "./toolchain.ts";
+import { cargoFolder } from "../shared/cache.ts";
+import type { Compiler, Source, Target } from "../runtime.ts";
+import { onlyProgram, runTool } from "../shared/toolchain.ts";
+
+const KINDS = ["bin", "example"];
 
 /** The fields of `cargo metadata` that matter here. */
 interface Metadata {
   workspace_root: string;
   packages: {
+    name: string;
     manifest_path: string;
     default_run: string | null;
-    targets: { kind: string[]; name: string; src_path: string }[];
+    targets: {
+      kind: string[];
+      crate_types: string[];
+      name: string;
+      src_path: string;
+    }[];
   }[];
 }
 
 interface Program {
+  kind: string;
   name: string;
+  packageName: string;
   /** The file with its function `main`. */
   file: string;
   manifest: string;
   isDefault: boolean;
 }
 
-/**
- * Builds a program.
- *
- * @returns The command that has built it, for people.
- * @throws {BuildFailure | UsageError}
- */
-export function buildRust(source: Source, output: string): string {
+export const compiler: Compiler = {
+  files: /\.rs$/,
+  manifests: ["Cargo.toml"],
+  build,
+};
+
+function build(source: Source, _: Target, output: string): string {
   if (!isInProject(source.folder)) {
     const file = `./${source.file ?? "main.rs"}`;
     runTool(source, ["rustc", "-O", "--edition=2021", "-o", output, file]);
@@ -40,13 +50,14 @@ export function buildRust(source: Source, output: string): string {
   );
   const programs = namedBy(source, programsOf(metadata));
   onlyProgram(source, programs.map(({ file }) => file));
-  const [{ name, manifest }] = programs as [Program];
+  const [{ kind, name, packageName, manifest }] = programs as [Program];
   const messages = runTool(source, [
     "cargo",
     "build",
     "--release",
     "--quiet",
-    `--bin=${name}`,
+    `--package=${packageName}`,
+    `--${kind}=${name}`,
     `--manifest-path=${manifest}`,
     `--target-dir=${cargoFolder(metadata.workspace_root)}`,
     "--message-format=json-render-diagnostics",
@@ -55,7 +66,7 @@ export function buildRust(source: Source, output: string): string {
   const [, path] = [...messages.matchAll(/"executable":("(?:\\.|[^"])*")/g)]
     .at(-1)!;
   copyFileSync(JSON.parse(path!), output);
-  return `cargo build --release --bin ${name}`;
+  return `cargo build --release --${kind} ${name}`;
 }
 
 function isInProject(folder: string): boolean {
@@ -64,23 +75,28 @@ function isInProject(folder: string): boolean {
 }
 
 function programsOf({ packages }: Metadata): Program[] {
-  return packages.flatMap(({ manifest_path, default_run, targets }) =>
-    targets.filter(({ kind }) => kind.includes("bin")).map((target) => ({
+  return packages.flatMap(({ name, manifest_path, default_run, targets }) =>
+    targets.filter(({ crate_types: [type], kind: [kind] }) =>
+      type === "bin" && KINDS.includes(kind!)
+    ).map((target) => ({
+      kind: target.kind[0]!,
+      packageName: name,
       name: target.name,
       file: target.src_path,
       manifest: manifest_path,
-      isDefault: target.name === default_run,
+      isDefault: target.kind[0] === "bin" && target.name === default_run,
     }))
   );
 }
 
-/** Returns the programs that a source may mean. As for `cargo run`, a folder's own package comes first. */
+/** Returns the programs that a source may mean. As for `cargo run`, a folder's own package comes first, and examples come last. */
 function namedBy({ folder, file }: Source, all: Program[]): Program[] {
   if (file !== undefined) {
     return all.filter((one) => one.file === join(folder, file));
   }
   const own = all.filter(({ manifest }) => dirname(manifest) === folder);
   const below = all.filter(({ file }) => file.startsWith(folder + sep));
-  return [own.filter(({ isDefault }) => isDefault), own]
+  const bins = (some: Program[]) => some.filter(({ kind }) => kind === "bin");
+  return [own.filter(({ isDefault }) => isDefault), bins(own), bins(below)]
     .find(({ length }) => length > 0) ?? below;
 }

@@ -1,0 +1,55 @@
+/** Go. */
+import type { Runtime } from "../runtime.ts";
+import { atLocks } from "../shared/blind_spots.ts";
+import { findCrash, placesOf } from "../shared/stacks.ts";
+import { compiler } from "./build.ts";
+import { lockSites } from "./locks.ts";
+import { framesOf, races, stacks } from "./stacks.ts";
+
+export const go: Runtime = {
+  name: "Go",
+  recognizes: ({ has }) => has("\xff Go buildinf:") || has("go:buildid"),
+  blindSpots: (search) => [
+    ...search.detectsRaces ? [] : [{
+      bugs: "data races",
+      step: search.machine === "traced"
+        ? "build with go build -race"
+        : "build with go build -race, and use gyre test --concurrency 4n --rate 1000",
+    }],
+    ...atLocks(search),
+  ],
+  compiler,
+  variables: (env, virtual) =>
+    virtual === undefined ? env : {
+      // Each further processor spins and sleeps, which costs stops.
+      GOMAXPROCS: virtual.interleaves ? "2" : "1",
+      // A thread is stopped only at system calls, so a signal can't preempt it sooner.
+      GODEBUG: "asyncpreemptoff=1",
+      ...env,
+    },
+  crashIn: (log) =>
+    findCrash(
+      log,
+      (_, below) => placesOf(framesOf(below)),
+      /^(panic|fatal error): /,
+    ),
+  stacks,
+  races,
+  lockSites,
+  advice: {
+    spinning:
+      "If a select in a loop has an empty default, remove that default. Otherwise look for a loop that never ends",
+    launcher: "go run",
+    yielding: "In WebAssembly, Go does so after a call of signal.Notify",
+    browserBuild: {
+      imports: /^go(js)?\./,
+      fix: "use GOOS=wasip1 instead of GOOS=js",
+    },
+    rounding: "Reply in Maelstrom's Go library",
+    fixFor(crash) {
+      const [, reply] = /No handler for .*"type":"(\w+_ok)"/.exec(crash) ?? [];
+      return reply &&
+        `the reply to a message without a 'msg_id' goes to a handler: add one for "${reply}" that does nothing`;
+    },
+  },
+};

@@ -1,0 +1,14 @@
+/** Haskell. Its runtime switches the user's threads itself. */
+import type { Runtime } from "./runtime.ts";
+
+export const haskell: Runtime = {
+  name: "Haskell",
+  recognizes: ({ has }) => has("GHC RTS") || has("libHSrts"),
+  blindSpots: () => [{
+    bugs: "races between threads",
+    step: "look for a read and a write of an IORef or MVar in separate steps",
+  }],
+  advice: {
+    spinning: "Virtual time doesn't support Haskell with -N: remove -N",
+  },
+};

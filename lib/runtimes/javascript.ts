@@ -1,0 +1,56 @@
+/** JavaScript and TypeScript, in Node.js, Deno and Bun. */
+import { mkdirSync, symlinkSync } from "node:fs";
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+import type { Crash, Runtime, Variables } from "./runtime.ts";
+import { findCrash } from "./shared/stacks.ts";
+
+/** The place that Node.js prints above an error. */
+const PLACE_ABOVE = /^((?:file:\/\/|[A-Z]:\\|\/).*\.[cm]?[jt]sx?:\d+)$/;
+const PLACE_BELOW =
+  /^\s+at (?:.*? \()?((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)?$/;
+const LIBRARY = /node_modules|[/\\]deno[/\\]npm[/\\]/;
+/** The folders of Deno's cache that hold downloads. */
+const DENO_DOWNLOADS = ["remote", "npm"];
+
+export const javascript: Runtime = {
+  name: "JavaScript",
+  // Programs in any language may be called "node", and compiled ones have any name.
+  recognizes: ({ has }) => has("NODE_EXTRA_CA_CERTS") || has("libnode.so"),
+  // The user's code has one thread, and the search varies the order of its callbacks.
+  blindSpots: () => [],
+  scripts: { files: /\.[cm]?js$/, interpreter: ["node"] },
+  variables: (env, virtual) =>
+    virtual === undefined ? env : {
+      DENO_NO_UPDATE_CHECK: "1",
+      ...env,
+      DENO_DIR: newDenoCache(join(virtual.directory, "deno"), env),
+      ...virtual.collectsEarly && {
+        NODE_OPTIONS: `--max-semi-space-size=1 ${env["NODE_OPTIONS"] ?? ""}`,
+      },
+    },
+  crashIn: (log) =>
+    findCrash(log, (above, below) => [
+      ...placesIn(above, PLACE_ABOVE),
+      ...placesIn(below, PLACE_BELOW),
+    ]),
+};
+
+function placesIn(lines: readonly string[], pattern: RegExp): Crash["places"] {
+  return lines.flatMap((line) => pattern.exec(line)?.[1] ?? [])
+    .map((text) => ({ text, isOwn: !LIBRARY.test(text) }));
+}
+
+/** Each start of Deno changes the databases in its cache, so a run gets one with only the downloads. */
+function newDenoCache(
+  path: string,
+  { DENO_DIR, XDG_CACHE_HOME }: Variables,
+): string {
+  const usual = DENO_DIR ??
+    join(XDG_CACHE_HOME ?? join(homedir(), ".cache"), "deno");
+  mkdirSync(path);
+  for (const name of DENO_DOWNLOADS) {
+    symlinkSync(resolve(usual, name), join(path, name));
+  }
+  return path;
+}

@@ -1,0 +1,69 @@
+/** Python. */
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import process from "node:process";
+import type { Frame, Runtime, Wait } from "./runtime.ts";
+import { betweenThreads } from "./shared/blind_spots.ts";
+import { borderOf, findCrash, placesOf } from "./shared/stacks.ts";
+
+/** A frame of a traceback, or of `faulthandler`. */
+const FRAME = /^ *File "(.*)", line (\d+)(?:,? in (.*))?$/;
+const LIBRARY =
+  /[/\\]lib(64)?[/\\](python|pypy)\d|Python\d*\\Lib\\|(site|dist)-packages|^<frozen/;
+const LOCK = /^with [\w.[\], ]+:|[\w.[\]]+\.acquire\(\)/;
+
+export const python: Runtime = {
+  name: "Python",
+  recognizes: ({ name }) => /^(python|pypy)[\d.]*t?$/i.test(name),
+  blindSpots: (search) => betweenThreads(search, "n += 1"),
+  scripts: {
+    files: /\.py$/,
+    interpreter: [process.platform === "win32" ? "python" : "python3"],
+    resolve: (path) =>
+      spawnSync(path, ["-c", "import sys; print(sys.executable)"], {
+        encoding: "utf8",
+      }).stdout?.trim() || path,
+  },
+  variables: (env, virtual) => ({
+    // A stuck node prints its stacks on SIGABRT.
+    PYTHONFAULTHANDLER: "1",
+    // The first run would differ from those that find its cache.
+    ...virtual && { PYTHONDONTWRITEBYTECODE: "1" },
+    ...env,
+  }),
+  crashIn: (log) => findCrash(log, (above) => placesOf(framesOf(above))),
+  stacks: {
+    signal: "SIGABRT",
+    unit: "thread",
+    heading: /^(Current thread|Thread) 0x/,
+    framesOf,
+    waitOf,
+    // It prints this after 100 threads.
+    isPartial: (dump) => dump.includes("..."),
+  },
+};
+
+function framesOf(lines: readonly string[]): Frame[] {
+  return lines.flatMap((text) => {
+    const [, file, line, name = "<module>"] = FRAME.exec(text) ?? [];
+    if (file === undefined) return [];
+    return { name, file, line: Number(line), isOwn: !LIBRARY.test(file) };
+  });
+}
+
+/** Locks have no frames, so only the source shows that a line takes one. */
+function waitOf(lines: readonly string[]): Wait | undefined {
+  const [frame] = borderOf(framesOf(lines));
+  const [call] = frame && LOCK.exec(sourceOf(frame)) || [];
+  return frame && call
+    ? { frame, call: call.replace(/:$/, ""), isLock: true }
+    : undefined;
+}
+
+function sourceOf({ file, line }: Frame): string {
+  try {
+    return readFileSync(file!, "utf8").split("\n")[line! - 1]!.trim();
+  } catch {
+    return ""; // as for python -c
+  }
+}

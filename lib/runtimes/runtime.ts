@@ -1,0 +1,198 @@
+/** All that Gyre knows of one language. Only `name`, `recognizes` and `blindSpots` are required. */
+import type { Buffer } from "node:buffer";
+import type { Elf } from "./shared/elf.ts";
+
+export interface Runtime {
+  /** The language, as users name it. */
+  name: string;
+  /** Whether a file is a program in this language, or its interpreter. */
+  recognizes(file: ProgramFile): boolean;
+  /** Returns the kinds of bugs that a search could not show in it. */
+  blindSpots(search: Coverage): BlindSpot[];
+  /** Builds programs from source. */
+  compiler?: Compiler;
+  /** Starts scripts that the system can't start. */
+  scripts?: Scripts;
+  /**
+   * Adds variables to the environment. Each node gets those of all runtimes, as it may be a wrapper.
+   *
+   * @param virtual Missing in real time.
+   */
+  variables?(env: Variables, virtual?: VirtualRun): Variables;
+  /** Finds the first exception or panic in the last lines of a log. */
+  crashIn?(log: readonly string[]): Crash | undefined;
+  stacks?: StackFormat;
+  races?: RaceFormat;
+  /** Returns the places at which a program takes the user's locks. Those of an interpreter aren't the user's. */
+  lockSites?(elf: Elf): LockSites;
+  advice?: Advice;
+}
+
+export type Variables = Readonly<Record<string, string | undefined>>;
+
+/** An executable. It is read only if its path doesn't tell enough. */
+export interface ProgramFile {
+  /** The name of the file, without its folder. */
+  name: string;
+  bytes(): Buffer;
+  /** Whether its bytes contain a text in Latin-1. */
+  has(text: string): boolean;
+}
+
+/** The facts of a search that decide its blind spots. */
+export interface Coverage {
+  /** The name of the program's runtime, if Gyre knows that. */
+  runtime: string | undefined;
+  machine: "traced" | "wasm";
+  /** Whether the program was built with a race detector. */
+  detectsRaces: boolean;
+  /** Whether it has started a second thread. */
+  hasThreads: boolean;
+  locks: LockCoverage;
+}
+
+/** The states of the search at locks, from the worst to the best. */
+export const LOCK_COVERAGES = [
+  "none-found",
+  "no-breakpoints",
+  "not-reached",
+  "stopped",
+] as const;
+export type LockCoverage = typeof LOCK_COVERAGES[number];
+
+/** A kind of bug that a search can't show. */
+export interface BlindSpot {
+  bugs: string;
+  /** The way to check for them, or else the reason. */
+  step: string;
+}
+
+/** A folder or a file with the source of a program. */
+export interface Source {
+  compiler: Compiler;
+  /** The path as the user typed it. */
+  typed: string;
+  /** The absolute path of the folder, or of the file's folder. */
+  folder: string;
+  /** The name of the file, if the user named one. */
+  file: string | undefined;
+}
+
+/** The kind of program to build. A compiler without a race detector builds "race" as "plain". */
+export type Target = "plain" | "race" | "wasm";
+
+export interface Compiler {
+  /** Matches the names of source files. */
+  files: RegExp;
+  /** The names of the files that define a project. */
+  manifests: readonly string[];
+  /** The command for the target "wasm", if it has that. */
+  wasmCommand?: string;
+  /**
+   * Writes a program to `output`.
+   *
+   * @returns The command that has built it, for people.
+   * @throws {BuildFailure | UsageError}
+   */
+  build(source: Source, target: Target, output: string): string;
+}
+
+export interface Scripts {
+  /** Matches their names. */
+  files: RegExp;
+  /** The usual interpreter, and its arguments before the script. */
+  interpreter: readonly [string, ...string[]];
+  /** The change with which Maelstrom can start such a file. By default, that is a first line with `#!`. */
+  forMaelstrom?: string;
+  /** Returns the interpreter that a version manager's shim stands for. */
+  resolve?(path: string): string;
+}
+
+/** A run in virtual time. */
+export interface VirtualRun {
+  /** A folder that only this run uses. */
+  directory: string;
+  /** Whether threads are held up, so that handlers overlap. */
+  interleaves: boolean;
+  /** Whether garbage must be collected early, so that it doesn't look like growth. */
+  collectsEarly?: boolean;
+}
+
+/** A call in a stack. A program without debug information has no files or lines. */
+export interface Frame {
+  /** The function, without its types. */
+  name: string;
+  file?: string | undefined;
+  line?: number | undefined;
+  /** Whether it is the user's code, and not that of the language or of a library. */
+  isOwn: boolean;
+}
+
+/** The error that has ended a program. */
+export interface Crash {
+  /** The position of its first line in the log. */
+  at: number;
+  text: string;
+  /** Its places, innermost first, such as "main.py:3". */
+  places: readonly { text: string; isOwn: boolean }[];
+}
+
+/** A thread that is blocked. */
+export interface Wait {
+  /** The innermost frame of the user's code. */
+  frame: Frame;
+  /** The operation, such as "sync.Mutex.Lock" or "chan send". */
+  call: string;
+  isLock: boolean;
+}
+
+/** The stacks that a runtime prints on a signal. */
+export interface StackFormat {
+  signal: "SIGQUIT" | "SIGABRT";
+  /** Its word for a thread. */
+  unit: string;
+  /** Matches the first line of each thread. */
+  heading: RegExp;
+  /** Returns the frames in a thread's lines, innermost first. */
+  framesOf(lines: readonly string[]): Frame[];
+  /**
+   * Returns the wait of a blocked thread. One that sleeps, or waits for input or for
+   * work, is no evidence: it does so in a healthy node, too.
+   *
+   * @param isDeadlocked Whether the runtime has reported a deadlock.
+   */
+  waitOf(lines: readonly string[], isDeadlocked: boolean): Wait | undefined;
+  /** Whether threads are missing in a dump. */
+  isPartial?(dump: readonly string[]): boolean;
+  /** The line with which the runtime ends a program in which no thread can run. Its stacks follow. */
+  deadlock?: string;
+}
+
+/** The reports of a race detector. They have the layout of ThreadSanitizer. */
+export interface RaceFormat {
+  /** The first line of a report starts with this. */
+  heading: string;
+  /** Returns the frames of one access, innermost first; `undefined` if the user can't avoid the race. */
+  framesOf(lines: readonly string[]): Frame[] | undefined;
+  /** The way to get files and lines, if a report may lack them. */
+  forLines?: string;
+}
+
+/** Groups of addresses in the file. Each group deserves the same attention, whatever its size. */
+export type LockSites = readonly (readonly number[])[];
+
+/** Advice in the language's terms. */
+export interface Advice {
+  /** The next step for a thread that keeps computing. */
+  spinning?: string;
+  /** A command that builds a program before it starts it, such as "go run". */
+  launcher?: string;
+  /** A sentence on why a program in WebAssembly may yield forever. */
+  yielding?: string;
+  /** Imports that show a build for browsers, and the change that avoids them. */
+  browserBuild?: { imports: RegExp; fix: string };
+  /** A function that rounds large numbers. */
+  rounding?: string;
+  /** Returns the fix for a crash that beginners meet. */
+  fixFor?(crash: string): string | undefined;
+}

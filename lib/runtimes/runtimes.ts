@@ -1,0 +1,82 @@
+/** The registry of languages. */
+import type { Buffer } from "node:buffer";
+import { c } from "./c.ts";
+import { dotnet } from "./dotnet.ts";
+import { go } from "./go/go.ts";
+import { haskell } from "./haskell.ts";
+import { javascript } from "./javascript.ts";
+import { jvm } from "./jvm.ts";
+import { otherInterpreter } from "./other_interpreter.ts";
+import { python } from "./python.ts";
+import type {
+  Advice,
+  ProgramFile,
+  Runtime,
+  Variables,
+  VirtualRun,
+} from "./runtime.ts";
+import { rust } from "./rust/rust.ts";
+
+/** The first that recognizes a file counts. Interpreters come first, as they are written in the other languages. */
+export const RUNTIMES: readonly Runtime[] = [
+  python,
+  jvm,
+  otherInterpreter,
+  javascript,
+  dotnet,
+  go,
+  rust,
+  haskell,
+  c,
+];
+
+/** @param read Returns the file's bytes. It is called at most once. */
+export function programFile(path: string, read: () => Buffer): ProgramFile {
+  let cached: Buffer | undefined;
+  const bytes = () => cached ??= read();
+  return {
+    name: path.replace(/.*[/\\]|\.exe$/g, ""),
+    bytes,
+    has: (text) => bytes().includes(text, 0, "latin1"),
+  };
+}
+
+export function runtimeOf(file: ProgramFile): Runtime | undefined {
+  return RUNTIMES.find((runtime) => runtime.recognizes(file));
+}
+
+/** Returns one member of each runtime that has it. */
+export function all<Key extends keyof Runtime>(
+  key: Key,
+): NonNullable<Runtime[Key]>[] {
+  return RUNTIMES.flatMap((runtime) => runtime[key] ?? []) as NonNullable<
+    Runtime[Key]
+  >[];
+}
+
+/** Returns one kind of advice of all runtimes, for a program whose language is not known. */
+export function allAdvice<Key extends keyof Advice>(
+  key: Key,
+): NonNullable<Advice[Key]>[] {
+  return all("advice").flatMap((advice) => advice[key] ?? []) as NonNullable<
+    Advice[Key]
+  >[];
+}
+
+/** Returns the environment of a node. */
+export function variablesFor(user: Variables, virtual?: VirtualRun): Variables {
+  const env = all("variables").reduce((env, add) => add(env, virtual), user);
+  return { ...env, NO_COLOR: "1" }; // the log is a file
+}
+
+/** Names the languages that Gyre builds, such as "Go or Rust". */
+export function compiledLanguages(): string {
+  return RUNTIMES.filter(({ compiler }) => compiler).map(({ name }) => name)
+    .join(" or ");
+}
+
+/** Shows how to build WebAssembly. */
+export function wasmExample(): string {
+  const [command] = all("compiler").flatMap((one) => one.wasmCommand ?? []);
+  return `as in ${command} -o node.wasm`;
+}

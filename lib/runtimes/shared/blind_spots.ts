@@ -1,0 +1,32 @@
+/** The blind spots that several languages share. */
+import type { BlindSpot, Coverage } from "../runtime.ts";
+
+const LOCK_STEPS = {
+  "none-found": "Gyre has found no lock in your code",
+  "no-breakpoints":
+    "this machine has no debug registers: search on another one",
+  "not-reached": "no thread has stopped at one: try more seeds",
+};
+
+/** For a language whose locks the tracer finds. They count as checked only if a thread has stopped at one. */
+export function atLocks({ machine, hasThreads, locks }: Coverage): BlindSpot[] {
+  if (machine !== "traced" || !hasThreads || locks === "stopped") return [];
+  return [{ bugs: "thread switches at locks", step: LOCK_STEPS[locks] }];
+}
+
+/**
+ * For a language whose threads switch only at system calls.
+ *
+ * @param example A statement that needs a lock.
+ */
+export function betweenThreads(
+  { hasThreads }: Coverage,
+  example: string,
+): BlindSpot[] {
+  if (!hasThreads) return [];
+  return [{
+    bugs: "races between threads",
+    step:
+      `Gyre switches them only at system calls: look for ${example} without a lock, and for a lock that is released between a check and an update`,
+  }];
+}

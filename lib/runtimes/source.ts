@@ -1,0 +1,33 @@
+/** Recognises source code that was given in place of a program. */
+import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import type { Compiler, Source } from "./runtime.ts";
+import { all } from "./runtimes.ts";
+
+/** A binary or a script. A shell runs Go after a comment such as `//usr/bin/env go run`. */
+const RUNNABLE = /^(#!\s*\/|\/\/+usr\/bin\/)|\0/;
+
+/** Returns the source at a path; `undefined` for anything else. */
+export function sourceAt(typed: string): Source | undefined {
+  try {
+    const path = realpathSync(typed);
+    const isFolder = statSync(path).isDirectory();
+    const name = basename(path);
+    const compiler = compilerOf(isFolder ? readdirSync(path) : [name]);
+    if (compiler === undefined) return undefined;
+    if (isFolder) return { compiler, typed, folder: path, file: undefined };
+    if (RUNNABLE.test(readFileSync(path, "latin1"))) return undefined;
+    const file = compiler.manifests.includes(name) ? undefined : name;
+    return { compiler, typed, folder: dirname(path), file };
+  } catch {
+    return undefined; // the check of the program says why
+  }
+}
+
+/** A manifest tells more than a source file. */
+function compilerOf(names: readonly string[]): Compiler | undefined {
+  const compilers = all("compiler");
+  return compilers.find(({ manifests }) =>
+    names.some((name) => manifests.includes(name))
+  ) ?? compilers.find(({ files }) => names.some((name) => files.test(name)));
+}

@@ -1,0 +1,151 @@
+/** `lib/runtimes/` with the output and the programs of real runtimes. The projects' folder has a space in its name. */
+import { assert, assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { firstError } from "../../lib/runner/first_error.ts";
+import { ThreadEvidence } from "../../lib/runner/threads/evidence.ts";
+import { go } from "../../lib/runtimes/go/go.ts";
+import type { Runtime } from "../../lib/runtimes/runtime.ts";
+import { rust } from "../../lib/runtimes/rust/rust.ts";
+import { Elf } from "../../lib/runtimes/shared/elf.ts";
+import { echoInPython } from "./native/gyre.ts";
+import { PYTHON } from "./native/transcript.ts";
+import { Project } from "./project.ts";
+
+const ECHO = "test 1 --time-limit 0.3 --rate 50";
+
+async function logOf(project: Project, command: string) {
+  const { stderr } = await project.run(["sh", "-c", command]);
+  return stderr.split("\n").filter((line) => line !== "");
+}
+
+/** Returns the functions of a built program in which it takes locks. */
+function lockersOf(project: Project, runtime: Runtime) {
+  const elf = new Elf(readFileSync(`${project.folder}/node`));
+  const sites = runtime.lockSites!(elf).at(-1)!;
+  return elf.functions()
+    .filter(({ start, end }) => sites.some((at) => start <= at && at < end))
+    .map(({ name }) => name).join("\n");
+}
+
+/** Programs that fail in a library, which a closure in their second line calls. */
+const CRASHES: Record<string, [source: string, command: string, RegExp]> = {
+  "a.go": [
+    `package main; import "strings"
+func f[T any](T) { func() { strings.Repeat("", -1) }() }
+func main() { f(struct{ a, b int }{}) }`,
+    "go run a.go",
+    /^panic: strings: negative .* \(\/.*my node\/a\.go:2\)$/,
+  ],
+  "a.py": [
+    `import json\nf = lambda: json.loads("")\nf()`,
+    `${PYTHON} a.py`,
+    /JSONDecodeError: .* \(.*a\.py:2\)$/,
+  ],
+  "a.js": [
+    `const f = () =>\n  require("fs").readFileSync("/none");\nf();`,
+    "node a.js",
+    /^Error: ENOENT.* \(\/.*my node\/a\.js:2:\d+\)$/,
+  ],
+  "A.java": [
+    `class A { static <T> void f(T x) {
+  Runnable r = () -> Integer.parseInt("x");
+  r.run(); } public static void main(String[] a) { f(1); } }`,
+    "javac A.java && java A",
+    /NumberFormatException: .* \(A\.java:2\)$/,
+  ],
+  "a.rs": [
+    `fn f<T>(x: Option<T>) {\n  (|| { x.unwrap(); })() }\nfn main() { f::<u8>(None) }`,
+    "rustc a.rs && ./a",
+    /panicked at a\.rs:2:\d+: called `Option::unwrap/,
+  ],
+};
+
+for (const [name, [source, command, error]] of Object.entries(CRASHES)) {
+  Deno.test(`runtimes: the crash of ${name} is placed in the user's code`, async () => {
+    using project = new Project({ [name]: source });
+    match(firstError(await logOf(project, command))!, error);
+  });
+}
+
+Deno.test("runtimes: a Go module on the disk is the user's, whatever its name and however it is reached", async () => {
+  using project = new Project({
+    "go.mod":
+      "module app\ngo 1.21\nrequire (\nunique v0.0.0\nx.org/my.lib v1.0.0\n)\nreplace unique => ./ids\nreplace x.org/my.lib => ./lib\n",
+    "ids/go.mod": "module unique\ngo 1.21\n",
+    "ids/set/set.go": `package set
+type Set[T any] struct{ Last T }
+func (s *Set[T]) Add(v T, done chan bool) { go func() { s.Last = v; done <- true }() }`,
+    "lib/go.mod": "module x.org/my.lib\ngo 1.21\n",
+    "lib/lib.go": `package lib
+import "sync"
+var mutex sync.Mutex
+//go:noinline
+func Take() { mutex.Lock() }`,
+    "main.go": `package main
+import ("unique/set"; "x.org/my.lib")
+type pair = struct{ a, b int }
+func main() {
+	lib.Take()
+	s, done := &set.Set[pair]{}, make(chan bool)
+	s.Add(pair{}, done); s.Add(pair{}, done); <-done; <-done
+}`,
+  });
+  const evidence = new ThreadEvidence();
+  const log = await logOf(project, "go build -race -o node . && ./node");
+  log.forEach(evidence.follow("n0", () => true));
+  const { name, file, line } = evidence.races[0]!.accesses[0].frame!;
+  match(
+    `${file}:${line} ${name}`,
+    /my node\/ids\/set\/set\.go:3 .*Set\)\.Add\.func1$/,
+  );
+  const lockers = lockersOf(project, go);
+  match(lockers, /^x\.org\/my%2elib\.Take$/m);
+  match(lockers, /^unique\/set\./m);
+});
+
+Deno.test("runtimes: a Rust function is the user's, whatever its name and its types", async () => {
+  using project = new Project({
+    "a.rs": `use std::{io::Write, sync::Mutex};
+static COUNT: Mutex<u8> = Mutex::new(0);
+#[inline(never)] fn sync_and_reply() { *COUNT.lock().unwrap() += 1 }
+#[inline(never)] fn generic(mut out: impl Write) { *COUNT.lock().unwrap() += 2; out.flush().unwrap() }
+fn main() { sync_and_reply(); generic(std::io::stdout()) }`,
+  });
+  for (const flags of ["", "-C symbol-mangling-version=v0"]) {
+    await logOf(project, `rustc -O ${flags} -o node a.rs`);
+    const lockers = lockersOf(project, rust);
+    match(lockers, /sync_and_reply/);
+    match(lockers, /7generic/);
+    assert(!/3std2io5stdio\w*(6__?print|4lock)/.test(lockers), lockers);
+  }
+});
+
+Deno.test("runtimes: a script or a jar that the system can't start gets its interpreter, and a line", async () => {
+  using project = new Project({
+    "node.py": echoInPython("", ""),
+    "node.js": `console.error("I am", process.argv[2])`,
+    "A.java":
+      `class A { public static void main(String[] a) { System.err.println("I am " + a[0]); } }`,
+  });
+  await logOf(
+    project,
+    "javac A.java && jar cfe node.jar A A.class && chmod +x node.jar",
+  );
+  const python = await project.gyre(`${ECHO} --bin node.py`);
+  assertEquals(python.code, 0);
+  match(
+    python.stderr,
+    /^gyre test: starting node.py with python3. Maelstrom needs more: .*#!.*chmod \+x .*\n$/,
+  );
+  for (
+    const [file, more] of [["node.js", /env node/], [
+      "node.jar",
+      /java -jar/,
+    ]] as const
+  ) {
+    const { stdout, stderr } = await project.gyre(`${ECHO} --bin ${file} it`);
+    match(stdout, /I am it/);
+    match(stderr, more);
+  }
+});
