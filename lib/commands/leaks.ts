@@ -14,8 +14,8 @@ import {
   type Arguments,
   type CommandLine,
   type Flags,
+  givenValues,
   numberIn,
-  parseFlags,
   UsageError,
 } from "../util/command_line.ts";
 import { quoted } from "../util/shell.ts";
@@ -117,19 +117,9 @@ async function planOf(
   parsed: Arguments<typeof FLAGS>,
   args: readonly string[],
 ) {
-  const test = parseFlags(TEST, ["--virtual-time"]) as Arguments<
-    typeof TEST.flags
-  >;
-  const given = parsed.given.filter((name) => name !== "max-seconds");
+  const flags = { ...givenValues(parsed), "virtual-time": true };
   const { source, challenge, hasDefaultWorkload, options, warnings } =
-    testCommandOf({
-      ...parsed,
-      given: [...given, ...test.given],
-      values: {
-        ...test.values,
-        ...Object.fromEntries(given.map((name) => [name, parsed.values[name]])),
-      },
-    }, withLateChallenge(parsed, args));
+    testCommandOf({ ...parsed, flags }, withLateChallenge(parsed, args));
   for (const line of warnings) console.error(`gyre leaks: ${line}`);
   if (hasDefaultWorkload) {
     throw new UsageError(

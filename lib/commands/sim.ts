@@ -13,7 +13,7 @@ import { playIn, type Task } from "../search/programs/tasks.ts";
 import { Search, type SearchPlan } from "../search/search.ts";
 import { WorkerError } from "../search/watched_worker.ts";
 import { Workers } from "../search/workers.ts";
-import { UsageError } from "../util/command_line.ts";
+import { UsageError, withTrait } from "../util/command_line.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
 import { onInterrupt } from "./interrupt.ts";
@@ -27,8 +27,7 @@ import { typedCommand } from "./typed.ts";
 const CODES = [0, 3, 1];
 /** The flags that the command for a single run leaves out. */
 const NOT_REPEATED = Object.fromEntries(
-  "seeds minutes json sometimes log-level trace diagram from to"
-    .split(" ").map((name) => [name, undefined]),
+  withTrait(SIM.flags, "not-repeated").map((name) => [name, undefined]),
 );
 
 /** A search, ready to start. */

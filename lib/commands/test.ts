@@ -13,7 +13,7 @@ import { verdictLines } from "../report/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
-import { UsageError } from "../util/command_line.ts";
+import { givenValues, UsageError } from "../util/command_line.ts";
 import { stringifyExact } from "../util/exact_json.ts";
 import { quoted } from "../util/shell.ts";
 import { eachChallenge } from "./each_challenge.ts";
@@ -40,7 +40,8 @@ export function main(args: readonly string[]): Promise<number> {
   return eachChallenge(TEST, args, codes, (parsed, args) => {
     const { date, "virtual-time": isVirtual } = parsed.values;
     if (date === undefined || isVirtual) {
-      return test(testCommandOf(parsed, args), args);
+      const line = { ...parsed, flags: givenValues(parsed) };
+      return test(testCommandOf(line, args), args);
     }
     throw new UsageError("--date needs --virtual-time");
   });

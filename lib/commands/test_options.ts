@@ -18,12 +18,14 @@ import {
   type CommandLine,
   type Flags,
   type FlagValues,
+  givenValues,
   helpEntry,
   listOf,
   numberIn,
   oneOf,
   parseFlags,
   UsageError,
+  withTrait,
 } from "../util/command_line.ts";
 import type { ChosenChallenge } from "../report/summary.ts";
 import { COMMANDS } from "./commands.ts";
@@ -39,16 +41,18 @@ const COUNT = numberIn({ min: 1 });
 const AMOUNT = numberIn({ min: 0, whole: false });
 const SECONDS = numberIn({ min: 0.001, whole: false });
 
-/** Maelstrom's flags that have no meaning here. */
-const IGNORED = {
-  username: { value: "NAME" },
-  password: { value: "TEXT" },
-  "strict-host-key-checking": {},
-  "no-ssh": {},
-  "ssh-private-key": { value: "FILE" },
-  "leave-db-running": {},
-  "logging-json": {},
-} as const satisfies Flags;
+/** The traits of the flags. Those from "only-test" on are for `gyre sim`. */
+export type TestTrait =
+  | "neutral" // leaves a challenge as it is
+  | "ignored" // Maelstrom has it, but it has no meaning here
+  | "names-nodes" // replaces the default number of nodes
+  | "only-test"
+  | "ignored-by-sim"
+  | "needs-bin"
+  | "needs-challenge" // or --bin
+  | "in-link"; // --replay defines its value
+
+const IGNORED = { traits: ["ignored", "neutral", "needs-bin"] } as const;
 
 const FLAGS = {
   workload: {
@@ -62,23 +66,27 @@ const FLAGS = {
     value: "PROGRAM",
     help:
       `the program that runs a node, or its source in ${compiledLanguages()}; it gets ARGUMENTS`,
+    traits: ["neutral"],
   },
   "node-count": {
     value: "N",
     help: "number of nodes, n0, n1, … (default: n1 to n5)",
     parse: numberIn({ min: 1, max: 1000 }),
+    traits: ["names-nodes", "in-link"],
   },
   nodes: {
     value: "LIST",
     help: "ids of the nodes instead, separated by commas",
+    traits: ["names-nodes"],
   },
-  node: { short: "n", value: "ID", repeat: "all" },
-  "nodes-file": { value: "FILE" },
+  node: { short: "n", value: "ID", repeat: "all", traits: ["names-nodes"] },
+  "nodes-file": { value: "FILE", traits: ["names-nodes", "needs-bin"] },
   "time-limit": {
     value: "S",
     help: "how long clients send requests, in seconds",
     default: 60,
     parse: SECONDS,
+    traits: ["needs-bin"],
   },
   "recovery-time": {
     value: "S",
@@ -86,35 +94,41 @@ const FLAGS = {
       "wait before the final reads, in seconds; Maelstrom always waits for 10",
     default: 10,
     parse: AMOUNT,
+    traits: ["needs-challenge"],
   },
   rate: {
     value: "N",
     help: "requests per second, all clients together",
     default: 5,
     parse: AMOUNT,
+    traits: ["needs-bin", "ignored-by-sim"],
   },
   concurrency: {
     value: "N",
     help: "number of clients; 2n for two per node",
     default: "1n",
+    traits: ["needs-challenge"],
   },
   latency: {
     value: "MS",
     help: "mean latency between nodes",
     default: 0,
     parse: AMOUNT,
+    traits: ["needs-challenge"],
   },
   "latency-dist": {
     value: "NAME",
     help: DISTRIBUTIONS.join(", "),
     default: "constant",
     parse: oneOf(DISTRIBUTIONS),
+    traits: ["needs-challenge"],
   },
   nemesis: {
     value: "LIST",
     help: `faults: ${NEMESIS_FAULTS.join(", ")}`,
     default: "",
     parse: listOf(oneOf(NEMESIS_FAULTS)),
+    traits: ["needs-challenge"],
   },
   "nemesis-interval": {
     value: "S",
@@ -122,81 +136,114 @@ const FLAGS = {
       "mean time between the start and the end of a fault, and until the next one, in seconds",
     default: 10,
     parse: SECONDS,
+    traits: ["needs-challenge"],
   },
   topology: {
     value: "NAME",
     help: TOPOLOGY_SHAPES.join(", "),
     default: "grid",
     parse: oneOf(TOPOLOGY_SHAPES),
+    traits: ["in-link"],
   },
   availability: {
     value: "N",
     help: "fraction of the requests that must succeed, from 0 to 1, or total",
     parse: numberIn({ min: 0, max: 1, whole: false }, { total: 1 }),
+    traits: ["needs-challenge"],
   },
   "consistency-models": {
     value: "LIST",
     help: "the models that transactions must satisfy",
     default: "strict-serializable",
     parse: listOf(oneOf(MODEL_NAMES)),
+    traits: ["needs-challenge"],
   },
   "key-count": {
     value: "N",
     help: "keys that transactions and kafka use at a time",
     default: 10,
     parse: COUNT,
+    traits: ["needs-bin"],
   },
   "max-txn-length": {
     value: "N",
     help: "largest number of operations in a transaction",
     default: 4,
     parse: COUNT,
+    traits: ["needs-bin"],
   },
   "max-writes-per-key": {
     value: "N",
     help: "writes after which a new key is used",
     default: 16,
     parse: COUNT,
+    traits: ["needs-bin"],
   },
-  "log-stderr": { help: "print what nodes write to stderr" },
-  "log-net-send": { help: "print messages when they are sent" },
-  "log-net-recv": { help: "print messages when they arrive" },
+  "log-stderr": {
+    help: "print what nodes write to stderr",
+    traits: ["neutral", "only-test"],
+  },
+  "log-net-send": {
+    help: "print messages when they are sent",
+    traits: ["neutral", "only-test"],
+  },
+  "log-net-recv": {
+    help: "print messages when they arrive",
+    traits: ["neutral", "only-test"],
+  },
   "test-count": {
     value: "N",
     help: "repeat the test, until one is not valid",
     default: 1,
     parse: COUNT,
+    traits: ["neutral", "only-test"],
   },
   seed: {
     value: "N",
     help: "repeat the requests and faults of an earlier test",
     parse: numberIn({ min: 0 }),
+    traits: ["neutral"],
   },
   "virtual-time": {
     help:
       "run the same test in simulated time: it is faster, and a seed repeats it exactly",
+    traits: ["neutral", "needs-bin", "ignored-by-sim"],
   },
   date: {
     value: "YYYY-MM-DD",
     help:
       "the day on which virtual time starts, not in the future (default: the first of this month)",
     parse: pastDate,
+    traits: ["neutral", "needs-bin"],
   },
-  strict: { help: "let hints fail the test, although Maelstrom accepts them" },
-  json: { help: "print results.json in one line, instead of the verdict" },
-  ...IGNORED,
-} as const satisfies Flags;
+  strict: {
+    help: "let hints fail the test, although Maelstrom accepts them",
+    traits: ["neutral", "needs-challenge"],
+  },
+  json: {
+    help: "print results.json in one line, instead of the verdict",
+    traits: ["neutral"],
+  },
+  username: { ...IGNORED, value: "NAME" },
+  password: { ...IGNORED, value: "TEXT" },
+  "strict-host-key-checking": IGNORED,
+  "no-ssh": IGNORED,
+  "ssh-private-key": { ...IGNORED, value: "FILE" },
+  "leave-db-running": IGNORED,
+  "logging-json": IGNORED,
+} as const satisfies Flags<TestTrait>;
 
 type Values = FlagValues<typeof FLAGS>;
-type Parsed = Arguments<typeof FLAGS>;
+
+/** A command line with only the flags that the user gave. It may have flags of other commands. */
+export interface TestArguments {
+  flags: Partial<Values>;
+  positionals: readonly string[];
+  rest: readonly string[];
+}
 
 /** The timing of --virtual-time: that of an idle machine. */
 const USUAL_PACE: Pace = { busyMs: 0.1, interleaves: false };
-
-/** The flags that name the nodes. Each replaces a default number of nodes. */
-const NODE_FLAGS = ["node-count", "nodes", "node", "nodes-file"];
-/** The flags that leave a challenge as it is. */
-const NEUTRAL = /^(bin|log-.*|test-count|seed|virtual-time|date|strict|json)$/;
 
 /** Returns a seed for a command that names none. */
 export function randomSeed(): number {
@@ -259,7 +306,9 @@ export interface TestCommand {
  */
 export function readArguments(args: readonly string[]): TestCommand | "help" {
   const parsed = parseFlags(TEST, args);
-  return parsed === "help" ? parsed : testCommandOf(parsed, args);
+  return parsed === "help"
+    ? parsed
+    : testCommandOf({ ...parsed, flags: givenValues(parsed) }, args);
 }
 
 /**
@@ -269,17 +318,17 @@ export function readArguments(args: readonly string[]): TestCommand | "help" {
  * @throws {UsageError} An argument is wrong.
  */
 export function testCommandOf(
-  parsed: Parsed,
+  line: TestArguments,
   args: readonly string[],
   program?: Pick<TestOptions, "bin" | "args">,
 ): TestCommand {
-  const { given, rest } = parsed;
-  const id = challengeOf(parsed, args);
-  const positionals = parsed.positionals.slice(id === undefined ? 0 : 1);
-  if (id === undefined) checkProgramArguments(parsed);
-  checkFaultArguments(parsed.values, [...positionals, ...rest]);
-  const defaults = defaultsOf(parsed, id);
-  const values = withDefaults(parsed, defaults);
+  const { flags } = line;
+  const given = Object.keys(flags).filter((name) => name in FLAGS);
+  const id = challengeOf(line, args);
+  const programArgs = [...line.positionals.slice(id ? 1 : 0), ...line.rest];
+  const defaults = defaultsOf(flags, id);
+  const values = withDefaults(flags, defaults);
+  checkProgramArguments(flags, programArgs, id);
   const nodeIds = nodeIdsOf(values);
   if (id !== undefined && /^\d+$/.test(values.nodes ?? "")) {
     throw new UsageError(
@@ -287,7 +336,6 @@ export function testCommandOf(
     );
   }
   const source = program || !values.bin ? undefined : sourceAt(values.bin);
-  const programArgs = [...positionals, ...rest];
   if (source) program = { bin: source.folder, args: programArgs };
   const { warning, ...command }: Program = program ??
     programOf(values.bin, programArgs);
@@ -296,12 +344,12 @@ export function testCommandOf(
     testCount: values["test-count"],
     challenge: id === undefined
       ? undefined
-      : { id, changed: changedFlags(parsed, defaults) },
+      : { id, changed: changedFlags(given, values, defaults) },
     hasDefaultWorkload: id === undefined && !given.includes("workload"),
     strict: values.strict,
     json: values.json,
     warnings: [
-      ...given.filter((name) => name in IGNORED).map(hasNoEffect),
+      ...withTrait(FLAGS, "ignored", given).map(hasNoEffect),
       ...warning ? [warning] : [],
     ],
     options: {
@@ -336,19 +384,19 @@ export function testCommandOf(
  * the program, so a bare number counts only at the start.
  */
 function challengeOf(
-  { values, given, positionals: [word] }: Parsed,
+  { flags, positionals: [word] }: TestArguments,
   args: readonly string[],
 ): string | undefined {
   if (word === undefined || !CHALLENGE.test(word)) return undefined;
   const id = word.toLowerCase();
-  const hasWorkload = given.includes("workload");
+  const hasWorkload = flags.workload !== undefined;
   const isBare = id.length === 1;
   if (args[0] !== word && (isBare || hasWorkload)) return undefined;
   const [, workload] = CHALLENGES.get(id)?.options.split(" ") ?? [];
-  if (hasWorkload && workload !== values.workload) {
+  if (hasWorkload && workload !== flags.workload) {
     if (isBare || workload === undefined) return undefined;
     throw new UsageError(
-      `challenge ${id} has the workload ${workload}: leave out -w ${values.workload}`,
+      `challenge ${id} has the workload ${workload}: leave out -w ${flags.workload}`,
     );
   }
   if (workload !== undefined) return id;
@@ -372,20 +420,24 @@ export function withLateChallenge(
 }
 
 /** Returns the values of the challenge, or else the workload's own defaults. */
-function defaultsOf({ values }: Parsed, id: string | undefined): Values {
+function defaultsOf(
+  { workload = FLAGS.workload.default }: Partial<Values>,
+  id: string | undefined,
+): Values {
   const args = id === undefined
-    ? WORKLOADS[values.workload]!.defaults ?? []
+    ? WORKLOADS[workload]!.defaults ?? []
     : CHALLENGES.get(id)!.options.split(" ");
-  return (parseFlags(TEST, args) as Parsed).values;
+  return (parseFlags(TEST, args) as Arguments<typeof FLAGS>).values;
 }
 
 /** Fills in the defaults, and refuses flags that the workload can't be checked with. */
-function withDefaults({ values, given }: Parsed, defaults: Values): Values {
-  const namesNodes = given.some((name) => NODE_FLAGS.includes(name));
+function withDefaults(flags: Partial<Values>, defaults: Values): Values {
+  const given = Object.keys(flags);
+  const namesNodes = withTrait(FLAGS, "names-nodes", given).length > 0;
   const all: Values = {
     ...defaults,
     ...namesNodes && { "node-count": undefined },
-    ...Object.fromEntries(given.map((name) => [name, values[name]])),
+    ...flags,
   };
   const { refused = [] } = WORKLOADS[all.workload]!;
   const wrong = given.find((name) => refused.includes(name));
@@ -396,28 +448,27 @@ function withDefaults({ values, given }: Parsed, defaults: Values): Values {
 }
 
 /** Returns the flags whose values differ from those of a challenge. */
-function changedFlags({ values, given }: Parsed, official: Values): string[] {
+function changedFlags(
+  given: string[],
+  values: Record<string, unknown>,
+  official: Record<string, unknown>,
+): string[] {
+  const neutral = withTrait(FLAGS, "neutral");
   return given.filter((name) =>
-    !NEUTRAL.test(name) && !(name in IGNORED) &&
-    String(values[name]) !== String(official[name])
+    !neutral.includes(name) && String(values[name]) !== String(official[name])
   );
 }
 
-/** Refuses the name of a workload that would go to the program. */
+/** Refuses the name of a workload or a fault that would go to the program. */
 function checkProgramArguments(
-  { values: { workload }, given, positionals, rest }: Parsed,
+  { workload, nemesis = [] }: Partial<Values>,
+  [first]: readonly string[],
+  id: string | undefined,
 ): void {
-  const [first] = [...positionals, ...rest];
-  if (
-    !given.includes("workload") && first !== workload &&
-    isOneOf(first, WORKLOAD_NAMES)
-  ) {
+  const isOther = first !== FLAGS.workload.default;
+  if (!id && !workload && isOther && isOneOf(first, WORKLOAD_NAMES)) {
     throw new UsageError(`-w is missing: did you mean -w ${first}?`);
   }
-}
-
-/** Refuses the name of a fault that would go to the program. */
-function checkFaultArguments({ nemesis }: Values, [first]: string[]): void {
   if (nemesis.length > 0 && isOneOf(first, NEMESIS_FAULTS)) {
     throw new UsageError(
       `separate faults by commas, without spaces: --nemesis ${nemesis},${first}`,

@@ -18,9 +18,9 @@ import { inQuotes } from "../util/shell.ts";
 import { didYouMean } from "../util/suggest.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT, token } from "./cluster_flags.ts";
 import type { Self } from "./commands.ts";
+import { onInterrupt } from "./interrupt.ts";
 import { SUBCOMMANDS } from "./nodes.ts";
 
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** The flags that make a workload another kind of node, with their defaults. */
 const VARIANTS: Readonly<Record<string, string>> = {
   log: "gossip",
@@ -104,7 +104,7 @@ export function main(args: readonly string[], self: Self): Promise<number> {
         ),
       onFailure: ended.reject,
     });
-    for (const signal of SIGNALS) process.once(signal, () => ended.resolve());
+    onInterrupt(() => ended.resolve());
     try {
       const started = host.start().then(() => {
         for (const [topic, text] of summary) report(topic, text);

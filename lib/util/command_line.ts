@@ -52,6 +52,14 @@ export interface Arguments<T extends Flags> {
   rest: string[];
 }
 
+/** Returns the values of the flags that were given, without the defaults of the others. */
+export function givenValues<T extends Flags>(
+  { values, given }: Arguments<T>,
+): { [Name in keyof T]?: NonNullable<FlagValues<T>[Name]> } {
+  const entries = given.map((name) => [name, values[name]]);
+  return Object.fromEntries(entries);
+}
+
 type Syntax<T extends Flags> = Pick<
   CommandLine<T>,
   "flags" | "positionals" | "repeats"

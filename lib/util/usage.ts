@@ -5,7 +5,7 @@ import { didYouMean } from "./suggest.ts";
 export type Parser<T> = (text: string, name: string) => T;
 
 /** A command-line flag. Its key in a table of {@linkcode Flags} is its name, without dashes. */
-export interface Flag {
+export interface Flag<Trait extends string = string> {
   /** The value's name in the help, such as "MS". A flag without one is a switch. */
   value?: string;
   /** A one-letter name. */
@@ -20,10 +20,14 @@ export interface Flag {
   repeat?: "last" | "all";
   /** A heading that the help prints above this flag. */
   section?: string;
+  /** Labels for the command's own rules, such as which flags exclude each other. */
+  traits?: readonly Trait[];
 }
 
 /** Flags by name. Declare a table `as const satisfies Flags` to get typed values. */
-export type Flags = Readonly<Record<string, Flag>>;
+export type Flags<Trait extends string = string> = Readonly<
+  Record<string, Flag<Trait>>
+>;
 
 type Parsed<F> = F extends { parse: Parser<infer T> } ? T : string;
 
@@ -75,6 +79,15 @@ export function valuesOf<T extends Flags>(
     return [name, text === undefined ? undefined : parse(String(text), name)];
   });
   return Object.fromEntries(values);
+}
+
+/** Returns those of some names whose flags have a trait. */
+export function withTrait<Trait extends string>(
+  flags: Flags<Trait>,
+  trait: NoInfer<Trait>,
+  names: readonly string[] = Object.keys(flags),
+): string[] {
+  return names.filter((name) => flags[name]?.traits?.includes(trait));
 }
 
 /** The numbers that a flag accepts. */

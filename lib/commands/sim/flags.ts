@@ -13,10 +13,11 @@ import {
   oneOf,
   type Parser,
   UsageError,
+  withTrait,
 } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
 import { COMMANDS } from "../commands.ts";
-import { TEST } from "../test_options.ts";
+import { TEST, type TestTrait } from "../test_options.ts";
 
 /** The limits of a search, unless the user sets one. */
 const DEFAULT_SEEDS = 500;
@@ -43,41 +44,17 @@ function range(text: string, name: string): number[] {
 /** Accepts a list of numbers and ranges, or "none". */
 export const NUMBERS: Parser<number[]> = listOrNone<number>(range);
 
-/** The flags that only the simulator has. */
-export const SIMULATOR_FLAGS = {
-  replay: {
-    section: "Only without --bin",
-    value: "LINK",
-    help:
-      "run a link of the playground or of a failed seed: the whole URL, or the part from # on",
-  },
-  bytes: {
-    value: "yes|no",
-    help:
-      "whether messages pass through the code that reads stdin and writes stdout",
-    parse: (text, name) => oneOf(["yes", "no"])(text, name) === "yes",
-  },
-  needs: {
-    value: "N",
-    help:
-      "number of healthy nodes that must make progress after the faults (default: a majority)",
-    parse: NODE_COUNT,
-  },
-  twice: { help: "run each seed twice: both runs must be identical" },
-  sometimes: { help: "count rare events, and fail if one never happened" },
-  "log-level": {
-    value: "LEVEL",
-    help: `print the nodes' log: ${LOG_LEVELS.join(", ")}`,
-    parse: oneOf(LOG_LEVELS),
-  },
-  trace: {
-    value: "FILE",
-    help: "write everything that happens, as JSON lines",
-  },
-  diagram: { value: "FILE", help: "draw what happens, as SVG" },
-  from: { value: "MS", help: "start the diagram at this time", parse: TIME },
-  to: { value: "MS", help: "end the diagram at this time", parse: TIME },
-} as const satisfies Flags;
+type Trait =
+  | TestTrait
+  | "not-with-bin"
+  | "not-with-challenge"
+  | "needs-one-seed"
+  | "needs-diagram"
+  | "not-repeated"; // the command for a single run leaves it out
+
+/** The traits of a flag that shows one run of the simulator. */
+const SHOWS_RUN = ["not-with-bin", "needs-one-seed", "not-repeated"] as const;
+const IN_DIAGRAM = ["not-with-bin", "needs-diagram", "not-repeated"] as const;
 
 /** The flags that mean different things to the engines have no parser here. */
 const OWN_FLAGS = {
@@ -96,12 +73,18 @@ const OWN_FLAGS = {
         Object.keys(SCENARIOS).filter((name) => /-(raft|proxy)$/.test(name))
           .join(", ")
       }`,
+    traits: ["in-link"],
   },
-  nodes: { value: "N", help: "number of nodes. With --bin also a list of ids" },
+  nodes: {
+    value: "N",
+    help: "number of nodes. With --bin also a list of ids",
+    traits: ["in-link"],
+  },
   ops: {
     value: "N",
     help: "number of requests in a run (default: chosen by the seed)",
     parse: numberIn({ min: 0, max: 1_000_000 }),
+    traits: ["in-link"],
   },
   faults: {
     value: "A,B,…",
@@ -112,12 +95,14 @@ const OWN_FLAGS = {
         !SCRIPT_FAULTS.some((other) => other === kind)
       ).join(", ")
     }. They are added to those of a challenge or of --nemesis`,
+    traits: ["in-link"],
   },
   seed: {
     section: "How long to search",
     value: "N",
     help: "the first seed (default: 1)",
     parse: numberIn({ min: 0, max: 2 ** 52 }),
+    traits: ["in-link"],
   },
   seeds: {
     value: "N",
@@ -126,11 +111,13 @@ const OWN_FLAGS = {
         DEFAULT_MS / 1000
       } s)`,
     parse: numberIn({ min: 1, max: 1e9 }),
+    traits: ["in-link", "not-repeated"],
   },
   minutes: {
     value: "N",
     help: "run seeds for N minutes, instead of --seeds",
     parse: numberIn({ min: 0.01, max: 10_000, whole: false }),
+    traits: ["in-link", "not-repeated"],
   },
   "shrink-seconds": {
     value: "N",
@@ -146,44 +133,110 @@ const OWN_FLAGS = {
     parse: numberIn({ min: 0.1, max: 1e6, whole: false }),
   },
   date: { ...TEST.flags.date, help: `with --bin, ${TEST.flags.date.help}` },
-  json: { help: "print the result as one line of JSON" },
+  json: {
+    help: "print the result as one line of JSON",
+    traits: ["not-repeated"],
+  },
   "only-ops": {
     section: "To repeat a smaller run, with --seed",
     value: "I,…",
     help: "only the requests with these numbers, like 1,4-7, or none",
     parse: NUMBERS,
+    traits: ["in-link", "needs-one-seed"],
   },
   "only-faults": {
     value: "I,…",
     help: "only the faults with these numbers",
     parse: NUMBERS,
+    traits: ["in-link", "needs-one-seed"],
   },
   "only-nodes": {
     value: "I,…",
     help:
       "with --bin, only the nodes with these numbers. Otherwise the lanes of --diagram, like n0,c1",
+    traits: ["needs-diagram"],
   },
   "max-gap": {
     value: "MS",
     help: "with --bin, the longest wait for the next request or fault",
     parse: TIME,
+    traits: ["needs-bin"],
   },
   "max-fault": {
     value: "MS",
     help: "with --bin, the longest wait for the end of a fault",
     parse: TIME,
+    traits: ["needs-bin"],
   },
   timing: {
     value: "N",
     help: "with --bin, other latencies, thread switches and random numbers",
     parse: numberIn({ min: 0 }),
+    traits: ["needs-bin"],
   },
   "must-succeed": {
     value: "TYPE",
     help: "fail if no request of this type succeeds",
+    traits: ["needs-challenge"],
   },
-  ...SIMULATOR_FLAGS,
-} as const satisfies Flags;
+  replay: {
+    section: "Only without --bin",
+    value: "LINK",
+    help:
+      "run a link of the playground or of a failed seed: the whole URL, or the part from # on",
+    traits: ["not-with-bin", "not-with-challenge"],
+  },
+  bytes: {
+    value: "yes|no",
+    help:
+      "whether messages pass through the code that reads stdin and writes stdout",
+    parse: (text, name) => oneOf(["yes", "no"])(text, name) === "yes",
+    traits: ["not-with-bin", "in-link"],
+  },
+  needs: {
+    value: "N",
+    help:
+      "number of healthy nodes that must make progress after the faults (default: a majority)",
+    parse: NODE_COUNT,
+    traits: ["not-with-bin", "not-with-challenge", "in-link"],
+  },
+  twice: {
+    help: "run each seed twice: both runs must be identical",
+    traits: ["not-with-bin"],
+  },
+  sometimes: {
+    help: "count rare events, and fail if one never happened",
+    traits: ["not-with-bin", "not-repeated"],
+  },
+  "log-level": {
+    value: "LEVEL",
+    help: `print the nodes' log: ${LOG_LEVELS.join(", ")}`,
+    parse: oneOf(LOG_LEVELS),
+    traits: SHOWS_RUN,
+  },
+  trace: {
+    value: "FILE",
+    help: "write everything that happens, as JSON lines",
+    traits: SHOWS_RUN,
+  },
+  diagram: {
+    value: "FILE",
+    help: "draw what happens, as SVG",
+    traits: SHOWS_RUN,
+  },
+  from: {
+    value: "MS",
+    help: "start the diagram at this time",
+    parse: TIME,
+    traits: IN_DIAGRAM,
+  },
+  to: {
+    value: "MS",
+    help: "end the diagram at this time",
+    parse: TIME,
+    traits: IN_DIAGRAM,
+  },
+} as const satisfies Flags<Trait>;
 
 /** The other flags of `gyre test`. Its own help describes them. */
 const TEST_FLAGS = Object.fromEntries(
@@ -193,7 +246,7 @@ const TEST_FLAGS = Object.fromEntries(
 
 const FLAGS = { ...TEST_FLAGS, ...OWN_FLAGS } as const;
 
-export type Name = keyof typeof FLAGS;
+type Name = keyof typeof FLAGS;
 export type Parsed = Arguments<typeof FLAGS>;
 
 /** The syntax and help of `gyre sim`. */
@@ -209,7 +262,7 @@ export const SIM: CommandLine<typeof FLAGS> = {
   ],
   flags: FLAGS,
   notes: [
-    "The challenges and the other options are those of gyre test. The seed chooses --concurrency and --key-count, unless you do. --time-limit is an upper limit, and --rate has no effect.",
+    "The challenges and the other options are those of gyre test. The seed chooses --concurrency, unless you do. Only with --bin, you can also set --key-count, and --time-limit as an upper limit; --rate has no effect.",
     "Without --bin and without a challenge, the seed also chooses the nodes, the latencies and faults of all kinds, and --faults replaces its choice. Then 100 seeds run, from a random one, and a failure doesn't stop them.",
     "Exit code: 0 all seeds passed, 1 one failed, 2 wrong arguments, 3 no verdict, 130 interrupted. Without --bin and without a challenge, no verdict is 1.",
   ],
@@ -233,13 +286,9 @@ export function seedsOf(
     : { firstSeed, seeds: seeds ?? 1, maxMs: Infinity };
 }
 
-/** Throws if one of some flags was given. `problem` follows its name. */
-export function refuse(
-  { given }: Parsed,
-  names: readonly string[],
-  problem: string,
-): void {
-  const name = given.find((name) => names.includes(name));
+/** Throws if a flag with a trait was given. `problem` follows its name. */
+export function refuse({ given }: Parsed, trait: Trait, problem: string): void {
+  const [name] = withTrait<Trait>(FLAGS, trait, given);
   if (name !== undefined) throw new UsageError(`--${name} ${problem}`);
 }
 

@@ -5,17 +5,20 @@ import { replayed } from "../../search/nodes/plan.ts";
 import type { SearchPlan } from "../../search/search.ts";
 import { FAULT_KINDS } from "../../sim/mod.ts";
 import { SCENARIOS } from "../../sim/scenarios/scenarios.ts";
-import { oneOf, parseFlags, UsageError } from "../../util/command_line.ts";
+import {
+  oneOf,
+  parseFlags,
+  UsageError,
+  withTrait,
+} from "../../util/command_line.ts";
 import { CHALLENGE } from "../test_options.ts";
 import {
   listOrNone,
-  type Name,
   NODE_COUNT,
   type Parsed,
   refuse,
   seedsOf,
   SIM,
-  SIMULATOR_FLAGS,
 } from "./flags.ts";
 import { addedFaults, challengeOf, testOf } from "./test_flags.ts";
 
@@ -25,28 +28,6 @@ const SEEDS = 100;
 const WORKLOADS = Object.keys(SCENARIOS);
 /** The faults that a seed may choose, and one that must be named. */
 const FAULTS = [...FAULT_KINDS, "wipe"] as const;
-
-/** Flags whose values a link defines. */
-const IN_LINK: readonly Name[] = [
-  ...["workload", "seed", "seeds", "minutes", "nodes", "node-count"] as const,
-  ...["ops", "faults", "topology", "bytes", "needs"] as const,
-  ...["only-faults", "only-ops"] as const,
-];
-const NEED_CHALLENGE: readonly Name[] = [
-  ...["concurrency", "latency", "latency-dist", "nemesis", "strict"] as const,
-  ...["nemesis-interval", "recovery-time", "availability"] as const,
-  ...["consistency-models", "must-succeed"] as const,
-];
-const NEED_ONE_SEED: readonly Name[] = [
-  ...["trace", "diagram", "only-faults", "only-ops", "log-level"] as const,
-];
-const NEED_DIAGRAM: readonly Name[] = ["from", "to", "only-nodes"];
-/** All flags that the simulator understands. */
-const KNOWN: readonly string[] = [
-  ...[...IN_LINK, ...NEED_CHALLENGE, ...NEED_DIAGRAM],
-  ...Object.keys(SIMULATOR_FLAGS),
-  ...["node", "shrink-seconds", "stall-seconds", "json"],
-];
 
 /**
  * Checks the flags that depend on each other or on files.
@@ -72,9 +53,7 @@ export async function nodeSearchOf(
   const workload = values.workload === undefined
     ? undefined
     : oneOf(WORKLOADS)(values.workload, "workload");
-  const ofTest = id === undefined
-    ? { ...parsed, values: { ...values, workload: undefined }, given: [] }
-    : parsed;
+  const ofTest = id === undefined ? { ...parsed, given: [] } : parsed;
   const command = testOf(ofTest, [id ?? ""], { bin: "", args: [] });
   const { options: test } = command;
   if (id !== undefined && command.challenge === undefined) {
@@ -161,19 +140,22 @@ function checkCombination(
       `--bin is missing: name the program that runs a node, such as --bin ./node, or use --node FILE`,
     );
   }
-  refuse(parsed, given.filter((name) => !KNOWN.includes(name)), "needs --bin");
+  refuse(parsed, "only-test", "is only for gyre test");
+  refuse(parsed, "needs-bin", "needs --bin");
   if (id === undefined) {
-    refuse(parsed, NEED_CHALLENGE, "needs a challenge or --bin");
-  } else refuse(parsed, ["replay", "needs"], "can't be used with a challenge");
-  const defined = given.find((name) => IN_LINK.includes(name));
+    refuse(parsed, "needs-challenge", "needs a challenge or --bin");
+  } else refuse(parsed, "not-with-challenge", "can't be used with a challenge");
+  const [defined] = withTrait(SIM.flags, "in-link", given);
   if (replay !== undefined && defined !== undefined) {
     throw new UsageError(
       `--replay can't be combined with --${defined}: the link defines the run`,
     );
   }
-  if (!isSingle) refuse(parsed, NEED_ONE_SEED, "needs one seed: add --seed N");
+  if (!isSingle) {
+    refuse(parsed, "needs-one-seed", "needs one seed: add --seed N");
+  }
   if (diagram === undefined) {
-    refuse(parsed, NEED_DIAGRAM, "needs --diagram FILE");
+    refuse(parsed, "needs-diagram", "needs --diagram FILE");
   }
   if (from! > to!) {
     throw new UsageError(

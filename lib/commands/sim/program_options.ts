@@ -5,22 +5,14 @@ import type { Cut } from "../../search/engine.ts";
 import { drawRun, type RunSpace } from "../../search/programs/draw_run.ts";
 import { CUT_FLAGS, faultsOf } from "../../search/programs/engine.ts";
 import type { SearchPlan } from "../../search/search.ts";
-import { numberIn, UsageError } from "../../util/command_line.ts";
+import { numberIn, UsageError, withTrait } from "../../util/command_line.ts";
 import type { Source } from "../../runtimes/runtime.ts";
 import { hasNoEffect, withLateChallenge } from "../test_options.ts";
-import {
-  NUMBERS,
-  type Parsed,
-  refuse,
-  seedsOf,
-  SIMULATOR_FLAGS,
-} from "./flags.ts";
+import { NUMBERS, type Parsed, refuse, seedsOf, SIM } from "./flags.ts";
 import { addedFaults, challengeOf, testOf } from "./test_flags.ts";
 
 const SHRINK_SECONDS = 45;
 const REQUESTS = numberIn({ min: 1, max: 100_000 });
-/** The flags of `gyre test` that have no effect. */
-const IGNORED = ["rate", "virtual-time"];
 
 /** The search for a program. */
 export interface ProgramSearch {
@@ -44,10 +36,12 @@ export function programSearchOf(
   if (given.includes("node")) {
     throw new UsageError("use --bin or --node, not both");
   }
-  refuse(parsed, Object.keys(SIMULATOR_FLAGS), "can't be used with --bin");
+  refuse(parsed, "not-with-bin", "can't be used with --bin");
+  refuse(parsed, "only-test", "is only for gyre test");
   const seeds = seedsOf(parsed);
-  if (values.seed === undefined || seeds.seeds > 1) {
-    refuse(parsed, Object.values(CUT_FLAGS), "needs one seed: add --seed N");
+  const cutBy = Object.values(CUT_FLAGS).find((name) => given.includes(name));
+  if (cutBy && (values.seed === undefined || seeds.seeds > 1)) {
+    throw new UsageError(`--${cutBy} needs one seed: add --seed N`);
   }
   const command = testOf(parsed, withLateChallenge(parsed, args));
   if (command.hasDefaultWorkload) {
@@ -72,7 +66,7 @@ export function programSearchOf(
     source: command.source,
     warnings: [
       ...command.warnings,
-      ...given.filter((name) => IGNORED.includes(name)).map(hasNoEffect),
+      ...withTrait(SIM.flags, "ignored-by-sim", given).map(hasNoEffect),
     ],
   };
 }

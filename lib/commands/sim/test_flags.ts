@@ -1,11 +1,9 @@
 /** Reads the flags that `gyre sim` shares with `gyre test`. */
 import type { TestOptions } from "../../runner/options.ts";
 import type { SearchedChallenge } from "../../search/beyond_challenge.ts";
-import { oneOf } from "../../util/command_line.ts";
+import { givenValues, oneOf } from "../../util/command_line.ts";
 import { TEST, type TestCommand, testCommandOf } from "../test_options.ts";
-import { listOrNone, type Parsed, refuse } from "./flags.ts";
-
-const ONLY_TEST = ["log-stderr", "log-net-send", "log-net-recv", "test-count"];
+import { listOrNone, type Parsed } from "./flags.ts";
 
 /**
  * Returns the test that the runs are short variants of.
@@ -18,21 +16,17 @@ export function testOf(
   args: readonly string[],
   program?: Pick<TestOptions, "bin" | "args">,
 ): TestCommand {
-  refuse(parsed, ONLY_TEST, "is only for gyre test");
-  const { workload: flag, "node-count": count } = TEST.flags;
-  const { workload = flag.default, nodes = "" } = parsed.values;
-  // Maelstrom takes a single number for an id, but nobody means that here.
-  const isCount = /^\d+$/.test(nodes);
-  const given = parsed.given.filter((name) => name in TEST.flags)
-    .map((name) => name === "nodes" && isCount ? "node-count" : name)
-    .filter((name) => name !== "node") as (keyof typeof TEST.flags)[];
-  const values = {
-    ...parsed.values,
-    node: [],
-    workload: flag.parse(workload, "workload"),
-    ...isCount && { "node-count": count.parse(nodes, "nodes") },
+  const { node: _file, workload, nodes, ...shared } = givenValues(parsed);
+  const { workload: name, "node-count": count } = TEST.flags;
+  const flags = {
+    ...shared,
+    ...workload !== undefined && { workload: name.parse(workload, "workload") },
+    // Maelstrom takes a single number for an id, but nobody means that here.
+    ...nodes && /^\d+$/.test(nodes)
+      ? { "node-count": count.parse(nodes, "nodes") }
+      : nodes !== undefined && { nodes },
   };
-  return testCommandOf({ ...parsed, values, given }, args, program);
+  return testCommandOf({ ...parsed, flags }, args, program);
 }
 
 /** Returns the kinds in `--faults`, which must be among the `known` ones. */
