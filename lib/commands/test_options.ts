@@ -295,6 +295,8 @@ export interface TestCommand {
   hasDefaultWorkload: boolean;
   strict: boolean;
   json: boolean;
+  /** The flags that were given, but have no meaning here. */
+  ignored: readonly string[];
   /** Lines for stderr, such as on flags that have no effect. */
   warnings: readonly string[];
 }
@@ -339,6 +341,7 @@ export function testCommandOf(
   if (source) program = { bin: source.folder, args: programArgs };
   const { warning, ...command }: Program = program ??
     programOf(values.bin, programArgs);
+  const ignored = withTrait(FLAGS, "ignored", given);
   return {
     source,
     testCount: values["test-count"],
@@ -348,10 +351,8 @@ export function testCommandOf(
     hasDefaultWorkload: id === undefined && !given.includes("workload"),
     strict: values.strict,
     json: values.json,
-    warnings: [
-      ...withTrait(FLAGS, "ignored", given).map(hasNoEffect),
-      ...warning ? [warning] : [],
-    ],
+    ignored,
+    warnings: [...ignored.map(hasNoEffect), ...warning ? [warning] : []],
     options: {
       workload: values.workload,
       ...command,

@@ -598,7 +598,7 @@ Deno.test("sim: an invalid option prints one line that names it and exits with 2
 Deno.test("sim: --help prints the usage", async () => {
   const { code, stdout } = await sim("--help");
   assertEquals(code, 0);
-  assertStringIncludes(stdout, "Usage: gyre sim CHALLENGE --bin PROGRAM");
+  assertStringIncludes(stdout, "Usage: gyre sim CHALLENGE… --bin PROGRAM");
   assertEquals((await sim("--bin", "--help")).stdout, stdout);
 });
 
