@@ -1,4 +1,4 @@
-/** The order of two sides in a conflict. These tests need no server. */
+/** The order of two sides in a conflict. */
 import { assertEquals } from "@std/assert";
 import { mustYield } from "../../lib/nats/conflicts.ts";
 import type { Presence } from "../../lib/nats/presence.ts";
