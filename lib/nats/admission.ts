@@ -4,11 +4,12 @@
  */
 import { hostname } from "node:os";
 import process from "node:process";
+import type { Settings } from "../raft/settings.ts";
 import { deferred } from "../util/deferred.ts";
 import {
   conflictOf,
-  differenceOf,
   isOlder,
+  mismatchOf,
   mustYield,
   placeOf,
 } from "./conflicts.ts";
@@ -19,7 +20,6 @@ import {
   listen,
   type NodeState,
   type Presence,
-  type Settings,
   type Source,
 } from "./presence.ts";
 import type { Subjects } from "./subjects.ts";
@@ -241,8 +241,8 @@ export class Admission {
     if (only.includes(id)) {
       return this.#refuse(`${id} is already running: ${placeOf(other)}`);
     }
-    const difference = differenceOf(this.#options, other);
-    if (difference) return this.#refuse(difference);
+    const mismatch = mismatchOf(this.#options, other);
+    if (mismatch) return this.#refuse(mismatch);
     const theirs = other.source;
     if (
       source && theirs?.cluster === source.cluster && theirs.id !== source.id

@@ -1,6 +1,7 @@
 /** Decides which of two running nodes stops, if they contradict each other. */
+import { differenceOf, type Settings } from "../raft/settings.ts";
 import { clusterOf } from "./election.ts";
-import type { Presence, Settings } from "./presence.ts";
+import type { Presence } from "./presence.ts";
 import { sourceOf } from "./recovery.ts";
 
 type Start = Pick<Presence, "startedAt" | "owner">;
@@ -20,25 +21,19 @@ export function isOlder(
     : one.startedAt < other.startedAt;
 }
 
-/** Describes how the settings of another node differ, if they do. */
-export function differenceOf(
-  own: Settings,
-  other: Presence,
-): string | undefined {
-  const { id, nodeIds, workload } = other;
-  const advice = "or another name with --cluster";
-  if (nodeIds.length > 0 && `${nodeIds}` !== `${own.nodeIds}`) {
-    return `${id} runs with the nodes ${nodeIds}, not ${own.nodeIds}: use --nodes ${nodeIds} and choose nodes with --only, ${advice}`;
-  }
-  if (workload && own.workload && workload !== own.workload) {
-    return `${id} runs ${workload}, not ${own.workload}: use the same workload, ${advice}`;
-  }
-  return undefined;
+/** Describes how the settings of another node differ, if they do, and the fix. */
+export function mismatchOf(own: Settings, other: Presence): string | undefined {
+  const difference = differenceOf(own, other);
+  if (difference === undefined) return undefined;
+  const fix = difference.setting === "workload"
+    ? "the same workload"
+    : `--nodes ${other.nodeIds} and choose nodes with --only`;
+  return `${other.id} ${difference.text}: use ${fix}, or another name with --cluster`;
 }
 
 /** Describes why two nodes can't both run, if that is so. */
 export function conflictOf(own: Presence, other: Presence): string | undefined {
-  return differenceOf(own, other) ??
+  return mismatchOf(own, other) ??
     (own.id === other.id
       ? `${own.id} has been started again as ${placeOf(other)}: this one stops`
       : undefined);

@@ -1,12 +1,13 @@
 /** The part of a cluster that one `gyre up` runs: nodes, services, and perhaps a server. */
 import process from "node:process";
 import type { LineProcess } from "../process/line_process.ts";
+import type { Settings } from "../raft/settings.ts";
 import { Admission } from "./admission.ts";
 import { type Connection, ConnectionFailure, connectTo } from "./connection.ts";
 import { labelJournal } from "./journal_label.ts";
 import { Launcher } from "./launcher.ts";
 import { forgetLogin, hasSecret, type Login, showServers } from "./login.ts";
-import type { RecoveryWait, Settings, Source } from "./presence.ts";
+import type { RecoveryWait, Source } from "./presence.ts";
 import {
   describeWait,
   isPending,

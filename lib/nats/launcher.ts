@@ -2,6 +2,7 @@
 import process from "node:process";
 import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";
+import type { Settings } from "../raft/settings.ts";
 import { LAUNCHER } from "../raft/status.ts";
 import type { SendBody } from "../node/handler.ts";
 import { decode, type Message } from "../rpc/message.ts";
@@ -9,7 +10,7 @@ import { ErrorCode, type RpcError } from "../util/errors.ts";
 import type { Connection } from "./connection.ts";
 import { Endpoint } from "./endpoint.ts";
 import { initLine, STARTER } from "./init.ts";
-import type { NodeState, Settings } from "./presence.ts";
+import type { NodeState } from "./presence.ts";
 import { ReplicaWatch } from "./replica_watch.ts";
 import { notRunning, type Subjects } from "./subjects.ts";
 

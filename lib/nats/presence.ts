@@ -2,6 +2,7 @@
  * Running nodes announce themselves. The server stores nothing, and nobody waits
  * for an answer: a subscriber may be a watcher, or a machine without power.
  */
+import type { Settings } from "../raft/settings.ts";
 import type { ReplicaStatus } from "../raft/status.ts";
 import type { Connection } from "./connection.ts";
 import type { Subjects } from "./subjects.ts";
@@ -26,13 +27,6 @@ export interface NodeState {
   replica?: (ReplicaStatus & { ageMs: number }) | undefined;
   /** Present while `--recover` delays its start. */
   recovery?: RecoveryWait | undefined;
-}
-
-/** The settings that all nodes of a cluster must share. */
-export interface Settings {
-  nodeIds: readonly string[];
-  /** The name of one of Gyre's workloads; absent for other programs. */
-  workload?: string | undefined;
 }
 
 /** The value of `--recover`: the journal to continue from. */

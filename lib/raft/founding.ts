@@ -10,6 +10,7 @@ import {
   serverOf,
 } from "./messages.ts";
 import { checkPeer, sendToPeer } from "./peers.ts";
+import { differenceOf } from "./settings.ts";
 import type { Launch } from "./status.ts";
 
 /** A node counts as silent after this many election timeouts. */
@@ -199,15 +200,8 @@ export class Founding {
     return [...this.#node.nodeIds].sort();
   }
 
-  #differenceOf({ nodeIds, workload }: Introduction): string | undefined {
-    if (`${nodeIds}` !== `${this.#nodeIds}`) {
-      return `has the nodes ${nodeIds}, not ${this.#nodeIds}`;
-    }
-    const own = this.launch.workload;
-    if (workload && own && workload !== own) {
-      return `runs ${workload}, not ${own}`;
-    }
-    return undefined;
+  #differenceOf(peer: Introduction): string | undefined {
+    return differenceOf({ ...this.launch, nodeIds: this.#nodeIds }, peer)?.text;
   }
 
   get #own(): Introduction {

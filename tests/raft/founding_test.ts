@@ -107,7 +107,7 @@ Deno.test("founding: a node with another workload or node list stays out", async
   await assertRefuses(cluster, "n1", "n3 runs kafka, not lin-kv");
   await cluster.kill("n3");
   cluster.start("n3", { ...UP, node_ids: [...NODE_IDS, "n4"] });
-  await assertRefuses(cluster, "n1", "n3 has the nodes n1,n2,n3,n4, not");
+  await assertRefuses(cluster, "n1", "n3 runs with the nodes n1,n2,n3,n4, not");
 });
 
 Deno.test("founding: a blank node expects no leader from peers of different clusters", async () => {
