@@ -4,8 +4,8 @@ import process from "node:process";
 import { parseArgs } from "node:util";
 import { Host, type HostOptions } from "../nats/host.ts";
 import { readLogin, sameLogin } from "../nats/login.ts";
-import type { Source } from "../nats/presence.ts";
 import { findProgram, problemWithProgram } from "../process/program_file.ts";
+import type { Source } from "../raft/successor.ts";
 import {
   type Arguments,
   type CommandLine,

@@ -5,6 +5,7 @@
 import { hostname } from "node:os";
 import process from "node:process";
 import type { Settings } from "../raft/settings.ts";
+import type { Source } from "../raft/successor.ts";
 import { deferred } from "../util/deferred.ts";
 import {
   conflictOf,
@@ -20,7 +21,6 @@ import {
   listen,
   type NodeState,
   type Presence,
-  type Source,
 } from "./presence.ts";
 import type { Subjects } from "./subjects.ts";
 

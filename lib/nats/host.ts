@@ -2,12 +2,13 @@
 import process from "node:process";
 import type { LineProcess } from "../process/line_process.ts";
 import type { Settings } from "../raft/settings.ts";
+import type { Source } from "../raft/successor.ts";
 import { Admission } from "./admission.ts";
 import { type Connection, ConnectionFailure, connectTo } from "./connection.ts";
 import { labelJournal } from "./journal_label.ts";
 import { Launcher } from "./launcher.ts";
 import { forgetLogin, hasSecret, type Login, showServers } from "./login.ts";
-import type { RecoveryWait, Source } from "./presence.ts";
+import type { RecoveryWait } from "./presence.ts";
 import {
   describeWait,
   isPending,

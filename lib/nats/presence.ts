@@ -4,6 +4,7 @@
  */
 import type { Settings } from "../raft/settings.ts";
 import type { ReplicaStatus } from "../raft/status.ts";
+import type { Source } from "../raft/successor.ts";
 import type { Connection } from "./connection.ts";
 import type { Subjects } from "./subjects.ts";
 
@@ -27,14 +28,6 @@ export interface NodeState {
   replica?: (ReplicaStatus & { ageMs: number }) | undefined;
   /** Present while `--recover` delays its start. */
   recovery?: RecoveryWait | undefined;
-}
-
-/** The value of `--recover`: the journal to continue from. */
-export interface Source {
-  /** The id of its node. */
-  id: string;
-  /** The id of its cluster, or "0" if that has none. */
-  cluster: string;
 }
 
 /** The nodes that `--recover` waits for. */

@@ -5,27 +5,20 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { journalsIn } from "../raft/file_journal.ts";
-import { clusterIdOf, uniqueName } from "../raft/identity.ts";
-import { MemoryJournal } from "../raft/journal.ts";
+import { clusterIdOf } from "../raft/identity.ts";
 import { nameOf, storageIn } from "../raft/journal_contents.ts";
-import { Log } from "../raft/log.ts";
-import { type Member, memberOf, serverOf } from "../raft/messages.ts";
-import { RaftStorage } from "../raft/storage.ts";
+import type { RaftStorage } from "../raft/storage.ts";
+import { continued, type Source, sourceIn } from "../raft/successor.ts";
 import { listed } from "../util/listed.ts";
 import { clusterOf } from "./election.ts";
-import type { Presence, RecoveryWait, Source } from "./presence.ts";
+import type { Presence, RecoveryWait } from "./presence.ts";
 
 /** The time between two looks at the other nodes, in ms. */
 const POLL_MS = 100;
 
 /** Returns the journal that a node's cluster continues from. The name of its only founder records that. */
 export function sourceOf({ replica }: Presence): Source | undefined {
-  return sourceIn(replica?.raft?.founders ?? []);
-}
-
-function sourceIn([founder = ""]: readonly Member[]): Source | undefined {
-  const [, cluster] = founder.split("@");
-  return cluster === undefined ? undefined : { id: serverOf(founder), cluster };
+  return sourceIn(replica?.raft?.founders);
 }
 
 /** The journal of a node that is about to start, and its surroundings. */
@@ -177,26 +170,4 @@ function storageOf(
   { id, directory, nodeIds }: RecoveryOptions,
 ): RaftStorage {
   return storageIn(journalsIn(directory)(id).read(), id, nodeIds);
-}
-
-/** Returns a journal with the same log, of a new cluster whose only member is this node. */
-function continued(
-  { stored, founders }: RaftStorage,
-  id: string,
-  nodeIds: readonly string[],
-): string {
-  const oldName = nameOf(clusterIdOf(founders));
-  const member = memberOf(id, `${uniqueName(Math.random)}@${oldName}`);
-  const { snapshot } = stored.log;
-  const log = new Log([member]);
-  if (snapshot.index > 0) log.restore(snapshot);
-  // Only the commands of members are applied, so the log must name the old ones.
-  else log.append({ term: 1, members: founders });
-  for (const entry of stored.log.slice(snapshot.index + 1)) log.append(entry);
-  const currentTerm = stored.currentTerm + 1;
-  log.append({ term: currentTerm, members: [member] });
-  const journal = new MemoryJournal();
-  new RaftStorage(journal, member, [member], nodeIds)
-    .save({ currentTerm, votedFor: undefined, log }); // another snapshot: one line
-  return journal.read()[0]!;
 }

@@ -73,6 +73,15 @@ export class JournaledRaft {
     return !this.#node.startsIndependently;
   }
 
+  /**
+   * The number of members that must have a write. Nodes that start independently
+   * need a majority of all nodes, as a recovered cluster begins with one member.
+   */
+  get minCopies(): number {
+    const { startsIndependently, nodeIds } = this.#node;
+    return startsIndependently ? Math.floor(nodeIds.length / 2) + 1 : 1;
+  }
+
   /** Whether the node's state is in a journal. */
   get hasJournal(): boolean {
     return this.#storage !== undefined;
@@ -184,6 +193,7 @@ export class JournaledRaft {
       heartbeatTicks: 1,
       random: this.#node.random,
       plainElections: this.#settings.plainElections,
+      minCopies: this.minCopies,
       maxMessageSize: charsPerMessage(this.#node, maxMessageSize),
     });
     this.#onStart(raft, members);

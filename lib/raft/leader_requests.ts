@@ -1,6 +1,7 @@
 /** Requests to the leader: any node sends them, and the leader handles them. */
 import { type Deferred, deferred } from "../util/deferred.ts";
 import { RpcError } from "../util/errors.ts";
+import { listed } from "../util/listed.ts";
 import type { AnyNode, RpcOptions } from "../node/node.ts";
 import { retry, type RetryOptions } from "../node/retry.ts";
 import { maybeApplied, notApplied } from "./errors.ts";
@@ -105,9 +106,10 @@ export class LeaderRequests {
       this.#node,
       async (limits): Promise<Result> => {
         const { leader, term } = this.#leadership;
-        const { journalError } = this.#member;
-        if (leader === undefined || journalError !== undefined) {
-          const text = journalError ?? this.#noLeader;
+        const obstacle = this.#member.journalError ??
+          (leader && this.#tooFewMembers);
+        if (leader === undefined || obstacle !== undefined) {
+          const text = obstacle ?? this.#noLeader;
           if (unavailable?.message !== text) unavailable = notApplied(text);
           throw unavailable;
         }
@@ -147,6 +149,14 @@ export class LeaderRequests {
     );
     if ("code" in result) throw new RpcError(result.code, result.text);
     return result.value;
+  }
+
+  /** The reason why no request can succeed although there is a leader. */
+  get #tooFewMembers(): string | undefined {
+    const { minCopies, raft: { log: { members } } } = this.#member;
+    if (members.length >= minCopies) return undefined;
+    const ids = listed(members.map(serverOf));
+    return `the cluster needs ${minCopies} members, and has only ${ids}: start the other nodes`;
   }
 
   get #noLeader(): string {

@@ -80,6 +80,13 @@ export interface RaftOptions {
    * @default {false}
    */
   plainElections?: boolean;
+  /**
+   * Minimum number of members that must have an entry before it is committed, or
+   * confirm a read. It matters if the configuration lacks some servers.
+   *
+   * @default {1}
+   */
+  minCopies?: number;
 }
 
 /** The output of {@linkcode Raft.ready}. */
@@ -122,6 +129,7 @@ export class Raft {
   #role: Role = "follower";
   #leader: Member | undefined;
   #commitIndex = 0;
+  #agreedIndex = 0;
   /** The highest commit index that this term's leader has sent. */
   #leaderCommit = 0;
   #lastApplied = 0;
@@ -158,6 +166,7 @@ export class Raft {
       maxMessageSize: REPLICA_DEFAULTS.maxMessageSize,
       maxInFlight: MAX_IN_FLIGHT,
       plainElections: false,
+      minCopies: 1,
       ...options,
     };
     const { members, stored } = options;
@@ -219,6 +228,14 @@ export class Raft {
   /** The index of the last entry that is known to be committed. */
   get commitIndex(): number {
     return this.#commitIndex;
+  }
+
+  /**
+   * The commit index without regard to `minCopies`. Membership changes use it, so
+   * that a configuration with too few members can grow.
+   */
+  get agreedIndex(): number {
+    return Math.max(this.#agreedIndex, this.#commitIndex);
   }
 
   /** The member's log. */
@@ -322,7 +339,7 @@ export class Raft {
     this.#progress.set(joiner, progress);
     // A round of §4.2.1 of the thesis. The goal stays the same, as a slow
     // server would never reach a moving one.
-    progress.goal = Math.min(progress.goal, this.#commitIndex);
+    progress.goal = Math.min(progress.goal, this.agreedIndex);
     if (progress.matchIndex < progress.goal) return;
     this.#changeMembers([...members, joiner]);
   }
@@ -737,28 +754,38 @@ export class Raft {
 
   /** Commits the entries that a majority has, if the last one is of this term (§5.3, §5.4.2). */
   #advanceCommitIndex(): void {
-    const matchIndex = this.#majorityOf(
-      this.#log.lastIndex,
-      ({ matchIndex }) => matchIndex,
-    );
-    if (
-      matchIndex <= this.#commitIndex ||
-      this.#log.termAt(matchIndex) !== this.#currentTerm
-    ) return;
-    this.#commitIndex = matchIndex;
-    if (
-      this.#log.membersIndex <= matchIndex &&
-      !this.#log.members.includes(this.id)
-    ) this.#becomeFollower(this.#currentTerm); // §4.2.2 of the thesis
+    const advanced = (index: number, minCopies: number) => {
+      const matchIndex = this.#majorityOf(
+        this.#log.lastIndex,
+        ({ matchIndex }) => matchIndex,
+        minCopies,
+      );
+      return matchIndex > index &&
+          this.#log.termAt(matchIndex) === this.#currentTerm
+        ? matchIndex
+        : index;
+    };
+    const { members, membersIndex } = this.#log;
+    const { minCopies } = this.#options;
+    this.#commitIndex = advanced(this.#commitIndex, minCopies);
+    if (minCopies > 1) this.#agreedIndex = advanced(this.#agreedIndex, 1);
+    if (membersIndex <= this.#commitIndex && !members.includes(this.id)) {
+      this.#becomeFollower(this.#currentTerm); // §4.2.2 of the thesis
+    }
   }
 
-  /** The highest value that a majority of the members has reached. */
-  #majorityOf(own: number, of: (progress: Progress) => number): number {
+  /** The highest value that a majority of the members has reached, and at least `minCopies` of them. */
+  #majorityOf(
+    own: number,
+    of: (progress: Progress) => number,
+    minCopies: number,
+  ): number {
     const { members } = this.#log;
     const reached = members.map((member) =>
       member === this.id ? own : of(this.#progress.get(member)!)
     ).sort((a, b) => b - a);
-    return reached[Math.floor(members.length / 2)]!;
+    const majority = Math.floor(members.length / 2) + 1;
+    return reached[Math.max(majority, minCopies) - 1] ?? 0;
   }
 
   #tickLeader(): void {
@@ -889,6 +916,7 @@ export class Raft {
     this.#confirmedRound = this.#majorityOf(
       this.#round,
       ({ round }) => round,
+      this.#options.minCopies,
     );
     const confirmed = this.#reads.filter(({ round }) =>
       round <= this.#confirmedRound
@@ -909,8 +937,8 @@ export class Raft {
    */
   get #mayChangeMembers(): boolean {
     return this.#role === "leader" && this.#transferee === undefined &&
-      this.#log.membersIndex <= this.#commitIndex &&
-      this.#log.termAt(this.#commitIndex) === this.#currentTerm;
+      this.#log.membersIndex <= this.agreedIndex &&
+      this.#log.termAt(this.agreedIndex) === this.#currentTerm;
   }
 
   #changeMembers(members: readonly Member[]): void {

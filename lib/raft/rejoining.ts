@@ -89,10 +89,10 @@ export class Rejoining {
   #handleHello({ src, body }: Message): void {
     const hello = body as unknown as Hello;
     const raft = this.#member.writtenRaft;
-    const { role, commitIndex, log: { membersIndex } } = raft;
+    const { role, agreedIndex, log: { membersIndex } } = raft;
     checkPeer(this.#node, src);
     if (!this.#member.isOwn(hello)) return;
-    if (role !== "leader" || membersIndex > commitIndex) return;
+    if (role !== "leader" || membersIndex > agreedIndex) return;
     if (hello.membersIndex === membersIndex) {
       raft.admit(hello.member);
       return this.#onAdmit();

@@ -10,9 +10,11 @@ import {
   type SendBody,
 } from "../../lib/mod.ts";
 import { MemoryJournal } from "../../lib/raft/journal.ts";
+import { storageIn } from "../../lib/raft/journal_contents.ts";
 import type { Raft } from "../../lib/raft/raft.ts";
 import { raftOf } from "../../lib/raft/replica.ts";
 import { type Launch as Settings, LAUNCHER } from "../../lib/raft/status.ts";
+import { continued } from "../../lib/raft/successor.ts";
 import type { HistoryEntry } from "../../lib/checkers/history.ts";
 import { nextMacrotask } from "../../lib/testing/macrotask.ts";
 import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
@@ -129,6 +131,13 @@ export class Cluster {
   /** The journal of a node that has been started. */
   journal(id: string): MemoryJournal {
     return this.#journals!.get(id)!;
+  }
+
+  /** Replaces the journal of a stopped node with that of a successor, as `gyre up --recover` does. */
+  recover(id: string, nodeIds: readonly string[]): void {
+    const journal = this.journal(id);
+    const old = storageIn(journal.read(), id, nodeIds);
+    journal.replace(continued(old, id, nodeIds));
   }
 
   /** Ends the process of a node. */
