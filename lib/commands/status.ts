@@ -15,7 +15,7 @@ const LINE = {
   flags: { json: { help: "print the same as JSON" }, ...CLUSTER_FLAGS },
   notes: [
     ENVIRONMENT,
-    "Exit code: 0 the cluster can serve requests, 1 it can't, 2 wrong arguments. With Raft, a majority must follow a leader. Otherwise all nodes must run.",
+    "Exit code: 0 the cluster can serve requests, 1 it can't, 2 wrong arguments. With Raft, a majority must follow a leader and accept clients. Otherwise all nodes must run.",
   ],
 };
 
@@ -99,7 +99,8 @@ function explain(
   // The column "problem" says how to finish the recovery. Another value would be refused.
   if (isRecovering) return clusters.map(showCluster);
   if (!second && !first.serves) {
-    return [showCluster(first), ...explainElection(first)];
+    const { size } = new Set(nodes.map(({ id }) => id));
+    return [showCluster(first), ...explainElection(first, size)];
   }
   const lines = clusters.map((one) =>
     `${showCluster(one)}${one.recover ? `, --recover ${one.recover}` : ""}`
@@ -123,15 +124,21 @@ function showCluster({ id, nodes, entries, serves }: RaftCluster): string {
   }: last entry ${entries}`;
 }
 
-/** Says why the only cluster has no leader, and what to do. */
+/** Says why the only cluster, of `size` nodes, doesn't serve, and what to do. */
 function explainElection(
   { needed, votes, canElect, recover }: RaftCluster,
+  size: number,
 ): string[] {
   const ids = Object.keys(votes);
   if (ids.length === 0) return []; // earlier versions don't report their members
   if (canElect) {
+    const able = ids.filter((id) => votes[id] === "able");
     return [
-      "enough members can vote: an election is in progress, or too few nodes reach each other",
+      2 * able.length > size
+        ? "enough members can vote: an election is in progress, or too few nodes reach each other"
+        : `requests need a majority of the ${size} nodes, but the only running members are on ${
+          listed(able)
+        }: start the other nodes`,
     ];
   }
   const obstacles = Object.entries(votes).flatMap(([id, vote]) =>

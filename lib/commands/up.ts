@@ -46,7 +46,7 @@ const FLAGS = {
   recover: {
     value: "NODE@CLUSTER",
     help:
-      "continue from this node's journal if no leader can be elected; writes may be lost. gyre status prints the value. Restart all nodes with it",
+      "continue from this node's journal if the running nodes can't elect a leader with theirs; writes may be lost. gyre status prints the value. Restart all nodes with it",
     parse: parseSource,
   },
   journals: {

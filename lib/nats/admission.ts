@@ -6,21 +6,28 @@ import { hostname } from "node:os";
 import process from "node:process";
 import type { Settings } from "../raft/settings.ts";
 import type { Source } from "../raft/successor.ts";
+import { decode } from "../rpc/message.ts";
 import { deferred } from "../util/deferred.ts";
+import { ErrorCode } from "../util/errors.ts";
 import {
-  conflictOf,
+  collides,
+  describeStandoff,
+  describeStop,
   isOlder,
   mismatchOf,
-  mustYield,
   placeOf,
+  succeeds,
+  verdictOf,
 } from "./conflicts.ts";
 import type { Connection } from "./connection.ts";
+import { clusterOf } from "./election.ts";
 import { Endpoint } from "./endpoint.ts";
 import {
   ANNOUNCE_MS,
   listen,
   type NodeState,
   type Presence,
+  type Standoff,
 } from "./presence.ts";
 import type { Subjects } from "./subjects.ts";
 
@@ -71,8 +78,8 @@ export class Admission {
   readonly #yielding = new Map<string, number>();
   /** The nodes here that had clients without a conflict. Later requests may be for the rival. */
   readonly #used = new Set<string>();
-  /** The owners whose conflict is logged. */
-  readonly #logged = new Set<string>();
+  /** The nodes here that refuse clients. */
+  readonly #standoffs = new Map<string, Standoff>();
 
   constructor(
     connection: Connection,
@@ -86,19 +93,30 @@ export class Admission {
   }
 
   /** The announcements of all running nodes, here and elsewhere. */
-  get running(): Presence[] {
-    const own = [...this.#ids].map((id) => this.#presenceOf(id));
+  get running(): (Presence & { round: number })[] {
+    const round = this.#round;
+    const own = [...this.#ids].map((id) => ({
+      ...this.#presenceOf(id),
+      round,
+    }));
     return [...own, ...this.#peers.values()];
   }
 
-  /** Whether a node here has yielded or is about to. It and its rival would both execute requests. */
-  isMuted(id: string): boolean {
-    return this.#yielding.has(id) || !this.#ids.has(id);
-  }
-
-  /** Stops announcing a node, and calls `onEvicted`. */
-  evict(id: string, error: Error): void {
-    if (this.#ids.delete(id)) this.#options.onEvicted(id, error);
+  /** Returns whether a message may reach a node here. Answers the clients that it refuses. */
+  admits(id: string, line: string, endpoint: Endpoint): boolean {
+    if (this.#yielding.has(id) || !this.#ids.has(id)) return false;
+    const standoff = this.#standoffs.get(id);
+    if (standoff === undefined) return true;
+    const { src, body } = decode(line);
+    const isPeer = this.#options.nodeIds.includes(src);
+    if (isPeer || body.in_reply_to !== undefined) return true;
+    // The error is definite, so no other process of this node may execute the request.
+    const twins = [...this.#peers.values()].filter((one) => one.id === id);
+    if (twins.some((one) => !one.standoff)) return false;
+    const code = ErrorCode.temporarilyUnavailable;
+    const text = `${id} ${describeStandoff(standoff)}`;
+    endpoint.refuse(line, { type: "error", code, text });
+    return false;
   }
 
   /**
@@ -151,6 +169,7 @@ export class Admission {
     return {
       ...{ id, nodeIds, workload, isNew, source, ...stateOf(id) },
       hasClients: this.#used.has(id),
+      standoff: this.#standoffs.get(id),
       owner: this.#owner,
       ownerPid: process.pid,
       host: hostname(),
@@ -175,6 +194,11 @@ export class Admission {
       if (round + VALID_ROUNDS < this.#round) this.#peers.delete(key);
     }
     this.#noteClients();
+    this.update();
+  }
+
+  /** Settles conflicts, and announces the nodes. Call it when one of them enters a cluster. */
+  update(): void {
     this.#settle();
     this.#announce();
   }
@@ -184,10 +208,11 @@ export class Admission {
     if (other.owner === this.#owner || this.#phase === "refused") return;
     if (!other.isStarting) {
       const key = `${other.owner} ${other.id}`;
-      const isKnown = this.#peers.has(key);
-      if (!isKnown) this.#noteClients();
+      const known = this.#peers.get(key);
+      if (!known) this.#noteClients();
       this.#peers.set(key, { ...other, round: this.#round });
-      if (!isKnown || this.#ids.has(other.id)) this.#settle();
+      const isNews = !known || clusterOf(known) !== clusterOf(other);
+      if (isNews || this.#ids.has(other.id)) this.#settle();
     }
     const isLater = this.#phase === "running" ||
       !isOlder(other, { startedAt: this.#startedAt, owner: this.#owner });
@@ -198,38 +223,47 @@ export class Admission {
   #noteClients(): void {
     for (const id of this.#ids) {
       if (this.#used.has(id) || !this.#options.stateOf(id).hasClients) continue;
-      if (this.#rivalsOf(this.#presenceOf(id)).length === 0) this.#used.add(id);
+      const own = this.#presenceOf(id);
+      if ([...this.#peers.values()].some((one) => collides(own, one))) continue;
+      this.#used.add(id);
     }
   }
 
-  #rivalsOf(own: Presence): (Presence & { round: number })[] {
-    return [...this.#peers.values()].filter((one) => conflictOf(own, one));
-  }
-
-  /** Mutes the nodes that lose a conflict, and evicts them if it lasts. */
+  /** Applies the verdicts on conflicts. A node that must stop is muted, and evicted if that lasts. */
   #settle(): void {
     if (this.#phase !== "running") return;
     const { running } = this;
     for (const own of running.slice(0, this.#ids.size)) {
-      const rivals = this.#rivalsOf(own);
-      const winners = rivals.filter((one) => mustYield(own, one, running));
+      const rivalsFor = (verdict: ReturnType<typeof verdictOf>) =>
+        running.filter((one) => verdictOf(own, one, running) === verdict);
+      const winners = rivalsFor("stop");
       const since = this.#yielding.get(own.id) ?? this.#round;
       if (winners.length > 0) this.#yielding.set(own.id, since);
       else this.#yielding.delete(own.id);
-      const winner = winners.find(({ round }) =>
-        round >= since + CONFIRMING_ROUNDS
-      );
-      if (winner) this.evict(own.id, new Error(conflictOf(own, winner)));
-      for (const rival of winners.length > 0 ? [] : rivals) {
-        if (this.#logged.has(rival.owner)) continue;
-        this.#logged.add(rival.owner);
-        this.#options.print(
-          `${own.id} keeps running despite a conflict with ${rival.id}, ${
-            placeOf(rival)
-          }: if that one doesn't stop by itself, stop one of the two`,
-        );
+      if (winners.some(({ round }) => round >= since + CONFIRMING_ROUNDS)) {
+        this.#ids.delete(own.id);
+        this.#options.onEvicted(own.id, new Error(describeStop(own, winners)));
+      } else if (winners.length === 0) {
+        this.#holdOff(own, rivalsFor("refuse")[0]);
       }
     }
+  }
+
+  /** Lets a node refuse clients while it has a rival, and logs and announces each change. */
+  #holdOff(own: Presence, rival: Presence | undefined): void {
+    const { id } = own;
+    const standoff = rival && {
+      rival: `${rival.id} (${placeOf(rival)})`,
+      isReplaced: succeeds(rival, own),
+    };
+    if (standoff) this.#standoffs.set(id, standoff);
+    else this.#standoffs.delete(id);
+    if (!standoff === !own.standoff) return;
+    const text = standoff
+      ? describeStandoff(standoff)
+      : "accepts clients again";
+    this.#options.print(`${id} ${text}`);
+    this.#announce();
   }
 
   #checkStart(other: Presence): void {
@@ -243,7 +277,7 @@ export class Admission {
     }
     const mismatch = mismatchOf(this.#options, other);
     if (mismatch) return this.#refuse(mismatch);
-    const theirs = other.source;
+    const theirs = other.journal && other.source;
     if (
       source && theirs?.cluster === source.cluster && theirs.id !== source.id
     ) {

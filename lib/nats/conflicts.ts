@@ -1,8 +1,8 @@
-/** Decides which of two running nodes stops, if they contradict each other. */
+/** Decides which of two running nodes gives way, if they contradict each other. */
 import { differenceOf, type Settings } from "../raft/settings.ts";
-import { clusterOf } from "./election.ts";
-import type { Presence } from "./presence.ts";
-import { sourceOf } from "./recovery.ts";
+import { listed } from "../util/listed.ts";
+import { clusterOf, clustersOf, serves, sourceOf } from "./election.ts";
+import type { Presence, Standoff } from "./presence.ts";
 
 type Start = Pick<Presence, "startedAt" | "owner">;
 
@@ -12,10 +12,7 @@ export function placeOf({ ownerPid, pid, host }: Presence): string {
 }
 
 /** Whether the first launcher was started before the second. */
-export function isOlder(
-  one: Start,
-  other: Start,
-): boolean {
+export function isOlder(one: Start, other: Start): boolean {
   return one.startedAt === other.startedAt
     ? one.owner < other.owner
     : one.startedAt < other.startedAt;
@@ -31,71 +28,116 @@ export function mismatchOf(own: Settings, other: Presence): string | undefined {
   return `${other.id} ${difference.text}: use ${fix}, or another name with --cluster`;
 }
 
-/** Describes why two nodes can't both run, if that is so. */
-export function conflictOf(own: Presence, other: Presence): string | undefined {
-  return mismatchOf(own, other) ??
-    (own.id === other.id
-      ? `${own.id} has been started again as ${placeOf(other)}: this one stops`
-      : undefined);
+/** Whether two nodes have different settings, or are processes of the same node. */
+export function collides(own: Presence, other: Presence): boolean {
+  return own.id === other.id || differenceOf(own, other) !== undefined;
 }
 
 /**
- * Whether a node stops for its rival. Both compute the same order, so at most one
- * of them stops.
+ * Decides whether a node goes on beside another one, refuses clients, or stops.
+ * Both compute the same order, so at most one of them stops.
  *
  * @param running All running nodes, including these two.
  */
-export function mustYield(
+export function verdictOf(
   own: Presence,
-  rival: Presence,
+  other: Presence,
   running: readonly Presence[],
-): boolean {
-  const isTwin = differenceOf(own, rival) === undefined;
-  if (isTwin && clusterOf(own) === clusterOf(rival)) {
+): "continue" | "refuse" | "stop" {
+  const isAlike = differenceOf(own, other) === undefined;
+  const isCollision = collides(own, other);
+  if (isAlike && clusterOf(own) === clusterOf(other)) {
     // The cluster goes on either way. The newer one was started as a replacement.
-    const lead = Number(followsLeader(rival)) - Number(followsLeader(own));
-    return lead === 0 ? isOlder(own, rival) : lead > 0;
+    const lead = Number(followsLeader(other)) - Number(followsLeader(own));
+    const yields = lead === 0 ? isOlder(own, other) : lead > 0;
+    return isCollision && yields ? "stop" : "continue";
   }
-  const ours = sideOf(own, running, isTwin);
-  const theirs = sideOf(rival, running, isTwin);
-  const isReplaced = isTwin && own.replica?.raft !== undefined &&
-    sourceOf(rival)?.cluster === clusterOf(own);
-  if (isReplaced && theirs.serves) return true; // by an operator's --recover
-  if (ours.serves) return false;
-  if (theirs.size <= 1 && (ours.size > 1 || ours.isUsed)) return false; // one peer's word
-  const lead = Number(theirs.serves) || theirs.size - ours.size ||
-    Number(theirs.isUsed) - Number(ours.isUsed);
-  return lead === 0 ? isOlder(own, rival) === isTwin : lead > 0;
+  // A node with an empty log joins the other cluster by itself.
+  const hasLog = own.replica?.raft?.log?.lastIndex;
+  if (!isCollision && !(hasLog && clusterOf(other))) return "continue";
+  const ours = sideOf(own, running, isAlike);
+  const theirs = sideOf(other, running, isAlike);
+  if (ours.isEstablished && theirs.isEstablished) return "refuse";
+  if (succeeds(own, other)) return "continue";
+  const isStray = !ours.hasQuorum && theirs.serves && theirs.size > 1;
+  if (succeeds(other, own)) return isStray ? "stop" : "refuse";
+  if (!isCollision) return isStray ? "stop" : "continue";
+  const lead =
+    theirs.rank.map((value, i) => +value - +ours.rank[i]!).find(Boolean) ?? 0;
+  const yields = lead === 0 ? isOlder(own, other) === isAlike : lead > 0;
+  if (!yields) return "continue";
+  return isStray || !ours.hasData ? "stop" : "refuse";
 }
 
-/** The nodes on one side of a conflict. */
-interface Side {
-  size: number;
-  /** Whether they may have data. */
-  isUsed: boolean;
-  /** Whether they are used, and a majority of their cluster. */
-  serves: boolean;
-}
-
-/** Finds the side of a node. Two processes with the same settings differ in their cluster. */
+/** Examines the nodes on one side of a conflict. Two sides with the same settings differ in their cluster. */
 function sideOf(
   node: Presence,
   running: readonly Presence[],
-  isTwin: boolean,
-): Side {
+  isAlike: boolean,
+) {
   const side = running.filter((one) =>
     `${one.nodeIds}` === `${node.nodeIds}` && one.workload === node.workload &&
     (!one.replica || one.replica.raft) &&
-    (!isTwin || clusterOf(one) === clusterOf(node))
+    (!isAlike || clusterOf(one) === clusterOf(node))
   );
   const { size } = new Set(side.map(({ id }) => id));
-  const isUsed = side.some(({ hasClients, replica }) =>
-    // The first entry of a log is that of the first election.
-    hasClients || (replica?.raft?.log?.lastIndex ?? 0) > 1
+  const hasData = side.some(({ hasClients, replica }) =>
+    // Earlier versions report only the length. An election adds the first entry.
+    replica?.raft?.hasData ??
+      (hasClients || (replica?.raft?.log?.lastIndex ?? 0) > 1)
   );
-  return { size, isUsed, serves: isUsed && 2 * size > node.nodeIds.length };
+  // A cluster between two leaders counts, as it may serve at any moment.
+  const hasQuorum = side.some(clusterOf)
+    ? clustersOf(side).some(({ canElect }) => canElect)
+    : 2 * size > node.nodeIds.length;
+  const isEstablished = hasData && size > 1 && hasQuorum;
+  const rank = [isEstablished, size, hasData, hasData && hasQuorum];
+  return {
+    size,
+    hasData,
+    hasQuorum,
+    isEstablished,
+    rank,
+    serves: serves(side),
+  };
+}
+
+/** Whether `--recover` has made the first node's cluster from that of the second. */
+export function succeeds(one: Presence, other: Presence): boolean {
+  const cluster = sourceOf(one)?.cluster;
+  return cluster !== undefined && cluster === clusterOf(other) &&
+    differenceOf(one, other) === undefined;
 }
 
 function followsLeader({ replica }: Presence): boolean {
   return replica?.raft?.leader !== undefined && replica.raft.isMember;
+}
+
+/** Says why a node refuses clients, and what to do. */
+export function describeStandoff({ rival, isReplaced }: Standoff): string {
+  const what = isReplaced
+    ? "a cluster that --recover has made from this one, without its later writes"
+    : "another cluster of the same name";
+  return `refuses clients during a conflict: ${rival} is in ${what}. Stop all nodes of the cluster that you give up, then start the missing ones with new directories`;
+}
+
+/** Says why a node stops for its rivals, and what to do. */
+export function describeStop(own: Presence, rivals: Presence[]): string {
+  const { id } = own;
+  const rival = rivals.find((one) => collides(own, one)) ?? rivals[0]!;
+  if (succeeds(rival, own)) {
+    const source = sourceOf(rival)!;
+    return `the cluster has continued from the journal of ${source.id}, without that of ${id}: add --recover ${source.id}@${source.cluster}, which sets it aside and joins`;
+  }
+  if (collides(own, rival)) {
+    return mismatchOf(own, rival) ??
+      `${id} has been started again as ${placeOf(rival)}: this one stops`;
+  }
+  const others = listed(rivals.map(({ id }) => id).sort());
+  const fix = own.replica?.raft?.hasJournal
+    ? `with another directory. To continue from its data instead of theirs, stop all nodes, give the others new directories, and start all with --recover ${id}@${
+      clusterOf(own)
+    }`
+    : "again";
+  return `${id} has the data of another cluster than ${others}: to join them, start it ${fix}`;
 }

@@ -1,6 +1,7 @@
-/** Finds the clusters that running nodes are in, and why they elect no leader. */
+/** Finds the clusters that running nodes are in, whether they serve, and why they elect no leader. */
 import { nameOf } from "../raft/journal_contents.ts";
 import { type Member, serverOf } from "../raft/messages.ts";
+import { type Source, sourceIn } from "../raft/successor.ts";
 import type { Presence } from "./presence.ts";
 
 /**
@@ -22,7 +23,7 @@ export interface RaftCluster {
   nodes: string[];
   /** The length of the log, including the entries in a snapshot. */
   entries: number;
-  /** Whether a majority follows a running leader. */
+  /** Whether a majority of all nodes follows a running leader and accepts clients. */
   serves: boolean;
   /** The number of votes that a leader needs. */
   needed: number;
@@ -38,6 +39,21 @@ export function clusterOf({ replica }: Presence): string | undefined {
   return replica?.raft && nameOf(replica.raft.cluster);
 }
 
+/** Returns the journal that a node's cluster continues from, if `--recover` has made it. */
+export function sourceOf({ replica }: Presence): Source | undefined {
+  return sourceIn(replica?.raft?.founders);
+}
+
+/** Whether nodes serve clients. With Raft, exactly one of their clusters must. Without it, all nodes must run and accept clients. */
+export function serves(running: readonly Presence[]): boolean {
+  if (running.some(({ replica }) => replica)) {
+    return clustersOf(running).filter((one) => one.serves).length === 1;
+  }
+  const ids = running.flatMap(({ id, standoff }) => standoff ? [] : id);
+  return ids.length > 0 &&
+    running.every(({ nodeIds }) => nodeIds.every((id) => ids.includes(id)));
+}
+
 /** Examines each cluster by itself: the terms and logs of two can't be compared. */
 export function clustersOf(running: readonly Presence[]): RaftCluster[] {
   const ids = new Set(running.flatMap((one) => clusterOf(one) ?? []));
@@ -46,14 +62,14 @@ export function clustersOf(running: readonly Presence[]): RaftCluster[] {
 
 function examine(id: string, running: readonly Presence[]): RaftCluster {
   const own = running.filter((one) => clusterOf(one) === id);
-  const rafts = own.map(({ nodeIds, replica }) => {
+  const rafts = own.map(({ nodeIds, replica, standoff }) => {
     const raft = replica!.raft!;
     const unknown = { members: [], lastTerm: 0, lastIndex: 0 }; // an earlier version
-    return { ...raft, ...raft.log ?? unknown, nodeIds };
+    return { ...raft, ...raft.log ?? unknown, nodeIds, standoff };
   }).sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex);
   const serves = rafts.some(({ role, member, term, nodeIds }) => {
     const followers = rafts.filter((one) =>
-      one.leader === member && one.term === term &&
+      one.leader === member && one.term === term && !one.standoff &&
       (one.isMember || one.role === "leader")
     );
     const { size } = new Set(followers.map((one) => serverOf(one.member)));

@@ -1,5 +1,7 @@
 /** Sends and receives the messages of one node or client on NATS. */
 import type { Msg, Subscription } from "@nats-io/transport-node";
+import type { SendBody } from "../node/handler.ts";
+import { decode } from "../rpc/message.ts";
 import { ErrorCode, RpcError } from "../util/errors.ts";
 import { guard } from "../util/guard.ts";
 import type { Connection } from "./connection.ts";
@@ -114,6 +116,19 @@ export class Endpoint {
         ? undefined
         : { reply: this.#subjects.undelivered(this.#id, dest, msgId) },
     );
+  }
+
+  /** Answers a message in place of its receiver, if it is a request. */
+  refuse(line: string, error: SendBody): void {
+    const { src, body: { msg_id, in_reply_to } } = decode(line);
+    if (msg_id === undefined || in_reply_to !== undefined) return;
+    this.reply(src, { ...error, in_reply_to: msg_id });
+  }
+
+  /** Sends a message that expects no reply. */
+  reply(dest: string, body: SendBody): void {
+    const line = JSON.stringify({ src: this.#id, dest, body });
+    this.send(line, { dest, msgId: undefined });
   }
 
   /**

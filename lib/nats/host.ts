@@ -8,14 +8,7 @@ import { type Connection, ConnectionFailure, connectTo } from "./connection.ts";
 import { labelJournal } from "./journal_label.ts";
 import { Launcher } from "./launcher.ts";
 import { forgetLogin, hasSecret, type Login, showServers } from "./login.ts";
-import type { RecoveryWait } from "./presence.ts";
-import {
-  describeWait,
-  isPending,
-  recover,
-  type RecoveryOptions,
-  refuseReplaced,
-} from "./recovery.ts";
+import { Recovery } from "./recovery.ts";
 import { startServer } from "./server.ts";
 import { serveServices } from "./services.ts";
 import { Subjects } from "./subjects.ts";
@@ -63,20 +56,21 @@ export class Host {
     const connection = this.#connection = await this.#connect();
     forgetLogin(process.env);
     const launcherOf = (id: string) => this.#launchers[only.indexOf(id)]!;
-    const waits = new Map<string, RecoveryWait>();
-    const journalOf = (id: string): RecoveryOptions => ({
-      ...{ id, directory: journals!, nodeIds },
-      running: () => admission.running,
-      print: (text) => log(id, text),
-    });
-    // The others give up their journals only for a source that has its own.
-    const isSpent = source && only.includes(source.id) &&
-      !isPending(source, journalOf(source.id));
+    const recoveries = only.map((id) =>
+      source && new Recovery({
+        ...{ id, source, directory: journals!, nodeIds },
+        running: () => admission.running,
+        print: (text) => log(id, text),
+      })
+    );
     let remaining = only.length;
     const admission: Admission = new Admission(connection, subjects, {
       ...options,
-      source: isSpent ? undefined : source,
-      stateOf: (id) => ({ ...launcherOf(id).state, recovery: waits.get(id) }),
+      stateOf(id) {
+        const { state } = launcherOf(id);
+        const recovery = recoveries[only.indexOf(id)];
+        return state.replica ? state : { ...state, ...recovery?.state };
+      },
       print: (text) => log("nats", text),
       onEvicted(id, error) {
         if (--remaining === 0) return options.onFailure(error);
@@ -89,8 +83,8 @@ export class Host {
         ...options,
         id,
         print: (text) => log(id, text),
-        isMuted: () => admission.isMuted(id),
-        onRefused: (error) => admission.evict(id, error),
+        admits: admission.admits.bind(admission, id),
+        onCluster: () => admission.update(),
       })
     );
     const restarted = await admission.start();
@@ -98,8 +92,8 @@ export class Host {
       for (const id of only) labelJournal(journals, id, workload, isNew);
     }
     if (only.includes(nodeIds[0]!)) {
-      const isMuted = () => admission.isMuted(nodeIds[0]!);
-      const services = await serveServices(connection, subjects, isMuted);
+      const admits = admission.admits.bind(admission, nodeIds[0]!);
+      const services = await serveServices(connection, subjects, admits);
       if (only.length < nodeIds.length) {
         options.report(
           "services",
@@ -107,18 +101,10 @@ export class Host {
         );
       }
     }
-    const start = async (id: string) => {
-      if (source) {
-        await recover(source, journalOf(id), (wait) => {
-          waits.set(id, wait);
-          log(id, describeWait(wait));
-        });
-        waits.delete(id);
-      }
-      if (journals && !isNew) refuseReplaced(journalOf(id));
+    await Promise.all(only.map(async (id, i) => {
+      await recoveries[i]?.prepare();
       await launcherOf(id).start(restarted.has(id));
-    };
-    await Promise.all(only.map(start));
+    }));
     await Promise.all(this.#launchers.map(({ ready }) => ready));
   }
 

@@ -4,7 +4,6 @@ import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";
 import type { Settings } from "../raft/settings.ts";
 import { LAUNCHER } from "../raft/status.ts";
-import type { SendBody } from "../node/handler.ts";
 import { decode, type Message } from "../rpc/message.ts";
 import { ErrorCode, type RpcError } from "../util/errors.ts";
 import type { Connection } from "./connection.ts";
@@ -39,10 +38,10 @@ export interface LauncherOptions extends Settings {
   args: readonly string[];
   /** Prints a line about the node. */
   print(line: string): void;
-  /** Whether messages must not reach the node now. */
-  isMuted(): boolean;
-  /** Called if the node can't take part with its data. */
-  onRefused(error: Error): void;
+  /** Returns whether a message may reach the node. It may answer through the endpoint instead. */
+  admits(line: string, endpoint: Endpoint): boolean;
+  /** Called when the node's replica reports a new cluster. */
+  onCluster(): void;
 }
 
 /** Runs a node, and restarts it if it crashes. */
@@ -84,7 +83,7 @@ export class Launcher {
       connection,
       subjects,
       options.id,
-      (line) => options.isMuted() || this.#receive(line),
+      (line) => options.admits(line, this.#endpoint) && this.#receive(line),
       options.nodeIds,
     );
     this.ready = new Promise((resolve) => this.#onReady = resolve);
@@ -197,15 +196,7 @@ export class Launcher {
   /** Passes a message on to the node. While there is none, requests get an error. */
   #receive(line: string): void {
     if (this.#process !== undefined) return this.#write(line);
-    const { src, body } = decode(line);
-    if (body.msg_id === undefined || body.in_reply_to !== undefined) return;
-    this.#reply(src, { ...notRunning(this.id), in_reply_to: body.msg_id });
-  }
-
-  /** Sends a message in place of the node. */
-  #reply(dest: string, body: SendBody): void {
-    const line = JSON.stringify({ src: this.id, dest, body });
-    this.#endpoint.send(line, { dest, msgId: undefined });
+    this.#endpoint.refuse(line, notRunning(this.id));
   }
 
   /** Sends a line of the node's output. */
@@ -256,7 +247,11 @@ export class Launcher {
     } else if (code === ErrorCode.malformedRequest) {
       // The request may have had an effect.
       const { in_reply_to } = body;
-      this.#reply(dest, { ...error, code: ErrorCode.crash, in_reply_to });
+      this.#endpoint.reply(dest, {
+        ...error,
+        code: ErrorCode.crash,
+        in_reply_to,
+      });
     }
   }
 }

@@ -169,7 +169,8 @@ async function join(
 ): Promise<Membership> {
   const { id, nodeIds, isNew = false, log, print } = options;
   const receive = (line: string) => node.receive(line);
-  const take = (line: string) => admission?.isMuted(id) || receive(line);
+  const take = (line: string): unknown =>
+    admission?.admits(id, line, endpoint) === false || receive(line);
   const endpoint = new Endpoint(connection, subjects, id, take, nodeIds);
   const close = async () => {
     await node.close();
@@ -183,24 +184,27 @@ async function join(
     close().then(() => evicted.resolve(error));
   };
   const watch = new ReplicaWatch({
-    ...{ id, isNew, onRefused: evict },
+    ...{ id, isNew, onCluster: () => admission?.update() },
     send: (line) => queueMicrotask(() => receive(line)),
     print: (text) => void log("info", text),
   });
   const startedAt = node.now();
   let isInitialized = false;
-  const admission = nodeIds && new Admission(connection, subjects, {
-    ...{ nodeIds, only: [id], isNew, print },
-    onEvicted: (_, error) => evict(error),
-    stateOf: () => ({
-      ...watch.state,
-      pid: process.pid,
-      heard: [...endpoint.heard],
-      hasClients: endpoint.hasClients,
-      pendingRpcs: node.pendingCount,
-      uptimeMs: isInitialized ? Math.round(node.now() - startedAt) : undefined,
-    }),
-  });
+  const admission: Admission | undefined = nodeIds &&
+    new Admission(connection, subjects, {
+      ...{ nodeIds, only: [id], isNew, print },
+      onEvicted: (_, error) => evict(error),
+      stateOf: () => ({
+        ...watch.state,
+        pid: process.pid,
+        heard: [...endpoint.heard],
+        hasClients: endpoint.hasClients,
+        pendingRpcs: node.pendingCount,
+        uptimeMs: isInitialized
+          ? Math.round(node.now() - startedAt)
+          : undefined,
+      }),
+    });
   const restarted = await admission?.start();
   const initialized = attach(node, connection, endpoint, watch, log);
   await endpoint.open();

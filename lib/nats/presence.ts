@@ -3,7 +3,7 @@
  * for an answer: a subscriber may be a watcher, or a machine without power.
  */
 import type { Settings } from "../raft/settings.ts";
-import type { ReplicaStatus } from "../raft/status.ts";
+import type { RaftState, ReplicaStatus } from "../raft/status.ts";
 import type { Source } from "../raft/successor.ts";
 import type { Connection } from "./connection.ts";
 import type { Subjects } from "./subjects.ts";
@@ -28,6 +28,8 @@ export interface NodeState {
   replica?: (ReplicaStatus & { ageMs: number }) | undefined;
   /** Present while `--recover` delays its start. */
   recovery?: RecoveryWait | undefined;
+  /** The state in a journal that `--recover` may set aside, until the replica reports. */
+  journal?: RaftState | undefined;
 }
 
 /** The nodes that `--recover` waits for. */
@@ -37,6 +39,14 @@ export interface RecoveryWait {
   awaited: readonly string[];
   /** The awaited nodes that run in another cluster, so that the option has no effect on them. */
   strangers: readonly string[];
+}
+
+/** The reason why a node refuses clients. */
+export interface Standoff {
+  /** A node of the other cluster, and its process. */
+  rival: string;
+  /** Whether `--recover` has made the other cluster from this node's. */
+  isReplaced: boolean;
 }
 
 /** An announcement. */
@@ -55,6 +65,7 @@ export interface Presence extends NodeState, Settings {
   /** Whether it was started with `--new`. */
   isNew: boolean;
   source?: Source | undefined;
+  standoff?: Standoff | undefined;
 }
 
 /** The fields that the announcements of earlier versions lack. */

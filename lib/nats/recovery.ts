@@ -3,28 +3,23 @@
  * journal, under a new id. The option names the old id, so it works only once.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { isDeepStrictEqual } from "node:util";
 import { journalsIn } from "../raft/file_journal.ts";
-import { clusterIdOf } from "../raft/identity.ts";
-import { nameOf, storageIn } from "../raft/journal_contents.ts";
+import { nameOf, stateIn, storageIn } from "../raft/journal_contents.ts";
 import type { RaftStorage } from "../raft/storage.ts";
 import { continued, type Source, sourceIn } from "../raft/successor.ts";
 import { listed } from "../util/listed.ts";
-import { clusterOf } from "./election.ts";
-import type { Presence, RecoveryWait } from "./presence.ts";
+import { clusterOf, clustersOf, sourceOf } from "./election.ts";
+import type { NodeState, Presence, RecoveryWait } from "./presence.ts";
 
 /** The time between two looks at the other nodes, in ms. */
 const POLL_MS = 100;
+/** How long the source waits for further nodes once it has a majority, in ms. Their journals may make a recovery needless. */
+const GRACE_MS = 2000;
 
-/** Returns the journal that a node's cluster continues from. The name of its only founder records that. */
-export function sourceOf({ replica }: Presence): Source | undefined {
-  return sourceIn(replica?.raft?.founders);
-}
-
-/** The journal of a node that is about to start, and its surroundings. */
+/** A node that is about to start, and its surroundings. */
 export interface RecoveryOptions {
-  /** The node's id. */
   id: string;
+  source: Source;
   /** The directory of the journals. */
   directory: string;
   nodeIds: readonly string[];
@@ -32,41 +27,6 @@ export interface RecoveryOptions {
   running(): readonly Presence[];
   /** Prints a line about the node. */
   print(text: string): void;
-}
-
-/** Returns the name of a journal's cluster; `undefined` if it has none. */
-function clusterIn(options: RecoveryOptions): string | undefined {
-  try {
-    const { founders } = storageOf(options);
-    return founders.length > 0 ? nameOf(clusterIdOf(founders)) : undefined;
-  } catch {
-    return undefined; // the node reports an unusable journal itself
-  }
-}
-
-/**
- * Returns whether the source's journal is still that of the old cluster.
- *
- * @throws {Error} It has no data, or can't be read.
- */
-export function isPending(source: Source, options: RecoveryOptions): boolean {
-  if (storageOf(options).founders.length === 0) {
-    throw new Error(
-      `--recover finds no data of ${source.id} in ${options.directory}: choose another node or directory, or leave it out`,
-    );
-  }
-  return clusterIn(options) === source.cluster;
-}
-
-/** Throws if a running cluster has replaced that of the journal. Old members could form a second majority. */
-export function refuseReplaced(options: RecoveryOptions): void {
-  const sources = options.running().flatMap((one) => sourceOf(one) ?? []);
-  const cluster = sources.length > 0 && clusterIn(options);
-  const source = sources.find((one) => one.cluster === cluster);
-  if (source === undefined) return;
-  throw new Error(
-    `the cluster has continued from the journal of ${source.id}, without that of ${options.id}: add --recover ${source.id}@${cluster}, which sets it aside and joins`,
-  );
 }
 
 /** Says what a node with `--recover` waits for. */
@@ -84,90 +44,146 @@ export function describeWait(
     }: to give up its data, stop it, then use new directories there`;
 }
 
+/** Examines the old cluster as if the waiting nodes had started with their journals. */
+function oldCluster({ cluster }: Source, running: readonly Presence[]) {
+  const started = running.map(({ journal: raft, ...one }) =>
+    raft ? { ...one, replica: { raft, pendingRpcs: 0, ageMs: 0 } } : one
+  );
+  return clustersOf(started).find(({ id }) => id === cluster);
+}
+
 /**
- * Prepares the journal of a node before its start. Other nodes set theirs aside
- * when the source runs. The source waits until a majority has left the old cluster,
- * which then can't serve again.
+ * Decides the next step of a node with `--recover`: one with a journal of the old
+ * cluster, or the source without data.
  *
- * @param onWait Called when the node begins to wait, and when the reason changes.
- * @throws {Error} The old cluster has a leader.
+ * @returns "keep": the old cluster can elect a leader. "join": its successor runs.
+ * "recover": the source may continue; "soon" if further nodes may still start.
+ * "fail": all nodes run, and neither the source's data nor a successor exists.
  */
-export async function recover(
+export function stepOf(
+  { id, nodeIds, journal }: Presence,
   source: Source,
-  options: RecoveryOptions,
-  onWait: (wait: RecoveryWait) => void,
-): Promise<void> {
-  const { id, directory, nodeIds, running, print } = options;
-  const cluster = clusterIn(options);
-  if (cluster === undefined) return;
-  const isSource = id === source.id;
-  if (cluster !== source.cluster) {
-    const isSpent =
-      sourceIn(storageOf(options).founders)?.cluster === source.cluster;
-    const advice = isSpent
-      ? ": the recovery is done, so leave it out"
-      : isSource
-      ? ""
-      : `: to give up its data for that of ${source.id}, start ${id} with a new directory and the same --recover`;
-    return print(
-      `--recover has no effect, as the journal is of cluster ${cluster}, not ${source.cluster}${advice}`,
+  running: readonly Presence[],
+): "keep" | "join" | "recover" | "soon" | "fail" | RecoveryWait {
+  const { cluster } = source;
+  if (oldCluster(source, running)?.canElect) return "keep";
+  if (running.some((one) => sourceOf(one)?.cluster === cluster)) return "join";
+  const without = (holds: (one: Presence) => unknown) =>
+    nodeIds.filter((id) => !running.some((one) => one.id === id && holds(one)));
+  const unknown = without((one) => one.id === id || one.replica || one.journal);
+  const strangers = nodeIds.filter((id) =>
+    running.some((one) =>
+      one.id === id && (clusterOf(one) ?? cluster) !== cluster
+    )
+  );
+  if (!journal) {
+    if (strangers.length > 0) return "join";
+    const missing = unknown.length;
+    return missing > 0 ? { missing, awaited: unknown, strangers } : "fail";
+  }
+  const awaited = without((one) =>
+    one.journal
+      ? one.source?.cluster === cluster
+      : one.id !== source.id && one.replica?.waiting
+  );
+  if (awaited.includes(source.id)) {
+    return { missing: 1, awaited: [source.id], strangers };
+  }
+  const missing = awaited.length - Math.floor((nodeIds.length - 1) / 2);
+  if (missing > 0) return { missing, awaited, strangers };
+  return unknown.length > 0 ? "soon" : "recover";
+}
+
+/** Prepares the journal of a node before its start. The others keep theirs until the source has continued. */
+export class Recovery {
+  /** The fields of the node's announcements. */
+  readonly state: Pick<NodeState, "journal" | "recovery"> = {};
+  readonly #options: RecoveryOptions;
+  readonly #stored: NodeState["journal"];
+
+  /** @throws {Error} The source's journal can't be read. */
+  constructor(options: RecoveryOptions) {
+    const { id, source } = this.#options = options;
+    try {
+      this.#stored = stateIn(this.#read());
+    } catch (error) {
+      if (id === source.id) throw error; // other nodes report it themselves
+    }
+    const isOld = nameOf(this.#stored?.cluster) === source.cluster;
+    if (isOld) this.state.journal = this.#stored;
+  }
+
+  /**
+   * Resolves when the node may start.
+   *
+   * @throws {Error} The source has no data, and no recovered cluster exists.
+   */
+  async prepare(): Promise<void> {
+    const { id, source, directory, running, print } = this.#options;
+    const { state } = this;
+    const isSource = id === source.id;
+    const skip = (why: string) => print(`--recover has no effect, as ${why}`);
+    if (this.#stored && !state.journal) {
+      const advice = sourceIn(this.#stored.founders)?.cluster === source.cluster
+        ? ": the recovery is done, so leave it out"
+        : isSource
+        ? ""
+        : `: to give up its data for that of ${source.id}, start ${id} with a new directory and the same --recover`;
+      const cluster = nameOf(this.#stored.cluster);
+      return skip(
+        `the journal is of cluster ${cluster}, not ${source.cluster}${advice}`,
+      );
+    }
+    if (!state.journal && !isSource) return;
+    const noData = `--recover finds no data of ${id} in ${directory}`;
+    const prefix = state.journal ? "" : `${noData}, and `;
+    for (let graceMs = GRACE_MS, logged = "";;) {
+      const all = running();
+      const own = all.find((one) => one.id === id);
+      if (own === undefined) return; // it has been evicted
+      const step = stepOf(own, source, all);
+      state.recovery = typeof step === "object" ? step : undefined;
+      if (typeof step === "object") {
+        const text = prefix + describeWait(step);
+        if (text !== logged) print(logged = text);
+      } else if (step === "fail") {
+        const fix = "choose another node or directory, or leave it out";
+        throw new Error(`${noData}: ${fix}`);
+      } else if (step === "keep") {
+        return skip("the running nodes can elect a leader: leave it out");
+      } else if (step === "join") {
+        if (!state.journal) {
+          return skip("the cluster has a new id: leave it out");
+        }
+        state.journal = undefined;
+        return journalsIn(directory)(id).setAside(print);
+      } else if (isSource && (step === "recover" || (graceMs -= POLL_MS) < 0)) {
+        return this.#continue(oldCluster(source, [own, ...all])?.recover);
+      }
+      await delay(POLL_MS, undefined, { ref: false });
+    }
+  }
+
+  /** Makes the journal that of the successor. `newest` is the value of `--recover` with the newest journal. */
+  #continue(newest: string | undefined): void {
+    const { id, directory, nodeIds, print } = this.#options;
+    const old = this.#read();
+    const journal = journalsIn(directory)(id);
+    const line = continued(old, id, nodeIds);
+    journal.setAside(print);
+    journal.replace(line);
+    this.state.journal = stateIn(this.#read());
+    const { lastIndex, lastTerm } = old.stored.log;
+    const [other = id] = newest?.split("@") ?? [];
+    const newer = other === id ? "" : `, although that of ${other} is newer`;
+    print(
+      `warning: the cluster continues from this journal, which ends at entry ${lastIndex} of term ${lastTerm}${newer}. Acknowledged writes that only other nodes had are missing, and writes that were never acknowledged may take effect`,
     );
   }
-  const waitNow = (): RecoveryWait => {
-    const idsOf = (holds: (one: Presence) => unknown) =>
-      nodeIds.filter((id) =>
-        running().some((one) => one.id === id && holds(one))
-      );
-    if (!isSource) {
-      const ready = idsOf((one) =>
-        one.id === source.id && one.source?.cluster === cluster
-      );
-      return { missing: 1 - ready.length, awaited: [source.id], strangers: [] };
-    }
-    const blank = idsOf(({ replica }) => replica?.waiting);
-    return {
-      missing: Math.floor(nodeIds.length / 2) - blank.length,
-      awaited: nodeIds.filter((one) => one !== id && !blank.includes(one)),
-      strangers: idsOf((one) => (clusterOf(one) ?? cluster) !== cluster),
-    };
-  };
-  const isDone = () =>
-    running().some((one) => sourceOf(one)?.cluster === cluster);
-  const journal = journalsIn(directory)(id);
-  let last: RecoveryWait | undefined;
-  for (;;) {
-    if (isDone()) return journal.setAside(print);
-    checkLeaderless(cluster, running());
-    const wait = waitNow();
-    if (wait.missing <= 0) break;
-    if (!isDeepStrictEqual(wait, last)) onWait(wait);
-    last = wait;
-    await delay(POLL_MS, undefined, { ref: false });
+
+  /** Reads the journal without changing it. */
+  #read(): RaftStorage {
+    const { id, directory, nodeIds } = this.#options;
+    return storageIn(journalsIn(directory)(id).read(), id, nodeIds);
   }
-  if (!isSource) return journal.setAside(print);
-  const old = storageOf(options);
-  const line = continued(old, id, nodeIds);
-  journal.setAside(print);
-  journal.replace(line);
-  const { lastIndex, lastTerm } = old.stored.log;
-  print(
-    `warning: the cluster continues from this journal, which ends at entry ${lastIndex} of term ${lastTerm}. Acknowledged writes that only other nodes had are missing, and writes that were never acknowledged may take effect`,
-  );
-}
-
-function checkLeaderless(cluster: string, running: readonly Presence[]): void {
-  const leader = running.find(({ replica }) =>
-    replica?.raft?.role === "leader" && nameOf(replica.raft.cluster) === cluster
-  );
-  if (leader === undefined) return;
-  throw new Error(
-    `--recover is refused while ${leader.id} leads the cluster: leave it out`,
-  );
-}
-
-/** Reads a journal without changing it. */
-function storageOf(
-  { id, directory, nodeIds }: RecoveryOptions,
-): RaftStorage {
-  return storageIn(journalsIn(directory)(id).read(), id, nodeIds);
 }

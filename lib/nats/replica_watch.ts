@@ -1,5 +1,4 @@
 /** The launcher's side of the messages in `lib/raft/status.ts`. */
-import { nameOf } from "../raft/journal_contents.ts";
 import { serverOf } from "../raft/messages.ts";
 import {
   type Launch,
@@ -21,16 +20,8 @@ export interface ReplicaWatchOptions extends Launch {
   send(line: string): void;
   /** Prints a line about the node. */
   print(text: string): void;
-  /** Called if the node can't take part with its data. */
-  onRefused(error: Error): void;
-}
-
-/** Names the choices of a node whose peers are in another cluster. */
-function waysOut(id: string, raft: RaftState | undefined): string {
-  if (raft?.hasJournal === false) return "to join them, start it again";
-  return `to join them, start it with another directory. To continue from its data instead of theirs, stop all nodes, give the others new directories, and start all with --recover ${id}@${
-    nameOf(raft?.cluster)
-  }`;
+  /** Called when the replica reports a cluster for the first time, or another one. */
+  onCluster(): void;
 }
 
 /** Keeps the latest status of the replica of one process, and logs its changes. */
@@ -56,7 +47,7 @@ export class ReplicaWatch {
 
   /** Handles the body of a `raft_status`. */
   take(body: Body): void {
-    const { id, isNew, workload, send, print, onRefused } = this.#options;
+    const { id, isNew, workload, send, print, onCluster } = this.#options;
     const status = body as unknown as ReplicaStatus;
     const before = this.#latest?.status;
     this.#latest = { status, atMs: performance.now() };
@@ -70,9 +61,7 @@ export class ReplicaWatch {
     }
     this.#logWait(status.waiting ?? "");
     if (status.raft) this.#logRaft(status.raft, before?.raft);
-    if (status.refusal && !before?.refusal) {
-      onRefused(new Error(`${status.refusal}: ${waysOut(id, status.raft)}`));
-    }
+    if (`${status.raft?.founders}` !== `${before?.raft?.founders}`) onCluster();
   }
 
   #logWait(reason: string): void {

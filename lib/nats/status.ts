@@ -3,7 +3,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { serverOf } from "../raft/messages.ts";
 import type { Role } from "../raft/raft.ts";
 import { deferred } from "../util/deferred.ts";
-import { clusterOf, clustersOf, type RaftCluster } from "./election.ts";
+import { describeStandoff } from "./conflicts.ts";
+import { clusterOf, clustersOf, type RaftCluster, serves } from "./election.ts";
 import type { Connection } from "./connection.ts";
 import { ANNOUNCE_MS, callRoll, listen, type Presence } from "./presence.ts";
 import { describeWait } from "./recovery.ts";
@@ -41,7 +42,6 @@ export interface NodeStatus {
 
 /** The status of a cluster. */
 export interface ClusterStatus {
-  /** With Raft: whether exactly one cluster serves, on most nodes. Otherwise: whether all nodes run. */
   canServe: boolean;
   nodes: NodeStatus[];
   /** The Raft clusters of the running nodes, if there are any. More than one is a mistake. */
@@ -94,15 +94,11 @@ function summarize(found: readonly Presence[]): ClusterStatus {
       ? [{ id, state: "not running" }]
       : processesOf(id).map((one) => nodeStatusOf(one, found))
   );
-  const clusters = clustersOf(
-    ids.flatMap(processesOf).filter((one) => stateOf(one) === "running"),
-  );
-  const [serving, rival] = clusters.filter(({ serves }) => serves);
-  const canServe = found.some(({ replica }) => replica)
-    ? !rival && 2 * (serving?.nodes.length ?? 0) > ids.length
-    : nodes.length > 0 && nodes.every(({ state }) => state === "running");
+  const running = ids.flatMap(processesOf)
+    .filter((one) => stateOf(one) === "running");
+  const clusters = clustersOf(running);
   return {
-    canServe,
+    canServe: serves(running),
     nodes,
     ...clusters.length > 0 && { clusters },
     ...found.some(({ recovery }) => recovery) && { isRecovering: true },
@@ -119,6 +115,7 @@ function nodeStatusOf(
   all: readonly Presence[],
 ): NodeStatus {
   const { id, host, pid, uptimeMs, pendingRpcs, dropped, replica } = presence;
+  const { recovery, standoff } = presence;
   const state = stateOf(presence);
   const status: NodeStatus = {
     id,
@@ -128,11 +125,13 @@ function nodeStatusOf(
     uptimeMs,
     pendingRpcs,
     dropped,
-    problem: presence.recovery && describeWait(presence.recovery),
+    problem: standoff
+      ? describeStandoff(standoff)
+      : recovery && describeWait(recovery),
   };
   if (replica === undefined || state !== "running") return status;
   const { raft, journalError, refusal, waiting } = replica;
-  const problem = journalError ?? refusal ?? waiting;
+  const problem = journalError ?? status.problem ?? refusal ?? waiting;
   if (raft === undefined) return { ...status, role: "waiting", problem };
   const { role, isMember, term, leader, commitIndex } = raft;
   const cluster = clusterOf(presence);

@@ -2,6 +2,7 @@
 import { clusterIdOf } from "./identity.ts";
 import { type Journal, MemoryJournal } from "./journal.ts";
 import { memberOf } from "./messages.ts";
+import type { RaftState } from "./status.ts";
 import { RaftStorage } from "./storage.ts";
 
 /** Returns the name of a cluster for operators. Clusters of earlier versions have no id. */
@@ -22,6 +23,22 @@ export function storageIn(
   const copy = new MemoryJournal();
   for (const line of lines) copy.append(line);
   return new RaftStorage(copy, memberOf(id, ""), [], nodeIds);
+}
+
+/** Returns the state with which a node would start; `undefined` if it has no cluster. */
+export function stateIn(
+  { id: member, founders, stored }: RaftStorage,
+): RaftState | undefined {
+  if (founders.length === 0) return undefined;
+  const { members, lastTerm, lastIndex, snapshot } = stored.log;
+  return {
+    ...{ member, founders, cluster: clusterIdOf(founders), hasJournal: true },
+    log: { members, lastTerm, lastIndex },
+    isMember: members.includes(member),
+    role: "follower",
+    term: stored.currentTerm,
+    commitIndex: snapshot.index,
+  };
 }
 
 /** The cluster of a journal, and the length of its log. */

@@ -64,6 +64,7 @@ export class LauncherLink {
         ...{ member, role, term, leader, commitIndex, cluster, hasJournal },
         log: { members, lastTerm, lastIndex },
         isMember: members.includes(member),
+        hasData: raft.log.hasData,
         founders,
       },
       refusal,

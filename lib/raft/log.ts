@@ -51,6 +51,12 @@ export class Log {
     return this.#snapshot;
   }
 
+  /** Whether the log has a command, or a snapshot that may cover one. */
+  get hasData(): boolean {
+    return this.#snapshot.index > 0 ||
+      this.#entries.some(({ command }) => command !== undefined);
+  }
+
   /** The latest configuration in the log, committed or not (§4.1 of the thesis). */
   get members(): readonly Member[] {
     return this.#configuration.members;

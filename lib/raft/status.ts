@@ -23,6 +23,8 @@ export interface RaftState {
   /** Its latest configuration, and the end of its log. */
   log?: { members: readonly Member[]; lastTerm: number; lastIndex: number };
   hasJournal?: boolean;
+  /** Whether its log has a command or a snapshot. Earlier versions lack it. */
+  hasData?: boolean;
   /** Whether its latest configuration contains it. */
   isMember: boolean;
   role: Role;

@@ -1,57 +1,152 @@
-/** The order of two sides in a conflict. */
+/** The verdicts on two sides in a conflict. */
 import { assertEquals } from "@std/assert";
-import { mustYield } from "../../lib/nats/conflicts.ts";
+import { verdictOf } from "../../lib/nats/conflicts.ts";
+import { serves } from "../../lib/nats/election.ts";
 import type { Presence } from "../../lib/nats/presence.ts";
+import { announced, FIVE, type Group, THREE } from "./announcements.ts";
 
-/** Describes nodes: their workload, the running ones, all of them, and whether they had clients. */
-type Side = [string, string, string, boolean];
+const A = { workload: "a", hasData: true };
+const B = { workload: "b", hasData: true };
+const OLD = { cluster: "old", hasData: true, hasLeader: true };
+const OTHER = { ...OLD, cluster: "other" };
+const SUCCESSOR = { ...OTHER, from: "old" };
 
-function nodesOf([workload, ids, all, hasClients]: Side, startedAt: number) {
-  return ids.split(",").map((id): Presence => ({
-    ...{ id, workload, nodeIds: all.split(","), hasClients, startedAt },
-    ...{ owner: workload, host: "h", pid: 1, heard: [] },
-    ...{ isStarting: false, isNew: false },
-  }));
-}
-
-const ALL = "n1,n2,n3";
-const CASES: Record<string, [Side, Side, "second" | "neither"]> = {
-  "a serving cluster and a used node": [
-    ["a", "n1,n2", ALL, true],
-    ["b", "n3", ALL, true],
-    "second",
+/** Two sides, and the verdicts on their nodes. */
+const CASES: Record<string, [Group, Group, string]> = {
+  "a used cluster and a used node": [
+    { ...A, ids: THREE },
+    { ...B, ids: "n3" },
+    "continue, stop",
   ],
-  "a serving node and a larger, unused cluster": [
-    ["a", "n1", "n1", true],
-    ["b", ALL, ALL, false],
-    "neither",
+  "a used majority and a used node": [
+    { ...A, ids: "n1,n2" },
+    { ...B, ids: "n3" },
+    "continue, refuse",
   ],
-  "an unused cluster and one unused node": [
-    ["a", ALL, ALL, false],
-    ["b", "n3", "n3", false],
-    "second",
+  "an unused cluster and a used cluster of one node": [
+    { ...A, ids: THREE, hasData: false },
+    { ...B, ids: "n1", all: "n1" },
+    "continue, refuse",
   ],
-  "two serving clusters": [
-    ["a", ALL, ALL, true],
-    ["b", "n1,n2", ALL, true],
-    "neither",
+  "an unused cluster and an unused node": [
+    { ...A, ids: THREE, hasData: false },
+    { ids: "n3", all: "n3" },
+    "continue, stop",
   ],
-  "a lone member and one serving node": [
-    ["a", "n1", ALL, true],
-    ["b", "n3", "n3", true],
-    "neither",
+  "two used majorities of different workloads": [
+    { ...A, ids: THREE },
+    { ...B, ids: "n1,n2" },
+    "refuse, refuse",
+  ],
+  "a used cluster of one node and a lone member": [
+    { ...A, ids: "n3", all: "n3" },
+    { ...B, ids: "n1" },
+    "continue, refuse",
+  ],
+  "two clusters with data": [
+    { ...OLD, ids: THREE },
+    { ...OTHER, ids: THREE },
+    "refuse, refuse",
+  ],
+  "two majorities of five nodes that share one id": [
+    { ...OLD, ids: "n1,n2,n3", all: FIVE },
+    { ...OTHER, ids: "n3,n4,n5", all: FIVE },
+    "refuse, refuse",
+  ],
+  "a cluster and a smaller one between two leaders": [
+    { ...OTHER, ids: THREE },
+    { ...OLD, ids: "n1,n2", hasLeader: false },
+    "refuse, refuse",
+  ],
+  "a majority with data and a larger, empty cluster": [
+    { ...OLD, ids: "n1,n2" },
+    { ...OTHER, ids: THREE, hasData: false },
+    "continue, stop or continue", // n3 stops once it is alone
+  ],
+  "a cluster and a minority of another": [
+    { ...OLD, ids: "n1,n2,n3", all: FIVE },
+    { ...OTHER, ids: "n4,n5", all: FIVE, hasLeader: false },
+    "continue, stop",
+  ],
+  "two minorities": [
+    { ...OLD, ids: "n1,n2", all: FIVE, hasLeader: false },
+    { ...OTHER, ids: "n3", all: FIVE, hasLeader: false },
+    "continue, continue",
+  ],
+  "a cluster and a leader of one node": [
+    { ...OLD, ids: THREE },
+    { ...OTHER, ids: "n3", all: "n3" },
+    "continue, refuse",
+  ],
+  "a cluster and its successor": [
+    { ...OLD, ids: "n1,n2" },
+    { ...SUCCESSOR, ids: "n2,n3" },
+    "refuse, refuse",
+  ],
+  "a cluster and one member of its successor": [
+    { ...OLD, ids: "n1,n2" },
+    { ...SUCCESSOR, ids: "n3", hasLeader: false },
+    "refuse, continue",
+  ],
+  "a cluster and a twin from its successor": [
+    { ...OLD, ids: THREE },
+    { ...SUCCESSOR, ids: "n3", hasLeader: false },
+    "refuse, continue",
+  ],
+  "a cluster and a lone member of its successor's successor": [
+    { ...OLD, ids: "n1,n2" },
+    { ...OTHER, from: "between", ids: "n3", members: "n3" },
+    "continue, continue",
+  ],
+  "an old member and a successor that serves": [
+    { ...OLD, ids: "n1", hasLeader: false },
+    { ...SUCCESSOR, ids: "n2,n3" },
+    "stop, continue",
   ],
 };
 
-for (const [name, [first, second, stopped]] of Object.entries(CASES)) {
-  Deno.test(`conflict of ${name}: ${stopped} stops, whichever is older`, () => {
+/** Returns the different verdicts that apply to the nodes of a side. */
+function verdicts(side: Presence[], all: Presence[]): string {
+  const each = side.map((own) => {
+    const found = all.map((other) => verdictOf(own, other, all));
+    return (["stop", "refuse"] as const).find((one) => found.includes(one)) ??
+      "continue";
+  });
+  return [...new Set(each)].join(" or ");
+}
+
+for (const [name, [first, second, expected]] of Object.entries(CASES)) {
+  Deno.test(`conflict of ${name}: ${expected}, whichever is older`, () => {
     for (const startedAt of [0, 2]) {
-      const [ones, others] = [nodesOf(first, startedAt), nodesOf(second, 1)];
-      const [one, other, all] = [ones[0]!, others[0]!, [...ones, ...others]];
-      assertEquals(
-        [mustYield(one, other, all), mustYield(other, one, all)],
-        [false, stopped === "second"],
-      );
+      const sides = [announced(first, startedAt), announced(second, 1)];
+      const found = sides.map((side) => verdicts(side, sides.flat()));
+      assertEquals(found.join(", "), expected);
     }
   });
 }
+
+Deno.test("serves: a majority of all nodes must follow one leader, and accept clients", () => {
+  const majority = announced({ ...OLD, ids: "n1,n2" });
+  const standoff = { rival: "n3", isReplaced: true };
+  assertEquals(
+    [
+      majority,
+      announced({ ...OLD, ids: "n1", members: "n1" }),
+      announced({ ...OLD, ids: THREE, hasLeader: false }),
+      majority.map((one) => ({ ...one, standoff })),
+      [...majority, ...announced({ ...OTHER, ids: "n2,n3" })],
+    ].map(serves),
+    [true, false, false, false, false],
+  );
+});
+
+Deno.test("serves: without Raft, all nodes must run and accept clients", () => {
+  const all = announced({ ids: THREE });
+  const standoff = { rival: "n3", isReplaced: false };
+  assertEquals(
+    [all, all.slice(1), all.map((one) => ({ ...one, standoff })), []].map(
+      serves,
+    ),
+    [true, false, false, false],
+  );
+});

@@ -1,6 +1,7 @@
 /** `gyre status` without a leader, and `gyre up --recover`. */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { cpSync, existsSync } from "node:fs";
+import type { RpcError } from "../../lib/mod.ts";
 import {
   assertMatch,
   client,
@@ -37,6 +38,16 @@ async function site() {
       retry(() => c1.node.rpc(id, { type: "write", key, value })),
     read: async (id: string, key: string) =>
       (await retry(() => c1.node.rpc(id, { type: "read", key })))["value"],
+    /** Waits until a node refuses a write with error 11 for this reason. */
+    refuses: (id: string, reason: RegExp) =>
+      retry(async () => {
+        const write = { type: "write", key: "refused", value: 0 };
+        const error = await assertRejects<RpcError>(() =>
+          c1.node.rpc(id, write, { timeoutMs: 1500 })
+        );
+        assertMatch(error.message, reason);
+        assertEquals(error.code, 11);
+      }),
     status,
     /** Waits until `gyre status` matches, and returns the first value of `--recover` in it. */
     advice: async (pattern: RegExp) =>
@@ -67,7 +78,7 @@ test("a start without a journal and a lost disk: gyre status says why, and --rec
   );
   await stuck.end("SIGTERM");
   const wrong = await output(["up", ...at.args(recover.replace("n2@", "n1@"))]);
-  assertMatch(wrong.stderr, /^gyre up: --recover finds no data of n1 in .*$/);
+  assertMatch(wrong.stderr, /^gyre up: --recover finds no data of n1 in .*$/m);
   const n3 = await Deno.readTextFile(`${at.directory}/n3`);
   {
     await using up = await at.up(recover);
@@ -84,17 +95,22 @@ test("a start without a journal and a lost disk: gyre status says why, and --rec
     await using _up = await at.up("--only n1,n3");
     await at.write("n1", "y", 4); // which n2 lacks
   }
+  await Deno.remove(`${at.directory}/n2`); // a new disk
   await using again = await at.up(recover); // left in a service file
-  await again.line(/^n2 .* --recover has no effect.*: the recovery is done/);
+  await again.line(/^n1 .* --recover has no effect.*: the recovery is done/);
+  await again.line(/^n2 .* has rejoined/);
   assertEquals(await at.read("n2", "y"), 4);
   assert(!existsSync(`${at.directory}/n2.old.2`));
 });
 
-test("--recover changes nothing while the old members can still form a majority", async () => {
+test("--recover sets no journal aside if the running nodes can elect a leader", async () => {
   await using at = await site();
   {
-    await using _up = await at.up();
+    await using _up = await at.up("--only n1,n3");
+    const n2 = await at.up("--only n2");
     await at.write("n2", "x", 1);
+    await n2.end("SIGTERM");
+    await at.write("n1", "x", 2); // which n2 lacks
   }
   const alone = await at.up("--only n2");
   const recover = await at.advice(
@@ -106,13 +122,17 @@ test("--recover changes nothing while the old members can still form a majority"
   await at.status(/^n2 +starting .* waits for 1 more of n1,n3 to start with/m);
   const another = at.args(`--only n1 ${recover.replace("n2@", "n1@")}`);
   assertMatch((await output(["up", ...another])).stderr, /use the same value/);
-  await using _old = await at.up("--only n1,n3");
-  await n2.line(/^gyre up: --recover is refused while n[13] leads/);
-  assertEquals(await at.read("n1", "x"), 1);
-  assert(!existsSync(`${at.directory}/n2.old`));
+  await using _n1 = await at.up(`--only n1 ${recover}`);
+  await n2.line(/no effect, as the running nodes can elect a leader/);
+  assertEquals(await at.read("n2", "x"), 2);
+  await using _n3 = await at.up(`--only n3 ${recover}`);
+  assertEquals(await at.read("n3", "x"), 2);
+  for (const id of ["n1", "n2", "n3"]) {
+    assert(!existsSync(`${at.directory}/${id}.old`), id);
+  }
 });
 
-test("old members that come back as a majority don't serve beside the recovered cluster", async () => {
+test("an old majority that comes back refuses clients while any member of its successor runs", async () => {
   await using at = await site();
   await using old = await at.up("--only n1,n3");
   const first = await at.up("--only n2");
@@ -121,14 +141,16 @@ test("old members that come back as a majority don't serve beside the recovered 
   const recover = await at.advice(/no leader can be elected/);
   await first.end("SIGTERM");
   await using blank = await Up.start(["lin-kv", "--only", "n1,n3", ...at.nats]);
-  await using _n2 = await at.up(`--only n2 ${recover}`);
-  for (const id of ["n1", "n3"]) await at.write(id, "x", 2);
+  await using n2 = await at.up(`--only n2 ${recover}`);
+  for (const id of ["n1", "n3"]) await at.write(id, "y", 2);
   await old.signalAll("SIGCONT");
-  await old.line(/^gyre up: n[13] has /);
-  assertEquals(await at.read("n1", "x"), 2);
+  await old.line(/n1 refuses clients .* without its later writes/);
+  for (const id of ["n1", "n2"]) await at.refuses(id, /during a conflict/);
   await blank.end("SIGTERM");
-  const { stderr } = await output(["up", ...at.args("--only n1,n3")]);
-  assertMatch(stderr, RegExp(`^gyre up: .*: add ${recover}, `));
+  await n2.line(/n2 accepts clients again/);
+  await at.refuses("n1", /n2 .* is in a cluster that --recover has made/);
+  await n2.end("SIGTERM");
+  await at.write("n1", "x", 3);
 });
 
 test("gyre status lists each cluster with its own --recover, and prefers none", async () => {
@@ -148,20 +170,6 @@ test("gyre status lists each cluster with its own --recover, and prefers none", 
   await using _n2 = await at.up(`--only n2 ${recover}`, "/new");
   await using _n1 = await at.up(`--only n1 ${recover}`, "/ours");
   assertEquals(await at.read("n2", "x"), 1);
-});
-
-test("gyre status shows two clusters that both serve", async () => {
-  await using at = await site();
-  await using first = await at.up("", "/first");
-  await at.write("n1", "x", 1);
-  await first.signalAll("SIGSTOP");
-  await using _second = await at.up("", "/second");
-  await at.write("n1", "x", 2);
-  await first.signalAll("SIGCONT");
-  await at.status(
-    /\nn3 .*\nn3 .*\n(cluster \w+ serves on n1, n2 and n3: .*\n){2}several clusters serve/,
-  );
-  assertEquals((await output(["status", ...at.nats])).code, 1);
 });
 
 test("after --new without the node that has the data, each node names the way back", async () => {
@@ -191,28 +199,32 @@ test("after --new without the node that has the data, each node names the way ba
 });
 
 for (const format of ["format-1", "format-2", "format-3"]) {
-  test(`--recover keeps all writes of a journal of ${format}, and an old member stays out`, async () => {
+  test(`--recover keeps all writes of a journal of ${format}`, async () => {
     await using at = await site();
     const recorded = new URL(`../raft/journals/${format}`, import.meta.url);
     cpSync(recorded, at.directory, { recursive: true });
     const acknowledged: Record<string, number> = JSON.parse(
       await Deno.readTextFile(`${at.directory}/acknowledged.json`),
     );
+    await Deno.remove(`${at.directory}/n1`);
     const alone = await at.up("--only n3"); // it took the last write
     const recover = await at.advice(/--recover n3@/);
     await alone.end("SIGTERM");
     await using _up = await at.up(`--only n1,n3 ${recover}`);
-    await using old = new Up(at.args("--only n2"));
-    await old.line(
-      /^gyre up: the cluster has continued from .*: add --recover n3@/,
-    );
     for (const [key, value] of Object.entries(acknowledged)) {
       assertEquals(await at.read("n1", key), value);
     }
+    if (format !== "format-1") return;
+    // An old member stays out, even if its cluster has no id.
+    const { stderr } = await output(["up", ...at.args("--only n2")]);
+    assertMatch(
+      stderr,
+      /^gyre up: the cluster has continued from .*: add --recover n3@/m,
+    );
   });
 }
 
-test("--recover with wrong arguments or without data is refused with one line", async () => {
+test("--recover with wrong arguments or without data is refused", async () => {
   await using at = await site();
   for (
     const [args, code, line] of [
@@ -220,10 +232,10 @@ test("--recover with wrong arguments or without data is refused with one line", 
       [at.args("--recover n9@0"), 2, /names n9, which is not one of/],
       [at.args("--recover n2@0 --new"), 2, /leave out one of them/],
       [["lin-kv", "--recover", "n2@0", ...at.nats], 2, /needs the journals/],
-      [at.args("--recover n2@0 --only n2"), 1, /finds no data of n2 in /],
+      [at.args("--recover n2@0"), 1, /finds no data of n2 in /],
       [
         [
-          ...["--recover", "n2@0", "--only", "n2", ...at.nats],
+          ...["--recover", "n2@0", "--nodes", "n2", ...at.nats],
           ...["--journals", at.directory, "--", Deno.execPath()],
         ],
         1,

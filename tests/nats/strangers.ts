@@ -1,6 +1,16 @@
 /** Nodes that were silent while others started, and contradict them when they are back. */
-import { assert, assertEquals } from "@std/assert";
-import { client, retry, Server, temporary, test, Up } from "./support.ts";
+import { assert, assertEquals, assertRejects } from "@std/assert";
+import type { RpcError } from "../../lib/mod.ts";
+import {
+  assertMatch,
+  client,
+  output,
+  retry,
+  Server,
+  temporary,
+  test,
+  Up,
+} from "./support.ts";
 
 const WRITE = { type: "write", key: "x", value: 1 };
 const READ = { type: "read", key: "x" };
@@ -74,4 +84,48 @@ test("a node with another cluster's journal stops alone", async () => {
   await up.line(/^n3 .* stops: n3 has the data of another cluster/);
   await using c1 = await client(server.address);
   assertEquals((await retry(() => c1.node.rpc("n1", READ)))["value"], 1);
+});
+
+test("two clusters with data both refuse clients, and keep running until one is stopped", async () => {
+  await using server = await Server.start();
+  const nats = ["--nats", server.address];
+  await using first = await Up.start(["lin-kv", ...nats]);
+  await write(server);
+  await first.signalAll("SIGSTOP");
+  await using second = await Up.start(["lin-kv", ...nats]);
+  await using c1 = await client(server.address);
+  await retry(() => c1.node.rpc("n1", { ...WRITE, key: "y" }));
+  await first.signalAll("SIGCONT");
+  for (const up of [first, second]) await up.line(/n1 refuses clients/);
+  for (const id of ["n1", "lin-kv"]) {
+    await retry(async () => {
+      const { code, message } = await assertRejects<RpcError>(() =>
+        c1.node.rpc(id, READ, { timeoutMs: 1000 })
+      );
+      assertMatch(`${code} ${message}`, /^11 n1 refuses clients during a/);
+    });
+  }
+  const { code, stdout } = await output(["status", ...nats]);
+  assertMatch(stdout, /(\nn\d .* refuses clients .* Stop all nodes of .*){6}/);
+  assertEquals(code, 1);
+  assertEquals(await second.end("SIGTERM"), 0);
+  await assertIntact(server, first);
+});
+
+test("a stray node with data keeps running, and only the cluster answers", async () => {
+  await using server = await Server.start();
+  const nats = ["--nats", server.address];
+  await using stray = await Up.start(["lin-kv", "--nodes", "n1", ...nats]);
+  await using c1 = await client(server.address);
+  await retry(() => c1.node.rpc("n1", { ...WRITE, value: 2 }));
+  await stray.signalAll("SIGSTOP");
+  await using up = await Up.start(["lin-kv", ...nats]);
+  await up.line(/is elected leader/);
+  await stray.signalAll("SIGCONT");
+  await stray.line(/n1 refuses clients/);
+  await write(server);
+  // The stray node would answer first.
+  for (let i = 0; i < 5; i++) await c1.node.rpc("n1", WRITE);
+  await assertIntact(server, up);
+  assertEquals(await stray.end("SIGTERM"), 0);
 });
