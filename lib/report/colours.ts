@@ -33,3 +33,9 @@ export function isReply(
 export function baseType(type: string): string {
   return type.replace(/(_ok|Reply)$/, "");
 }
+
+/** Orders the types of requests as the playground and the player colour them. Those of a store have the same colours in all runs. */
+export function inColourOrder(types: readonly string[]): string[] {
+  const hasKeys = types.some((type) => type === "write" || type === "cas");
+  return [...new Set([...hasKeys ? ["read", "write", "cas"] : [], ...types])];
+}

@@ -1,9 +1,11 @@
 /** The player in a report: it shows the messages of a test in an animated picture of the network. */
 import { gzipSync } from "node:zlib";
+import { isSetUpClient } from "../maelstrom/clients.ts";
 import { readAsset } from "../process/assets.ts";
 import type { SentMessage } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
-import { traceOf } from "../runner/trace.ts";
+import { eventsOf, traceOf } from "../runner/trace.ts";
+import { baseType, inColourOrder } from "./colours.ts";
 import type { Focus } from "./focus.ts";
 
 /** The largest number of messages in the player. */
@@ -38,8 +40,7 @@ export function playerPart(
   if (page === undefined) {
     return "<p>The player could not be built. In a checkout, the first build needs access to an npm registry.</p>";
   }
-  // A long test's last messages were not kept.
-  const startMs = Math.min(focus.startMs, messages.at(-1)!.sentUs / 1000);
+  const startMs = startMsOf(messages, focus);
   const part = partOf(messages, startMs * 1000);
   const trace = traceOf(part, causedFaults);
   const recording = JSON.stringify({
@@ -62,6 +63,20 @@ export function playerPart(
 <script type="text/plain" id="player-page">${page}</script>
 <script type="text/plain" id="recording">${data}</script>
 <script>${SCRIPT}</script>`;
+}
+
+/** Returns the types of the player's messages, in the order of their colours. */
+export function playerTypes({ messages }: TestResult, focus: Focus): string[] {
+  const part = partOf(messages, startMsOf(messages, focus) * 1000);
+  const types = eventsOf(part, []).flatMap(({ body, src, dest }) =>
+    !body || isSetUpClient(src!) || isSetUpClient(dest!) ? [] : body.type
+  );
+  return inColourOrder(types.map(baseType).filter((type) => type !== "error"));
+}
+
+/** A long test's last messages were not kept, so the focus may be after them. */
+function startMsOf(messages: readonly SentMessage[], focus: Focus): number {
+  return Math.min(focus.startMs, messages.at(-1)!.sentUs / 1000);
 }
 
 /** Returns the player's compressed page. A report is still useful without it. */

@@ -2,7 +2,7 @@
 import { diagram } from "./diagram.ts";
 import type { OperationStatus } from "../checkers/history.ts";
 import type { TestResult } from "../runner/result.ts";
-import { playerPart } from "./player.ts";
+import { playerPart, playerTypes } from "./player.ts";
 import { type Focus, focusOf } from "./focus.ts";
 import { escape, page } from "./html.ts";
 import { conflictChart } from "./conflict_chart.ts";
@@ -96,17 +96,16 @@ ${conflictChart(conflict.operations)}`;
 }
 
 /** Draws the messages that show a cause. */
-function evidencePart(
-  { messages, leftOut, faults }: Focus,
-  result: TestResult,
-): string {
+function evidencePart(focus: Focus, result: TestResult): string {
+  const { messages, leftOut, faults } = focus;
   if (messages.length === 0) return "";
   const more = leftOut > 0
     ? ` The diagram leaves out ${leftOut} more that show it.`
     : "";
+  const types = playerTypes(result, focus);
   return `<h2>The messages that show it</h2>
 <p>${messages.length} of ${result.messageCount} messages.${more}</p>
-<div class="wide">${diagram(traceOf(messages, faults))}</div>`;
+<div class="wide">${diagram(traceOf(messages, faults), { types })}</div>`;
 }
 
 /** A chart whose horizontal axis is the time of the test. */

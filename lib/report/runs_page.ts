@@ -25,7 +25,8 @@ export function runsPage(runs: readonly ListedRun[]): string {
     .map((name) => `<th class="number">${name}</th>`);
   return page(
     "Stored runs",
-    `<h1>Stored runs</h1><div class="wide"><table>
+    `<style>body{max-width:1400px}td:not(.number){white-space:normal}.program{overflow-wrap:anywhere;min-width:8em}</style>
+<h1>Stored runs</h1><div class="wide"><table>
 <tr><th>started</th><th>program</th><th>kind</th><th>test</th><th>verdict</th>${
       numbers.join("")
     }<th></th></tr>
@@ -44,7 +45,7 @@ function rowOf({ workload, time, results }: ListedRun): string {
     ? leakCells(results)
     : cellsOf(results);
   return `<tr><td><a href="${url}">${escape(timeText(time))}</a></td>${
-    cell(program, "")
+    cell(program, "program")
   }${cell(kind, "")}<td title="${escape(String(results?.command ?? ""))}">${
     escape(name)
   }</td>${cells}<td><a href="${url}?files">files</a></td></tr>`;

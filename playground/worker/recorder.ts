@@ -1,6 +1,6 @@
 /** Collects data for the panels from a run's trace. */
 import type { HistoryEntry } from "../../lib/sim/mod.ts";
-import { baseType, isReply } from "../../lib/report/colours.ts";
+import { baseType, inColourOrder, isReply } from "../../lib/report/colours.ts";
 import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
 import type { Elected, Frame, Lost } from "../frame.ts";
 import type {
@@ -111,10 +111,7 @@ export class Recorder {
   /** Returns the types of messages in the first lines, in the order of their colours. */
   types(lines: number): string[] {
     this.#readOn();
-    const types = known(this.#types, lines);
-    // The requests to a store have the same colours in all runs.
-    const hasKeys = types.some((type) => type === "write" || type === "cas");
-    return [...new Set([...hasKeys ? ["read", "write", "cas"] : [], ...types])];
+    return inColourOrder(known(this.#types, lines));
   }
 
   /** Returns the types that nodes have sent, other than as replies. */
