@@ -7,6 +7,7 @@ import { ProgramEngine } from "../../lib/search/programs/engine.ts";
 import { playRun } from "../../lib/search/programs/play_run.ts";
 import { Search } from "../../lib/search/search.ts";
 import { parseFlags } from "../../lib/util/command_line.ts";
+import { quoted } from "../../lib/util/shell.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 
 const STORED = [
@@ -56,7 +57,7 @@ export async function sim(
     }).run();
     const files = STORED.map((name) => `${directory}/store/latest/${name}`)
       .filter(existsSync).map((path) => Deno.readTextFileSync(path));
-    const text = lines.join("\n").replace(Deno.execPath(), "BIN");
+    const text = lines.join("\n").replace(quoted(Deno.execPath()), "BIN");
     return { code, text, files };
   } finally {
     Deno.removeSync(directory, { recursive: true });
