@@ -5,7 +5,7 @@ import { LeakRun } from "../leaks/leak_run.ts";
 import { saveLeaks } from "../leaks/report.ts";
 import type { LeakResult } from "../leaks/verdict.ts";
 import { progressText, verdictLines } from "../leaks/words.ts";
-import { createWorkload } from "../maelstrom/workloads.ts";
+import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import { MachineError } from "../process/machine.ts";
 import { createStore, LEAK_GRADES, StoreError } from "../report/store.ts";
 import { coloured } from "../report/terminal.ts";
@@ -32,10 +32,17 @@ import {
 
 const EXIT_CODES = { "no-leak": 0, leak: 1, unknown: 3, interrupted: 130 };
 
+/** The workloads with requests that give a node nothing to remember. */
+const CHECKABLE = WORKLOAD_NAMES.filter((workload) => {
+  const line = { flags: { workload }, positionals: [], rest: [] };
+  const { options } = testCommandOf(line, [], { bin: "", args: [] });
+  return createWorkload(workload, { ...options, seed: 0 }).leakLoad;
+});
+
 const { workload: { default: _, ...workload }, bin, topology, date } =
   TEST.flags;
 const FLAGS = {
-  workload,
+  workload: { ...workload, help: CHECKABLE.join(", ") },
   bin,
   "node-count": {
     ...TEST.flags["node-count"],

@@ -32,3 +32,9 @@ Deno.test("a node's modules include no command, not even as a dynamic import", a
   );
   assertEquals(commands.sort(), ["commands.ts", "dispatcher.ts", "nodes.ts"]);
 });
+
+Deno.test("the help of gyre leaks lists only the workloads that it can check", async () => {
+  const { stdout } = await gyre("leaks", "--help");
+  assertStringIncludes(stdout, "broadcast, callbacks");
+  assertEquals(stdout.includes("unique-ids"), false);
+});
