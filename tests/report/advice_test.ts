@@ -1,4 +1,4 @@
-/** Each `Fix:` works: a node with the mistake gets it, and passes after following it to the letter. */
+/** Tests lines with `Fix:`. A node with the mistake gets it, and passes after following it to the letter. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { sim } from "../commands/fake_sim.ts";
 import type { FakeNode, FakeProgram, Fields } from "../runner/fake_machine.ts";
