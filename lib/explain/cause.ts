@@ -46,7 +46,6 @@ export interface ValueCause extends Evidence {
  * - `stale-read`: the node has `seen` an older value than the `latest`.
  * - `ignored-conflict`: this `cas` failed, and the node acknowledged the operation.
  * - `null-stored`: it stored `null` or nothing as a sum.
- * - `hasty-reply`: the node answered its client before the store's reply arrived.
  */
 export interface StoreCause extends Evidence {
   /** The kind of cause. */
@@ -54,8 +53,7 @@ export interface StoreCause extends Evidence {
     | "overwrite"
     | "stale-read"
     | "ignored-conflict"
-    | "null-stored"
-    | "hasty-reply";
+    | "null-stored";
   /** The value that the node had read; `undefined` if it had read none. */
   seen?: unknown;
   /** The key's value at that time, and the node that had stored it. */
@@ -64,12 +62,6 @@ export interface StoreCause extends Evidence {
 
 /**
  * A cause that its messages and operations describe.
- *
- * Causes of a wrong sum:
- * - `no-messages`: the nodes sent nothing to each other or to a service.
- * - `delivered-twice`: the message arrived twice, and the sum may be too high.
- * - `messages-lost`: `count` messages between nodes were lost, and the sum may be too low.
- * - `same-wrong-sum`: all nodes agree on the wrong sum.
  *
  * Causes of too many messages:
  * - `circle`: each message repeats the one before it, as soon as that has arrived.
@@ -81,6 +73,7 @@ export interface StoreCause extends Evidence {
  * - `silent`: the node sent nothing after the request.
  *
  * Facts, if the trace shows no more:
+ * - `no-messages`: the node returned the sum of its own additions.
  * - `conflict`: the first operation contradicts the others on a register.
  * - `same-id`: both operations got the same id. Each message is the reply that it first appeared in.
  * - `operations`: the operations of a finding.
@@ -89,9 +82,6 @@ export interface PlainCause extends Evidence {
   /** The kind of cause. */
   kind:
     | "no-messages"
-    | "delivered-twice"
-    | "messages-lost"
-    | "same-wrong-sum"
     | "circle"
     | "storm"
     | "undelivered"

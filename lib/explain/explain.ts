@@ -2,15 +2,14 @@
 import type { Facts } from "../checkers/facts.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
-import { canonical } from "../util/canonical.ts";
 import type { Cause } from "./cause.ts";
-import { contains, missingValue } from "./missing_value.ts";
+import { missingValue } from "./missing_value.ts";
 import { missingReply } from "./missing_reply.ts";
-import { Stores } from "./stores.ts";
+import { contains } from "./relevance.ts";
+import { amountOf, Stores } from "./stores.ts";
 import { storm } from "./storm.ts";
 import type { Subject } from "./subject.ts";
 import { isInternal, Traffic } from "./traffic.ts";
-import { wrongSum } from "./wrong_sum.ts";
 
 /** The record of a simulation, or of a test with real programs. */
 export interface ExplainedRun {
@@ -87,10 +86,13 @@ export function subjectOf(
 /** Returns the causes of a problem, the earliest first. */
 export function causesOf(subject: Subject): Cause[] {
   const tooMany = storm(subject);
-  const stored = new Stores(subject).causes();
+  const stores = new Stores(subject);
+  const stored = stores.causes();
   const causes = [
     tooMany,
-    ...stored.length > 0 ? stored : [missingValue(subject), wrongSum(subject)],
+    ...stored.length > 0
+      ? stored
+      : [missingValue(subject), ownSum(subject, stores)],
     missingReply(subject),
   ].filter((cause) => cause !== undefined)
     // In a storm, a message that has arrived may still wait in the node's input.
@@ -103,6 +105,27 @@ export function causesOf(subject: Subject): Cause[] {
   return facts === undefined || isShown && facts.kind === "operations"
     ? causes
     : [...causes, facts];
+}
+
+/** Finds a wrong sum that has only the additions of its node, and doesn't stem from a store. */
+function ownSum(
+  { problem, operations: [read], history, traffic }: Subject,
+  stores: Stores,
+): Cause | undefined {
+  if (problem.check !== "counter" || !read) return undefined;
+  const { node, result, invokedAt: atMs, completedAt } = read;
+  const adds = history.filter((one) =>
+    one.value && one.invokedAt < completedAt
+  );
+  const own = adds.filter((one) => one.node === node).map(({ value }) => value);
+  const wasTold = traffic.messages.some((one) =>
+    one.dest === node && one.arrivals > 0 && isInternal(one) &&
+    one.body.type !== "error" && contains(one.body, problem.values?.[1])
+  );
+  const isOwn = result === amountOf(own) && own.length < adds.length;
+  return isOwn && !wasTold && stores.sumKeys(read).length === 0
+    ? { kind: "no-messages", node, atMs, messages: [] }
+    : undefined;
 }
 
 /** Returns the problem's operations, and a crash between them. */
@@ -128,7 +151,7 @@ function factsOf({ problem, operations, traffic }: Subject): Cause | undefined {
       // The node may have passed on the reply of another node.
       const before = traffic.at(reply.after);
       const isSource = before?.request !== undefined && isInternal(before) &&
-        contains(before.body, canonical(first.result));
+        contains(before.body, first.result);
       return isSource ? before : reply;
     }),
   };

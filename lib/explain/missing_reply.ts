@@ -11,6 +11,8 @@ import {
 
 /** A node's message counts as a reaction to the last one that it got within this time, in ms. */
 const REACTION_MS = 100;
+/** A request is stuck in retries once it has got this many errors. */
+const REPEATED_ERRORS = 10;
 
 /** Returns the request whose missing answer is the problem. */
 export function unansweredRequest(
@@ -59,10 +61,11 @@ export function missingReply(subject: Subject): PlainCause | undefined {
     : undefined;
 }
 
-/** Follows the RPCs that a request has caused. Returns the first unanswered one, or the last one and its reply. */
+/** Follows the RPCs that a request has caused. Returns one that fails again and again, the first unanswered one, or the last one. */
 function lastStep(request: TracedMessage, traffic: Traffic): TracedMessage[] {
   const awaited = new Set([request.m]);
   let step: TracedMessage[] = [];
+  let errors = 0;
   for (const message of traffic.messages) {
     const { after, sentMs } = message;
     if (!awaited.has(after!) || !isInternal(message) || !isRequest(message)) {
@@ -72,6 +75,7 @@ function lastStep(request: TracedMessage, traffic: Traffic): TracedMessage[] {
     const reply = traffic.at(message.reply);
     step = reply ? [message, reply] : [message];
     if (!reply?.arrivals) break;
+    if (reply.body.type === "error" && ++errors === REPEATED_ERRORS) break;
     awaited.add(reply.m);
   }
   return step;

@@ -2,13 +2,12 @@
 import type { HistoryEntry } from "../checkers/history.ts";
 import { canonical } from "../util/canonical.ts";
 import type { ValueCause } from "./cause.ts";
+import { contains } from "./relevance.ts";
 import type { Subject } from "./subject.ts";
 import { isClient, type TracedMessage, type Traffic } from "./traffic.ts";
 
 /** A value is still spreading if it reached a new node this shortly before the read, in ms. */
 const SPREADING_MS = 5000;
-/** Fields of a message that carry no values. */
-const ENVELOPE: readonly string[] = ["type", "msg_id", "in_reply_to"];
 
 /** Returns the addition of the first value that a set lacks. */
 export function missingAddition(
@@ -42,9 +41,7 @@ export function missingValue(subject: Subject): ValueCause | undefined {
     };
   }
   if (isTruncated) return undefined;
-  const all = carriersOf(add, traffic).filter(({ sentMs }) =>
-    sentMs <= read.completedAt
-  );
+  const all = carriersOf(add, traffic);
   const toNode = all.filter(({ dest }) => dest === node);
   const arrived = toNode.findLast(({ arrivedMs }) => arrivedMs <= readMs);
   if (arrived) {
@@ -75,12 +72,31 @@ export function missingValue(subject: Subject): ValueCause | undefined {
   const lastMs = Math.max(...firsts.values());
   const isSpreading = toNode.length > 0 ||
     lastMs > readMs - SPREADING_MS && lastMs > add.invokedAt + SPREADING_MS;
+  if (!isSpreading && mayHide(add, node, all, traffic)) return undefined;
   return {
     ...common,
     kind: isSpreading ? "value-spreading" : "value-not-sent",
     messages: all.slice(1),
     crash: traffic.crashOf(add.node, 0, readMs),
   };
+}
+
+/** Whether a message to a node may have a value in another form, such as a string or a range. */
+function mayHide(
+  add: HistoryEntry,
+  node: string,
+  carriers: readonly TracedMessage[],
+  { messages }: Traffic,
+): boolean {
+  const isPlain = carriers.slice(1).some(({ dest }) => !dest.endsWith("-kv"));
+  return messages.some(({ src, dest, body, sentMs }) => {
+    if (dest !== node || isClient(src) || sentMs < add.invokedAt) return false;
+    const { type, msg_id: _, in_reply_to: __, ...fields } = body;
+    const words: string[] =
+      canonical(Object.values(fields)).match(/[\w.-]+/g) ?? [];
+    return type !== "error" && (words.includes(`${add.value}`) ||
+      !isPlain && !src.endsWith("-kv") && words.length > 0);
+  });
 }
 
 /**
@@ -91,27 +107,15 @@ export function missingValue(subject: Subject): ValueCause | undefined {
 function carriersOf(add: HistoryEntry, traffic: Traffic): TracedMessage[] {
   const request = traffic.requestOf(add);
   if (request === undefined) return [];
-  const text = canonical(add.value);
   const knownSince = new Map([[request.dest, request.arrivedMs]]);
   const carriers = [request];
   for (const message of traffic.messages) {
     const { src, dest, body, sentMs, arrivedMs } = message;
     const knows = (knownSince.get(src) ?? Infinity) <= sentMs;
-    if (!knows || isClient(dest) || !contains(body, text)) continue;
+    if (!knows || isClient(dest) || body.type === "error") continue;
+    if (!contains(body, add.value)) continue;
     knownSince.set(dest, Math.min(arrivedMs, knownSince.get(dest) ?? Infinity));
     carriers.push(message);
   }
   return carriers;
-}
-
-/** Whether a body contains a value, given as canonical JSON. It may be a key. */
-export function contains(part: unknown, text: string): boolean {
-  if (typeof part !== "object" || part === null) {
-    return canonical(part) === text;
-  }
-  if (/^[[{]/.test(text) && canonical(part) === text) return true;
-  if (Array.isArray(part)) return part.some((item) => contains(item, text));
-  return Object.entries(part).some(([key, inner]) =>
-    !ENVELOPE.includes(key) && (key === text || contains(inner, text))
-  );
 }

@@ -4,7 +4,7 @@ import { canonical } from "../util/canonical.ts";
 import type { Cause, Evidence } from "./cause.ts";
 import { causesOf, type ExplainedRun, subjectOf } from "./explain.ts";
 import { unansweredRequest } from "./missing_reply.ts";
-import { Stores } from "./stores.ts";
+import { isDuring, Stores } from "./stores.ts";
 import type { Subject } from "./subject.ts";
 import {
   isInternal,
@@ -81,6 +81,7 @@ function wrongReply(
   ) {
     const { src, dest, body } = reply;
     if (src === client && isRequest(reply)) break; // its next request
+    if (traffic.at(reply.request)?.reply === reply.m) continue; // of an earlier request
     const messages = [request, reply];
     if (src === node && dest === client) {
       return { ...common, kind: "wrong-id", messages };
@@ -149,12 +150,13 @@ function unsyncedRead(subject: Subject): ProgramCause | undefined {
   const stores = new Stores(subject);
   for (const entry of subject.history) {
     if (entry.f !== "read" || !entry.final || entry.status !== "ok") continue;
-    const accesses = stores.during(entry).filter(({ reply }) =>
-      reply.src === "seq-kv"
+    const accesses = stores.accesses.filter((one) =>
+      one.reply.src === "seq-kv" && isDuring(one, entry)
     );
     if (accesses.some(({ request }) => request.body.type !== "read")) continue;
-    const found = accesses.find(({ latest }) =>
-      latest && latest.request.src !== entry.node
+    const found = stores.sumKeys(entry).flat().find((one) =>
+      accesses.includes(one) && one.latest &&
+      one.latest.request.src !== entry.node
     );
     if (!found) continue;
     const { node, invokedAt: atMs } = entry;

@@ -3,12 +3,14 @@ import type { HistoryEntry } from "../checkers/history.ts";
 import { canonical } from "../util/canonical.ts";
 import { ErrorCode } from "../util/errors.ts";
 import type { StoreCause } from "./cause.ts";
-import { missingAddition } from "./missing_value.ts";
+import { contains, isCollection, nameIn, valuesOf } from "./relevance.ts";
 import type { Subject } from "./subject.ts";
 import type { TracedMessage } from "./traffic.ts";
 
 /** The number of failures of `cas` that are examined. Each costs a pass over the run. */
 const MAX_CONFLICTS = 1000;
+/** Only these errors say something about a key's value. */
+const { keyDoesNotExist, preconditionFailed } = ErrorCode;
 
 /** A request that a store has answered. */
 export interface Access {
@@ -37,7 +39,11 @@ export class Stores {
       if (!request || !reply.src.endsWith("-kv")) continue;
       const { type, to, value: written } = request.body;
       const place = placeOf(request);
-      const isOk = reply.body.type !== "error";
+      const { code } = reply.body;
+      const isOk = code === undefined;
+      if (!isOk && code !== keyDoesNotExist && code !== preconditionFailed) {
+        continue;
+      }
       // seq-kv may play a `cas` that changes nothing in an old state, like a read.
       const isCheck = isOk && type === "cas" && reply.src === "seq-kv" &&
         changes.has(place) && isSame(request.body["from"], to);
@@ -60,54 +66,110 @@ export class Stores {
     }
   }
 
-  /** Returns the wrong uses that bear on the problem. */
+  /** Returns the wrong uses of the keys that concern the problem. */
   causes(): StoreCause[] {
     const { problem, operations: [first] } = this.#subject;
-    if (first?.status !== "ok" || this.accesses.length === 0) return [];
+    if (first?.status !== "ok") return [];
     const isSum = problem.check === "counter";
+    const groups = this.sumKeys(first);
+    const accesses = isSum ? groups.flat() : this.#until(first);
+    const empty = groups.flat().find((one) =>
+      one.isStored && one.value == null
+    );
     return [
-      this.#overwrite(isSum),
-      this.#hastyReply(first) ?? this.#staleRead(first, isSum),
-      ...isSum ? [this.#nullStored(), this.#ignoredConflict()] : [],
+      this.#overwrite(accesses, isSum, groups.length > 1),
+      this.#staleRead(first, isSum, accesses),
+      empty && causeOf("null-stored", empty),
+      this.#ignoredConflict(groups.flat()),
     ].filter((cause) => cause !== undefined);
   }
 
-  /** Returns the accesses of an operation's node while its client waited. */
-  during(entry: HistoryEntry): Access[] {
-    return this.accesses.filter((access) => isDuring(access, entry));
+  /**
+   * Returns the accesses to each family of keys whose values, as a node knew them, add up
+   * to its result. Of several families, only those count that are nearest to the true sum.
+   */
+  sumKeys(read: HistoryEntry | undefined): Access[][] {
+    if (read?.f !== "read" || typeof read.result !== "number") return [];
+    const { history, problem: { values = [] } } = this.#subject;
+    const most = amountOf(
+      history.map(({ value }) => Math.abs(amountOf(value))),
+    );
+    // Keys that differ only in numbers are a family, such as one key for each node.
+    const families = new Map<string, Access[]>();
+    for (const one of this.#until(read)) {
+      const name = one.place.replace(/\d+/g, "");
+      if (!families.get(name)?.push(one)) families.set(name, [one]);
+    }
+    const groups = [...families.values()].filter((group) => {
+      const known = group.filter(({ request, reply }) =>
+        request.src === read.node && reply.body["code"] !== preconditionFailed
+      );
+      return known.some(({ isStored }) => !isStored) &&
+        totalOf(known) === read.result && storedIn(group) <= most;
+    });
+    const errors = groups.map((group) =>
+      Math.abs(storedIn(group) - Number(values[1] ?? read.result))
+    );
+    return groups.filter((_, i) => errors[i] === Math.min(...errors));
   }
 
-  /** Finds a change that replaced a value unknown to its node. Any such change makes a sum wrong. */
-  #overwrite(isSum: boolean): StoreCause | undefined {
-    const { history, operations } = this.#subject;
+  #until({ completedAt }: HistoryEntry): Access[] {
+    return this.accesses.filter(({ reply }) => reply.sentMs <= completedAt);
+  }
+
+  /** Whether it explains a problem other than a sum that a key yields the value `got` instead of `lost`. */
+  #explains(request: TracedMessage, lost: unknown, got: unknown): boolean {
+    const { problem: { kind, keys = [] }, operations } = this.#subject;
+    const [{ result }, other] = operations as [HistoryEntry, HistoryEntry?];
+    const name = nameIn(request);
+    const isNamed = keys.some((key) => `${key}` === name);
+    if (name !== undefined && keys.length > 0 && !isNamed) return false;
+    const hasLost = valuesOf(this.#subject).some((value) =>
+      contains(lost, value) && !contains(got, value)
+    );
+    if (isCollection(lost)) return hasLost;
+    // Two operations that got the same number may have taken it from a counter.
+    if (result !== undefined && result === other?.result) {
+      const isNear = (one: unknown) =>
+        Math.abs(amountOf(one) - Number(result)) <= 1;
+      return isNear(lost) && isNear(got);
+    }
+    return isNamed &&
+      (got === undefined
+        ? hasLost
+        : kind !== "missing-values" && contains(result, got));
+  }
+
+  /** Finds a change that replaced a value unknown to its node. */
+  #overwrite(
+    accesses: readonly Access[],
+    isSum: boolean,
+    isAmbiguous: boolean,
+  ): StoreCause | undefined {
+    const { history, operations, problem } = this.#subject;
     // Clients of registers ask for overwrites.
     if (history.some(({ f }) => f === "write")) return undefined;
-    const suspects = [...operations, missingAddition(this.#subject) ?? []]
-      .flat();
     const isSuspect = (access: Access) =>
-      isSum || suspects.some((entry) => isDuring(access, entry));
-    // To catch up with seq-kv, nodes write keys that nobody reads.
-    const isRead = new Set(
-      this.accesses.filter(({ isStored }) => !isStored).map(({ place }) =>
-        place
-      ),
-    );
+      operations.some((entry) => isDuring(access, entry));
     /** By node and place: the last read. */
     const reads = new Map<string, Access>();
-    for (const access of this.accesses) {
-      const { request, place, latest, isStored } = access;
+    for (const access of accesses) {
+      const { request, place, latest, isStored, value } = access;
       const reader = `${request.src} ${place}`;
       if (request.body.type === "read") reads.set(reader, access);
-      if (!isStored || !latest || !isRead.has(place)) continue;
-      if (!isSuspect(access) && !isSuspect(latest)) continue;
+      if (!isStored || !latest) continue;
+      const isList = !isSum && isCollection(latest.value);
+      const isNear = isSuspect(access) || isSuspect(latest) ||
+        isList && problem.kind === "missing-values";
+      if (!isSum && !(isNear && this.#explains(request, latest.value, value))) {
+        continue;
+      }
       const read = reads.get(reader);
-      const cause = this.#unaware(
-        access,
-        latest,
-        read,
-        !isSum && !!read && isSuspect(read),
-      );
-      if (cause) return cause;
+      const isTied = !isSum && !!read && isSuspect(read);
+      const cause = this.#unaware(access, latest, read, isTied);
+      // A spare key may mirror the values, but its changes rest on no read.
+      const mayBeSpare = (isList || isAmbiguous) && !cause?.crash;
+      if (cause && (!mayBeSpare || "seen" in cause)) return cause;
     }
     return undefined;
   }
@@ -176,11 +238,15 @@ export class Stores {
   }
 
   /** Finds an old value among the last ones that a node got before its reply. A node may keep a sum from earlier reads. */
-  #staleRead(entry: HistoryEntry, isSum: boolean): StoreCause | undefined {
-    const own = this.during(entry);
+  #staleRead(
+    entry: HistoryEntry,
+    isSum: boolean,
+    accesses: readonly Access[],
+  ): StoreCause | undefined {
+    const own = accesses.filter((access) => isDuring(access, entry));
     const earlier = own.length > 0 || !isSum
       ? own
-      : this.accesses.filter(({ reply }) =>
+      : accesses.filter(({ reply }) =>
         reply.dest === entry.node && reply.arrivedMs <= entry.invokedAt
       );
     const stale = [...new Map(earlier.map((one) => [one.place, one])).values()]
@@ -189,8 +255,7 @@ export class Stores {
           !isStored && reply.body.type === "cas_ok") &&
         latest &&
         !isSame(value, latest.value) &&
-        (entry.f !== "read" || entry.key === undefined ||
-          isSame(entry.key, request.body["key"]))
+        (isSum || this.#explains(request, latest.value, value))
       );
     return stale && {
       ...causeOf("stale-read", stale),
@@ -199,40 +264,13 @@ export class Stores {
     };
   }
 
-  /** Finds a read that the node sent for an operation, but didn't wait for. */
-  #hastyReply(entry: HistoryEntry): StoreCause | undefined {
-    const { traffic } = this.#subject;
-    const asked = traffic.requestOf(entry);
-    const answer = traffic.at(asked?.reply);
-    const read = answer &&
-      traffic.messages.find(({ m, dest, body, after, reply, lost }) =>
-        after === asked!.m && dest.endsWith("-kv") && body.type === "read" &&
-        m < answer.m && !lost &&
-        (traffic.at(reply)?.arrivedMs ?? Infinity) > answer.sentMs
-      );
-    return read &&
-      {
-        kind: "hasty-reply",
-        node: read.src,
-        atMs: answer.sentMs,
-        messages: [read, answer],
-      };
-  }
-
-  #nullStored(): StoreCause | undefined {
-    const found = this.accesses.find(({ isStored, value }) =>
-      isStored && value == null
-    );
-    return found && causeOf("null-stored", found);
-  }
-
   /** Finds an acknowledged addition during which a `cas` for its amount failed, and its node stored nothing after that. */
-  #ignoredConflict(): StoreCause | undefined {
+  #ignoredConflict(accesses: readonly Access[]): StoreCause | undefined {
     const adds = this.#subject.history.filter(({ f, value }) =>
       f === "add" && value !== 0
     );
-    const failed = this.accesses.filter(({ reply }) =>
-      reply.body["code"] === ErrorCode.preconditionFailed
+    const failed = accesses.filter(({ reply }) =>
+      reply.body["code"] === preconditionFailed
     );
     for (const access of failed.slice(0, MAX_CONFLICTS)) {
       const { from, to } = access.request.body;
@@ -241,8 +279,8 @@ export class Stores {
       );
       const isIgnored = (add: HistoryEntry) =>
         add.status === "ok" &&
-        !this.during(add).some((one) =>
-          one.isStored && one.reply.m > access.reply.m
+        !accesses.some((one) =>
+          one.isStored && one.reply.m > access.reply.m && isDuring(one, add)
         );
       if (operations.length === 0 || !operations.every(isIgnored)) continue;
       return { ...causeOf("ignored-conflict", access), operations };
@@ -255,7 +293,24 @@ function placeOf({ dest, body }: TracedMessage): string {
   return `${dest} ${canonical(body["key"])}`;
 }
 
-function isDuring(
+/** Adds up the numbers in a value. A missing value is 0, and other text is `NaN`. */
+export function amountOf(value: unknown): number {
+  return isCollection(value)
+    ? Object.values(value).reduce((sum, one) => sum + amountOf(one), 0)
+    : Number(value ?? 0);
+}
+
+/** Adds up the last value of each key. */
+function totalOf(accesses: readonly Access[]): number {
+  const last = new Map(accesses.map(({ place, value }) => [place, value]));
+  return amountOf([...last.values()]);
+}
+
+function storedIn(accesses: readonly Access[]): number {
+  return totalOf(accesses.filter(({ isStored }) => isStored));
+}
+
+export function isDuring(
   { request, reply }: Access,
   { node, invokedAt, completedAt }: HistoryEntry,
 ): boolean {

@@ -15,7 +15,7 @@ export const STORM_PER_REQUEST = 100;
 const STORM_PER_PAIR = 10;
 /** or if the average message is sent this many times. */
 const STORM_REPEATS = 5;
-/** The number of messages that are searched for repeats. */
+/** The number of messages that are searched for a circle. */
 const SEARCHED = 20_000;
 /** The number of times that a node passes on the same message in a circle. */
 const ROUNDS = 4;
@@ -27,27 +27,36 @@ export function storm(
   { problem, history, traffic }: Subject,
 ): PlainCause | undefined {
   const sent = traffic.messages.filter(isInternal);
-  const requests = history.filter(({ invokedAt }) =>
-    invokedAt <= (traffic.messages.at(-1)?.sentMs ?? 0)
+  const requests = history.filter(({ invokedAt, follows }) =>
+    follows === undefined && invokedAt <= (traffic.messages.at(-1)?.sentMs ?? 0)
   );
   const perRequest = Math.round(sent.length / Math.max(1, requests.length));
   if (perRequest < STORM_PER_REQUEST) return undefined;
-  const first = sent.slice(0, SEARCHED);
-  const asked = first.filter(({ body }) => body.in_reply_to == null);
+  const asked = sent.filter(({ body }) => body.in_reply_to == null);
   // Far more replies than requests answer each other.
-  const searched = 3 * asked.length < first.length ? first : asked;
+  const searched = 3 * asked.length < sent.length ? sent : asked;
+  const errorOf = ({ reply }: TracedMessage) => traffic.at(reply)?.body["code"];
   const copies = new Map<string, TracedMessage[]>();
-  for (const message of searched) {
-    const circle = circleEndingIn(message, traffic, AT_ONCE_MS);
+  for (const [i, message] of searched.entries()) {
+    const circle = i < SEARCHED && circleEndingIn(message, traffic, AT_ONCE_MS);
     if (circle) return circle;
-    const key = `${message.src} ${message.dest} ${contentOf(message)}`;
+    const key = [
+      message.src,
+      message.dest,
+      contentOf(message),
+      errorOf(message),
+    ]
+      .join();
     if (!copies.get(key)?.push(message)) copies.set(key, [message]);
   }
   const nodes = new Set(history.map(({ node }) => node)).size;
   const isStorm = searched.length > STORM_REPEATS * copies.size ||
     perRequest > STORM_PER_PAIR * nodes * nodes ||
     problem.kind === "no-final-read";
-  const [most] = [...copies.values()].sort((a, b) => b.length - a.length);
+  // In a loop of retries, the request that fails says more than those that succeed.
+  const weightOf = (all: TracedMessage[]) =>
+    all.length * (errorOf(all[0]!) === undefined ? 1 : 2);
+  const [most] = [...copies.values()].sort((a, b) => weightOf(b) - weightOf(a));
   if (!isStorm || most === undefined) return undefined;
   const { src: node, sentMs: atMs } = most[0]!;
   return {

@@ -10,8 +10,8 @@ import {
 import { listed } from "../util/listed.ts";
 import { phrasesOf, shown, textOf } from "./cause_words.ts";
 
-/** A result of `explain` or `explainPrograms`. */
-export type AnyCause = Cause | ProgramCause;
+/** A result of `explain` or `explainPrograms`. It `isUnrelated` if its messages don't concern the failed operations. */
+export type AnyCause = (Cause | ProgramCause) & { isUnrelated?: boolean };
 
 /** Formats a time that is given in ms. */
 type TimeFormat = (ms: number) => string;
@@ -28,9 +28,7 @@ const FACTS: readonly AnyCause["kind"][] = [
   "operations",
   "silent",
   "waiting",
-  "same-wrong-sum",
-  "delivered-twice",
-  "messages-lost",
+  "no-messages",
 ];
 /** The kinds that are mistakes, but need not have caused the problem. */
 const RISKS: readonly string[] = ["reused-id", "rounded-id", "unsynced-read"];
@@ -39,8 +37,6 @@ const SYNC =
   "seq-kv may return old values: before each read, write a value that no node has written before to a spare key, such as the node's id with a counter";
 const LIBRARY_SYNC = "seq-kv may return old values: read with { sync: true }";
 const LOSSY = "lww-kv loses writes: use lin-kv";
-const COUNTS =
-  "keep one count per node, and let each node send its own to all others again and again";
 /** Each has a test in which a node follows it, and passes. */
 const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
   "value-lost":
@@ -52,9 +48,8 @@ const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
   "stale-read": SYNC,
   "unsynced-read": SYNC,
   "ignored-conflict": "read the value again, and repeat the cas",
-  "hasty-reply": "wait for the store's reply",
-  "no-messages": COUNTS,
-  "messages-lost": COUNTS,
+  "no-messages":
+    "keep one count per node, and let each node send its own to all others again and again",
   "circle": "pass a message on only the first time",
   "storm":
     "retry only after a timeout, stop when the reply arrives, and don't forward what a node already has",
@@ -84,10 +79,11 @@ export function causeLines(
     if (RISKS.includes(kind)) return `Hint: ${hintOf(cause, timeOf)}`;
     const sentence = sentenceOf(cause, timeOf);
     const fix = fixOf(cause, usesLibrary);
+    const isFact = FACTS.includes(kind) || cause.isUnrelated;
     return [
       ...kind === "operations"
         ? []
-        : [`${FACTS.includes(kind) ? "Seen" : "Cause"}: ${sentence}.`],
+        : [`${isFact ? "Seen" : "Cause"}: ${sentence}.`],
       ...hasTimeline ? [] : timeline(cause, timeOf),
       ...fix === undefined ? [] : [`  Fix: ${fix}.`],
     ];
@@ -201,7 +197,9 @@ export function operationText(entry: HistoryEntry, timeOf: TimeFormat): string {
 }
 
 /** Formats a message's type and fields. */
-export function bodyText({ type, ...fields }: { type: string }): string {
+export function bodyText(
+  { type = "a message without 'type'", ...fields }: { type?: string },
+): string {
   return Object.keys(fields).length === 0
     ? type
     : `${type} ${shown(fields, MAX_BODY)}`;

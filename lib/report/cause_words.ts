@@ -61,6 +61,10 @@ export function phrasesOf(cause: Cause): Phrase[] {
   return aboutStore(cause as StoreCause) ?? aboutMessages(cause as PlainCause);
 }
 
+function typeOf(message: TracedMessage | undefined): string {
+  return shown(message?.body.type ?? "(no type)");
+}
+
 function wasLost({ m, lost }: TracedMessage): Phrase[] {
   const why =
     { partition: " in a partition", down: ": its receiver was down" }[lost!];
@@ -141,11 +145,11 @@ function aboutStore(
         latest!.writer
       } had stored ${shown(latest!.value)}`;
     case "ignored-conflict":
-      return say`${node}'s cas of ${key} failed at ${at}, but ${node} acknowledged the addition`;
+      return say`${node}'s cas of ${key} got ${
+        errorOf(other!)
+      } at ${at}, but ${node} acknowledged the addition`;
     case "null-stored":
       return say`${node} stored no number in ${key} at ${at}`;
-    case "hasty-reply":
-      return say`${node} answered its client at ${at}, before ${store} had answered its read`;
   }
 }
 
@@ -156,19 +160,11 @@ function aboutMessages(cause: PlainCause): Phrase[] {
     TracedMessage,
     TracedMessage?,
   ];
-  const type = shown(first?.body.type);
+  const type = typeOf(first);
   const at = { atMs };
   switch (cause.kind) {
     case "no-messages":
-      return say`The nodes sent no messages, so each counts for itself`;
-    case "delivered-twice":
-      return say`${first.src}'s ${type} arrived twice at ${node}, first at ${at}`;
-    case "messages-lost":
-      return say`${first.src} sent ${type} to ${node} at ${at}, but ${
-        wasLost(first)
-      }${count > 1 ? `, like ${plural(count - 1, "other")}` : ""}`;
-    case "same-wrong-sum":
-      return say`All nodes have the same wrong sum`;
+      return say`${node} returned only the sum of its own additions`;
     case "circle":
       return say`The same ${type} goes round and round: ${
         [...messages.map(({ src }) => src), node].join(" → ")
@@ -181,13 +177,13 @@ function aboutMessages(cause: PlainCause): Phrase[] {
       }${second?.body.type === "error" ? `, and got ${errorOf(second)}` : ""}`;
     case "undelivered": {
       const lost = messages.at(-1)!;
-      return say`${lost.src} sent ${
-        shown(lost.body.type)
-      } to ${lost.dest}, but ${wasLost(lost)}`;
+      return say`${lost.src} sent ${typeOf(lost)} to ${lost.dest}, but ${
+        wasLost(lost)
+      }`;
     }
     case "waiting":
       return say`${node} got ${type} at ${at}, sent ${
-        shown(second.body.type)
+        typeOf(second)
       } to ${second.dest}, ${outcomeOf(second, third)}`;
     case "silent":
       return say`${node} got ${type} at ${at}, and sent nothing afterwards${

@@ -1,14 +1,25 @@
-/** Advice on three mistakes of beginners. The problem's text says what happened. */
-import { clientOf } from "../explain/traffic.ts";
+/** Advice on four mistakes of beginners. The problem's text says what happened. */
+import { clientOf, isInternal } from "../explain/traffic.ts";
 import type { TestResult } from "../runner/result.ts";
 import { allAdvice } from "../runtimes/runtimes.ts";
 import { ErrorCode } from "../util/errors.ts";
 import { problemsOf } from "./test_causes.ts";
 
-/** Returns the line with the fix, if a run shows one of them. */
+/** Returns the lines with the fix, if a run shows one of them. */
 export function firstMistakeLines(result: TestResult): string[] {
   const { history, faults, pipeEvents } = result;
-  const crash = pipeEvents.find(({ e }) => e === "exit")?.text ?? "";
+  const { node, text: crash = "" } = pipeEvents.find(({ e }) => e === "exit") ??
+    {};
+  const last = result.messages.findLast((one) =>
+    one.dest === node && isInternal(one) && one.arrivedUs !== undefined
+  );
+  const isComplaint = /\btype\b|handler/i.test(crash);
+  if (last && isComplaint && !/"type"\s*:/.test(last.line)) {
+    return [
+      `Cause: ${last.src} sent ${node} a message without 'type'.`,
+      "  Fix: put a 'type' into the body of each message.",
+    ];
+  }
   const [fix] = allAdvice("fixFor").flatMap((fixFor) => fixFor(crash) ?? []);
   if (fix !== undefined) return [`  Fix: ${fix}.`];
   // Only an addition can be answered before its work is done.

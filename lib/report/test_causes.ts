@@ -1,6 +1,7 @@
 /** Passes the result of `gyre test` to the explainer. */
 import type { Finding } from "../checkers/history.ts";
 import { explainPrograms } from "../explain/programs.ts";
+import { contains, nameIn, valuesOf } from "../explain/relevance.ts";
 import { STORM_PER_REQUEST } from "../explain/storm.ts";
 import { requestsOf } from "../runner/conclusion.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -38,10 +39,33 @@ export function causesOfTest(result: TestResult): AnyCause[] {
     const hasRatio = !isShort || outcome === "unknown";
     explained.set(
       result,
-      causes.filter(({ kind }) => hasRatio || kind !== "storm"),
+      causes.filter(({ kind }) => hasRatio || kind !== "storm")
+        .map((cause) =>
+          isUnrelated(cause, result) ? { ...cause, isUnrelated: true } : cause
+        ),
     );
   }
   return explained.get(result)!;
+}
+
+/** Whether a cause is about repeated messages that have no key or value of the failed operations. */
+function isUnrelated(
+  { kind, messages: [message] }: AnyCause,
+  result: TestResult,
+): boolean {
+  if (kind !== "storm" && kind !== "circle") return false;
+  const [problem] = problemsOf(result);
+  const operations = result.history.filter(({ index }) =>
+    problem?.operations?.includes(index)
+  );
+  if (problem === undefined || operations.length === 0) return false;
+  const name = nameIn(message!);
+  return name === undefined
+    ? !valuesOf({ problem, operations })
+      .some((value) => contains(message!.body, value))
+    : !operations.some(({ key, value }) =>
+      `${key}` === name || Object.hasOwn(Object(value), name)
+    );
 }
 
 function explainTest(result: TestResult): AnyCause[] {
@@ -69,10 +93,15 @@ function explainTest(result: TestResult): AnyCause[] {
       ? nodes![0] === node
       : operations?.includes(operation!))
   );
-  return isRejected ? [] : explainPrograms({
+  if (isRejected) return [];
+  const isTruncated = searched.length < messageCount;
+  const perRequest = Math.round(messagesPerRequest(result));
+  return explainPrograms({
     findings,
     history,
     trace: eventsOf(searched, causedFaults).concat(pipeEvents),
-    isTruncated: searched.length < messageCount,
-  });
+    isTruncated,
+  }).map((cause) =>
+    isTruncated && cause.kind === "storm" ? { ...cause, perRequest } : cause
+  );
 }

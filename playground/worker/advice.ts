@@ -46,16 +46,7 @@ export function adviceOn(cause: Cause): Linked[] {
           ? "NaN becomes null. Is the name of a field wrong?"
           : "Does the function of kv.update return the new value?",
       ];
-    case "hasty-reply":
-      return ["Await each reply. forEach doesn't wait"];
-    case "delivered-twice":
-      return ["Each message may count only once, as in ", { lesson: 6 }];
-    case "same-wrong-sum":
-      return [
-        "How do they merge their messages? Keep one count per node, and never replace it with a lower one",
-      ];
     case "no-messages":
-    case "messages-lost":
       return [
         "Keep one count per node, and send all counts again and again, like the gossip in ",
         { lesson: 8 },

@@ -8,6 +8,7 @@ import { playRun } from "../../lib/search/programs/play_run.ts";
 import { Search } from "../../lib/search/search.ts";
 import { parseFlags } from "../../lib/util/command_line.ts";
 import { quoted } from "../../lib/util/shell.ts";
+import type { TestResult } from "../../lib/runner/result.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 
 const STORED = [
@@ -41,10 +42,14 @@ export async function sim(
   const controller = new AbortController();
   const { signal } = controller;
   let runs = 0;
+  /** The runs that did not pass, in order. */
+  const failed: TestResult[] = [];
   const engine = new ProgramEngine(space, async (run, demands) => {
     if (++runs === interruptAt) controller.abort();
     signal.throwIfAborted();
-    return await playRun(run, demands, fakeMachine(program));
+    const played = await playRun(run, demands, fakeMachine(program));
+    if (played.result.outcome !== "valid") failed.push(played.result);
+    return played;
   });
   const lines: string[] = [];
   const directory = Deno.makeTempDirSync();
@@ -58,7 +63,7 @@ export async function sim(
     const files = STORED.map((name) => `${directory}/store/latest/${name}`)
       .filter(existsSync).map((path) => Deno.readTextFileSync(path));
     const text = lines.join("\n").replace(quoted(Deno.execPath()), "BIN");
-    return { code, text, files };
+    return { code, text, files, failed };
   } finally {
     Deno.removeSync(directory, { recursive: true });
   }

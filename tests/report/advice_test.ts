@@ -1,6 +1,7 @@
 /** Tests lines with `Fix:`. A node with the mistake gets it, and passes after following it to the letter. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { sim } from "../commands/fake_sim.ts";
+import { assertSameCausesOfTest } from "../explain/oddities.ts";
 import type { FakeNode, FakeProgram, Fields } from "../runner/fake_machine.ts";
 
 /** The seeds that a corrected node must pass. The mistake must show in them, too. */
@@ -222,15 +223,6 @@ const ADVICE: Record<string, Advice> = {
       };
     },
   },
-  "a read that is not awaited": {
-    args: "4 --latency 5",
-    fix: "wait for the store's reply",
-    program: (isFixed) =>
-      counter({
-        get: (call) =>
-          isFixed ? read(call) : (read(call), Promise.resolve({ value: 0 })),
-      }),
-  },
   "error 20 passed on to the client": {
     args: "4",
     fix: EMPTY,
@@ -358,6 +350,18 @@ const ADVICE: Record<string, Advice> = {
       return () => ({ id: isFixed ? String(id++) : Number(id++) });
     },
   },
+  "a message without a type": {
+    args: "3b --ops 10",
+    fix: "put a 'type' into the body of each message",
+    program: (isFixed) => (node) => {
+      const handle = broadcast((node, message) => {
+        const body = isFixed ? { type: "tell", message } : { message };
+        for (const peer of node.peers) node.send(peer, body);
+      })(node);
+      return (body, src) =>
+        body.type ? handle(body, src) : (node.crash("KeyError: 'type'"), NEVER);
+    },
+  },
   "a wrong in_reply_to": {
     args: "1",
     fix: "'in_reply_to' must be the request's 'msg_id'",
@@ -392,6 +396,8 @@ for (const [name, { args, fix, program }] of Object.entries(ADVICE)) {
     const wrong = await sim(line, program(false));
     assertStringIncludes(wrong.text, ` Fix: ${fix}`);
     assert(wrong.code !== 0 && !wrong.text.includes("sync: true"), wrong.text);
+    assert(!wrong.text.includes("undefined"), wrong.text);
+    assertSameCausesOfTest(wrong.failed.at(-1)!);
     const { code, text } = await sim(line, program(true));
     assertEquals(code, 0, text);
   });

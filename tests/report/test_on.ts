@@ -10,6 +10,7 @@ import {
 } from "../../lib/runner/conclusion.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
 import { historyOf, type Step } from "../checkers/history.ts";
+import { assertSameCausesOfTest } from "../explain/oddities.ts";
 
 /** Checks and grades operations, for a command line without `--bin`. */
 export function testOn(
@@ -42,6 +43,7 @@ export function testOn(
     loadMs: 2 * history.length,
     ...fields,
   };
+  assertSameCausesOfTest(result);
   const summary = summaryOf(result, options, { ...command, args }, 1000);
   const lines = verdictLines(result, options, summary);
   return { result, options, summary, lines };

@@ -576,3 +576,87 @@ Deno.test("rejected output comes before the missing reply that it causes, and is
     `  none of 1 "echo" succeeded: no reply`,
   ]);
 });
+
+Deno.test("a value is not called unsent if a message may have it in another form, or has it later", () => {
+  const said = (ms: number, body: object) =>
+    reasons(missing([sent(ms, "n0", "n1", { type: "tell", ...body })])).join();
+  for (const body of [{ all: "7,8" }, { range: [5, 9] }, { bits: "AAE=" }]) {
+    assertEquals(said(2000, body), "");
+  }
+  assertStringIncludes(said(20_500, { message: 8 }), "still spreading");
+  assertStringIncludes(said(2000, { all: [] }), "no message with it was sent");
+  const others = [
+    sent(1000, "n0", "n2", tell(8)),
+    sent(2000, "n2", "n1", { type: "tell", message: "8" }),
+  ];
+  assertEquals(reasons(missing(others)), []);
+});
+
+Deno.test("a skipped message is not blamed on a spare key, but on the list that lost it", () => {
+  const said = (key: string, wrap: (...values: number[]) => unknown) => {
+    const change = (ms: number, node: string, ...values: number[]) => [
+      ...kv(ms, node, { type: "read", key }, {
+        type: "read_ok",
+        value: wrap(),
+      }),
+      ...kv(ms + 2, node, { type: "write", key, value: wrap(...values) }, {
+        type: "write_ok",
+      }),
+    ];
+    const send = { f: "send", key: "1", invokedAt: 0, completedAt: 9 };
+    return reasons(verdictOn("kafka", [
+      { ...send, value: 5, result: 0 },
+      { ...send, value: 6, result: 1, node: "n1" },
+      {
+        f: "poll",
+        value: { 1: 0 },
+        result: { 1: [[1, 6]] },
+        invokedAt: 10,
+        completedAt: 11,
+      },
+    ], { messages: [...change(1, "n0", 5), ...change(2, "n1", 6)] })).join();
+  };
+  const [list, last] = [(...all: number[]) => all, (one = 0) => one];
+  assertStringIncludes(said("log-1", list), "n1 overwrote that with [6]");
+  assertEquals(
+    [said("newest", last), said("newest-1", last), said("log-2", list)],
+    ["", "", ""],
+  );
+});
+
+Deno.test("a loop of retries names the request that fails, its error, and its count", () => {
+  const error = (code: number, text: string) => ({ type: "error", code, text });
+  const loop = (rounds: number) =>
+    Array.from({ length: rounds }, (_, i) => [
+      ...kv(
+        1 + i,
+        "n0",
+        { type: "read" },
+        i === 0 ? error(20, "no key") : { type: "read_ok", value: [1] },
+      ),
+      ...kv(1.5 + i, "n0", { type: "cas" }, error(22, "[1] is not nil")),
+    ]).flat();
+  assertStringIncludes(
+    reasons(unanswered(loop(300)))[0]!,
+    `"cas" to seq-kv at least 300 times, and got error 22 ([1] is not nil)`,
+  );
+  assertStringIncludes(
+    reasons(unanswered(loop(12).slice(0, -1)))[0]!,
+    `sent "cas" to seq-kv, got error 22 ([1] is not nil)`,
+  );
+});
+
+Deno.test("a storm without the missing value is no cause", () => {
+  assertStringIncludes(
+    reasons(missing(many(() => 7))).join(),
+    "Seen: The nodes sent 110 messages",
+  );
+});
+
+Deno.test("a late reply to an earlier request is not taken for a wrong id", () => {
+  const messages = [
+    sent(-9, "c1", "n0", { type: "echo", msg_id: 6 }),
+    sent(1, "n0", "c1", { type: "echo_ok", in_reply_to: 6 }),
+  ];
+  assertEquals(reasons(unanswered(messages)), []);
+});
