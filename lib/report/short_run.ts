@@ -94,11 +94,13 @@ export function changeLines(first: TestResult, small: TestResult): string[] {
 function natureOf(result: TestResult): string {
   const [fault] = result.faults;
   const [finding] = problemsOf(result);
-  const { kind, detail } = fault ?? finding ?? {};
-  const crash = finding
-    ? ""
-    : result.failure?.split(". Its last input")[0] ?? "";
-  return JSON.stringify([crash, kind, detail?.split(/\d|, got/)[0]])
+  const { kind, type, keys, values = [] } = fault ?? finding ?? {};
+  const exit = result.pipeEvents.find(({ e }) => e === "exit");
+  const crash = finding ? "" : exit?.text ?? result.failure ?? "";
+  // A malformed reply is known by its missing fields, and the types of the others.
+  const defect = kind === "malformed-reply" &&
+    [type, keys, values.map((value) => value === null ? null : typeof value)];
+  return JSON.stringify([crash, kind, defect])
     .replace(/0x[\da-f]+|\d+/g, "0");
 }
 

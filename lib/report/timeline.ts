@@ -12,7 +12,7 @@ import type { CausedFault } from "../runner/nemesis.ts";
 import type { Fault } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { eventsOf } from "../runner/trace.ts";
-import { describeFault } from "../sim/trace/fault.ts";
+import { describeFault, partitionText } from "../sim/trace/fault.ts";
 import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
 import { bodyText, operationText, stepLine } from "./cause_lines.ts";
@@ -76,11 +76,12 @@ export function timelineOf(
   most: number,
 ): string[] {
   const own = logs.filter(({ text }) => !repeatsMessage(text));
+  const logged = logSteps(own, result.history[0]?.invokedAt ?? -Infinity);
   const all = [
     ...result.causedFaults.map(faultStep),
     ...result.faults.flatMap(rejectionStep),
     ...trafficSteps(result),
-    ...logSteps(own, result.history[0]?.invokedAt ?? -Infinity),
+    ...logged,
   ].sort((a, b) => a.atMs - b.atMs || a.order - b.order);
   let steps = folded(all, 0);
   for (const level of [1, 2]) {
@@ -94,7 +95,7 @@ export function timelineOf(
     0,
   );
   const cut = all.length - kept.size - repeats + result.messageCount -
-    result.messages.length + own.length - all.filter(isLog).length;
+    result.messages.length + own.length - logged.length;
   const echoes = logs.length - own.length;
   const leftOut = [
     ...repeats > 0 ? [plural(repeats, "similar line")] : [],
@@ -107,10 +108,6 @@ export function timelineOf(
       `  Left out: ${listed(leftOut)}. The report has the messages and logs.`,
     ],
   ];
-}
-
-function isLog({ keys }: Step): boolean {
-  return keys[2].startsWith("log ");
 }
 
 /** Replaces the steps that repeat each other at a level by the first one. */
@@ -141,10 +138,9 @@ function lineOf({ atMs, text, folded = [] }: Step): string {
 }
 
 function faultStep({ fromUs, untilUs, scripted }: CausedFault): Step {
-  const what = describeFault(scripted!).replace(
-    "partition: links",
-    "partition",
-  );
+  const what = scripted!.kind === "partition" && scripted!.shape === "links"
+    ? `partition: ${partitionText(scripted!.drops ?? {})}`
+    : describeFault(scripted!);
   const end = untilUs < Infinity ? untilUs / 1000 : scripted!.until;
   const text = `until ${preciseSeconds(end)}, ${what}`;
   const { kind } = scripted!;
@@ -261,13 +257,13 @@ function messageStep(
   const textOf = (
     { body: { msg_id: _, in_reply_to: __, ...body } }: TracedMessage,
   ) => bodyText(body);
-  const fate = fateOf(message).replace(/./, ", $&");
+  const fate = fateOf(message);
   const answer = reply?.lost && reply.arrivals === 0 ? "lost reply" : "reply";
   const verb = body.in_reply_to == null ? "sent" : "replied";
-  const text = `${src} ${verb} ${textOf(message)} to ${dest}${fate}${
-    reply ? `, ${answer}: ${textOf(reply)}` : ""
-  }`;
-  const shape = `${verb} ${body.type}${fate} ${answer} ${reply?.body.type} ${
+  const text = `${src} ${verb} ${textOf(message)} to ${dest}${
+    fate && `, ${fate}`
+  }${reply ? `, ${answer}: ${textOf(reply)}` : ""}`;
+  const shape = `${verb} ${body.type} ${fate} ${answer} ${reply?.body.type} ${
     (reply?.body ?? body)["code"]
   }`;
   const keys = [text, `${src} ${dest} ${shape}`, shape] as const;

@@ -212,3 +212,15 @@ Deno.test("a failure that needs an added fault says so", async () => {
     /\nThis failure needs crash\. Challenge 3a has no crash, and \d+ seeds passed that way\. Maelstrom/,
   );
 });
+
+Deno.test("crashes differ by their errors, and not by their last inputs", () => {
+  const crash = (text: string, input: string) =>
+    testOn(["1"], [], {
+      outcome: "failed",
+      failure: `n0 crashed: ${text}, after ${input}`,
+      pipeEvents: [{ t: 1, e: "exit", node: "n0", text }],
+    }).result;
+  const notes = (text: string) =>
+    changeLines(crash("no key 1", "read"), crash(text, "write")).length;
+  assertEquals([notes("no key 2"), notes("nil map")], [0, 1]);
+});

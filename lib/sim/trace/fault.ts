@@ -220,7 +220,8 @@ const OF: Readonly<Record<MessageFault["kind"] | "throw", string>> = {
   throw: "RPC callbacks",
 };
 
-function partitionText(drops: Record<string, string[]>): string {
+/** Describes which nodes are cut off from which. */
+export function partitionText(drops: Record<string, string[]>): string {
   const groups = new Map<string, string[]>();
   for (const [node, unheard] of Object.entries(drops)) {
     const key = [...unheard].sort().join(", ");
