@@ -41,7 +41,7 @@ export function missingValue(subject: Subject): ValueCause | undefined {
     };
   }
   if (isTruncated) return undefined;
-  const all = carriersOf(add, traffic);
+  const all = carriersOf(add, subject);
   const toNode = all.filter(({ dest }) => dest === node);
   const arrived = toNode.findLast(({ arrivedMs }) => arrivedMs <= readMs);
   if (arrived) {
@@ -104,16 +104,31 @@ function mayHide(
  * Only senders that have received the value count: the same number may mean
  * something else in other messages.
  */
-function carriersOf(add: HistoryEntry, traffic: Traffic): TracedMessage[] {
+function carriersOf(
+  add: HistoryEntry,
+  { traffic, history }: Subject,
+): TracedMessage[] {
   const request = traffic.requestOf(add);
   if (request === undefined) return [];
+  // A field that mostly has other numbers than the added ones is a counter.
+  const added = new Set(history.map(({ value }) => value));
+  const excess: Record<string, number> = {};
+  for (const { body } of traffic.messages) {
+    for (const [field, one] of Object.entries(body)) {
+      const sign = typeof one === "number" && !added.has(one) ? 1 : -1;
+      excess[body.type + field] = (excess[body.type + field] ?? 0) + sign;
+    }
+  }
   const knownSince = new Map([[request.dest, request.arrivedMs]]);
   const carriers = [request];
   for (const message of traffic.messages) {
     const { src, dest, body, sentMs, arrivedMs } = message;
     const knows = (knownSince.get(src) ?? Infinity) <= sentMs;
     if (!knows || isClient(dest) || body.type === "error") continue;
-    if (!contains(body, add.value)) continue;
+    const isCarried = Object.entries(body).some(([field, one]) =>
+      excess[body.type + field]! <= 0 && contains({ [field]: one }, add.value)
+    );
+    if (!isCarried) continue;
     knownSince.set(dest, Math.min(arrivedMs, knownSince.get(dest) ?? Infinity));
     carriers.push(message);
   }

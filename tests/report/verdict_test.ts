@@ -660,3 +660,11 @@ Deno.test("a late reply to an earlier request is not taken for a wrong id", () =
   ];
   assertEquals(reasons(unanswered(messages)), []);
 });
+
+Deno.test("a counter in a message is not taken for the missing value", () => {
+  const beats = [7, 8, 9].map((round) =>
+    sent(500 * round, "n0", "n1", { type: "beat", round })
+  );
+  const lost = sent(1000, "n0", "n1", tell(8), "partition");
+  assertEquals(reasons(missing([lost, ...beats])), reasons(missing([lost])));
+});
