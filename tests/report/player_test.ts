@@ -128,10 +128,10 @@ Deno.test("player: the diagram of a large cluster has only the nodes involved", 
 
 Deno.test("player: the report's diagram gives a message the same colour", async () => {
   const sent = [
-    ["c1", "n1", { type: "read", msg_id: 1 }],
+    ["c2", "n1", { type: "read", msg_id: 1 }],
     ["n1", "n2", { type: "ping" }],
-    ["c2", "n1", { type: "broadcast", message: 7, msg_id: 1 }],
-    ["n1", "c2", { type: "broadcast_ok", in_reply_to: 1 }],
+    ["c1", "n1", { type: "broadcast", message: 7, msg_id: 1 }],
+    ["n1", "c1", { type: "broadcast_ok", in_reply_to: 1 }],
     ["n1", "n2", { type: "gossip", message: 7 }],
   ] as const;
   const messages = sent.map(([src, dest, body], i): SentMessage => ({
