@@ -14,6 +14,14 @@ function dropPermissions(): void {
   }
 }
 
+/** Loads the probe of `gyre leaks`. The binary ignores `NODE_OPTIONS`, with which Deno gets it. */
+async function loadProbe(): Promise<void> {
+  const requests = Deno.build.standalone && Deno.env.get("GYRE_PROBE");
+  if (!requests) return;
+  const { createRequire } = await import("node:module");
+  createRequire(requests)("./gyre_probe.cjs");
+}
+
 function self(): Omit<Self, "version"> {
   const file = Deno.execPath();
   if (Deno.build.standalone) return { typed: ["gyre"], file, args: [] };
@@ -28,6 +36,7 @@ const code = await dispatch(Deno.args, {
   async beforeNode() {
     // Imported here, so that the commands work in a checkout without `deno task setup`.
     const { TextLineStream } = await import("@std/streams/text-line-stream");
+    await loadProbe();
     dropPermissions();
     const lines = new TextLineStream();
     return { input: Deno.stdin, lines, output: Deno.stdout };

@@ -15,7 +15,11 @@ export type Purpose = "real-time" | "virtual-time" | "search";
  * @returns Its absolute path.
  * @throws {UsageError} It can't be built. The compiler's errors have been printed.
  */
-export async function build(source: Source, purpose: Purpose): Promise<string> {
+export async function build(
+  source: Source,
+  purpose: Purpose,
+  isProbed = false,
+): Promise<string> {
   const { compiler } = source;
   const lack = compiler.wasmCommand && purpose !== "real-time"
     ? await lackOfNative()
@@ -27,7 +31,7 @@ export async function build(source: Source, purpose: Purpose): Promise<string> {
   let command = "";
   try {
     const path = keepProgram((output) => {
-      command = compiler.build(source, target, output);
+      command = compiler.build(source, target, output, isProbed);
     });
     status.end();
     const reason = lack

@@ -1,12 +1,14 @@
 /** `gyre leaks`: finds leaked callbacks in any program. */
 import { join } from "node:path";
-import type { LeakOptions } from "../leaks/experiment.ts";
-import { LeakRun } from "../leaks/leak_run.ts";
+import type { LeakOptions } from "../leaks/sample.ts";
+import { findLeaks } from "../leaks/leak_run.ts";
 import { saveLeaks } from "../leaks/report.ts";
-import type { LeakResult } from "../leaks/verdict.ts";
+import type { LeakResult, NoVerdict } from "../leaks/verdict.ts";
 import { progressText, verdictLines } from "../leaks/words.ts";
 import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import { MachineError } from "../process/machine.ts";
+import { lackOfNative } from "../process/native/open.ts";
+import { isWebAssembly } from "../process/program_file.ts";
 import { createStore, LEAK_GRADES, StoreError } from "../report/store.ts";
 import { coloured } from "../report/terminal.ts";
 import { StatusLine } from "../search/status_line.ts";
@@ -18,6 +20,7 @@ import {
   numberIn,
   UsageError,
 } from "../util/command_line.ts";
+import { deferred } from "../util/deferred.ts";
 import { quoted } from "../util/shell.ts";
 import { COMMANDS } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
@@ -31,6 +34,10 @@ import {
 } from "./test_options.ts";
 
 const EXIT_CODES = { "no-leak": 0, leak: 1, unknown: 3, interrupted: 130 };
+
+/** The interval of progress lines in real time, if stderr is no terminal. */
+const LOG_MS = 20_000;
+const MAX_SECONDS = { virtual: 60, real: 240 };
 
 /** The workloads with requests that give a node nothing to remember. */
 const CHECKABLE = WORKLOAD_NAMES.filter((workload) => {
@@ -46,14 +53,18 @@ const FLAGS = {
   bin,
   "node-count": {
     ...TEST.flags["node-count"],
-    help: "the size of the cluster; only its first node runs",
+    help:
+      "number of nodes (default: 3, unless the program needs those of its challenge)",
   },
   topology,
   "max-seconds": {
     value: "S",
-    help: "the longest real time; then there is no verdict",
-    default: 60,
+    help:
+      `the longest real time; then there is no verdict (default: ${MAX_SECONDS.virtual}, or ${MAX_SECONDS.real} in real time)`,
     parse: numberIn({ min: 0.001, max: 86_400, whole: false }),
+  },
+  "real-time": {
+    help: "run in real time, as where virtual time can't run the program",
   },
   seed: { ...TEST.flags.seed, help: "repeat an earlier run" },
   date,
@@ -64,7 +75,7 @@ const LEAKS: CommandLine<typeof FLAGS> = {
   name: "gyre leaks",
   does: COMMANDS.leaks,
   about:
-    "Runs one node in virtual time. Its peers are silent, and it gets nothing new to remember. If its memory, threads or open files keep growing, it leaks.",
+    "Runs a cluster with lost messages, in good health, and in a long outage, and names the lines whose memory keeps growing. A program that can't take a probe, such as a built binary, is judged by the size of one node.",
   usage: TEST.usage!,
   flags: FLAGS,
   notes: [
@@ -80,32 +91,36 @@ export function main(args: readonly string[]): Promise<number> {
   const codes = [EXIT_CODES["no-leak"], EXIT_CODES.unknown, EXIT_CODES.leak];
   return eachChallenge(LEAKS, args, codes, async (parsed, args) => {
     const { options, challenge } = await planOf(parsed, args);
-    const { json, "max-seconds": seconds } = parsed.values;
+    const { json } = parsed.values;
     try {
-      const result = await watch(options, seconds);
-      const { verdict, samples } = result;
+      const result = await watch(options, parsed);
+      const { directory, shown } = createStore(options.workload);
+      const { verdict, samples, byLine } = result;
       const { workload, seed, date, nodeIds: [node] } = options;
       const stored = {
         kind: "leaks" as const,
         ...verdict,
+        ...byLine,
         workload,
         challenge,
         seed,
         date: date!,
         command: ["gyre", "leaks", ...args].map(quoted).join(" "),
-        text: verdictLines(result, node!),
-        last: samples.at(-1),
+        text: verdictLines(result, node!, shown),
+        last: samples.at(-1) &&
+          { ...samples.at(-1), live: undefined, control: undefined },
       };
       const [headline, ...details] = stored.text;
       const first = coloured(headline!, LEAK_GRADES[verdict.verdict]);
       console.log(
         json ? JSON.stringify(stored) : [first, ...details].join("\n"),
       );
-      const { directory, shown } = createStore(workload);
       saveLeaks(directory, stored, result, node!);
       const report = join(shown, "index.html");
       (json ? console.error : console.log)(
-        `Details: ${report}    Repeat: add --seed ${seed} --date ${date}`,
+        `Details: ${report}    Repeat: add --seed ${seed}${
+          options.pace ? ` --date ${date}` : ""
+        }`,
       );
       const isInterrupted = "reason" in verdict &&
         verdict.reason === "interrupted";
@@ -143,13 +158,22 @@ async function planOf(
       `every request of ${options.workload} may give a node something to remember, so growth would prove no leak: choose another workload`,
     );
   }
+  const isAsked = parsed.values["real-time"];
+  const bin = source
+    ? await build(source, isAsked ? "real-time" : "virtual-time", true)
+    : options.bin;
+  const lack = isAsked || isWebAssembly(bin) ? undefined : await lackOfNative();
+  if (lack) {
+    console.error(`gyre leaks: running in real time, as ${lack.reason}.`);
+  }
   return {
     challenge,
     options: {
       ...options,
-      ...source && { bin: await build(source, "virtual-time") },
+      bin,
+      source,
       seed,
-      pace: { ...options.pace!, collectsEarly: true },
+      pace: isAsked || lack ? undefined : options.pace,
       load: { ...load, leakLoad },
     },
   };
@@ -158,17 +182,24 @@ async function planOf(
 /** Runs the node and shows its progress, until there is a verdict, a signal, or no more time. */
 async function watch(
   options: LeakOptions,
-  seconds: number,
+  { values, given }: Arguments<typeof FLAGS>,
 ): Promise<LeakResult> {
-  const status = new StatusLine();
-  const run = new LeakRun(
-    options,
-    (sample) => status.show(progressText(sample)),
-  );
-  const timer = setTimeout(() => run.abandon("out-of-time"), seconds * 1000);
-  const stopListening = onInterrupt(() => run.abandon("interrupted"));
+  const seconds = values["max-seconds"] ??
+    MAX_SECONDS[options.pace ? "virtual" : "real"];
+  const status = new StatusLine(options.pace ? undefined : LOG_MS);
+  const abandoned = deferred<NoVerdict>();
+  const abandon = (reason: "out-of-time" | "interrupted") => () =>
+    abandoned.resolve({ verdict: "unknown", reason });
+  const timer = setTimeout(abandon("out-of-time"), seconds * 1000);
+  const stopListening = onInterrupt(abandon("interrupted"));
+  status.show("Starting the nodes");
   try {
-    return await run.run();
+    return await findLeaks(
+      options,
+      given.includes("node-count"),
+      (sample) => status.show(progressText(sample)),
+      abandoned,
+    );
   } finally {
     status.end();
     clearTimeout(timer);

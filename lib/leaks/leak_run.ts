@@ -1,204 +1,40 @@
-/** Watches a node until it is clear whether it leaks, and finds what the leak grows with. */
-import { Buffer } from "node:buffer";
-import { readFileSync } from "node:fs";
-import type { Usage } from "../process/machine.ts";
-import { openMachine } from "../process/open_machine.ts";
-import { SetUpFailure } from "../runner/set_up.ts";
-import { deferred } from "../util/deferred.ts";
-import { Experiment, type LeakOptions, type Sample } from "./experiment.ts";
-import { type Growth, lastingGrowth, plateauOf } from "./growth.ts";
-import type { Leak, LeakResult, NoLeak, NoVerdict } from "./verdict.ts";
+/** Chooses the method for a program: by line if it has a probe, and otherwise by size. */
+import type { Deferred } from "../util/deferred.ts";
+import { LineRun } from "./by_line/line_run.ts";
+import { SizeRun } from "./by_size/size_run.ts";
+import type { LeakOptions, Sample } from "./sample.ts";
+import type { LeakResult, NoVerdict } from "./verdict.ts";
 
-/** "No leak" needs a run that would have shown a leak of this many bytes for each message. */
-const MAX_HIDDEN = 64;
-/** A node that sends less often to its peers than once for this many requests has as good as stopped. */
-const MAX_REQUESTS_PER_MESSAGE = 10;
-/** Such a node is watched at most this long. */
-const MAX_SILENT_MS = 3.6e6;
-/** A run ends here, to protect the machine. */
-const MAX_USAGE: Usage = { bytes: 800e6, threads: 4000, files: 4000 };
-/** Threads and files are too scarce to wait for timeouts. After this many more, a pause lets the timeouts expire. */
-const MORE_HANDLES = 600;
-const PAUSE_MS = 300_000;
-const AFTER_PAUSE_MS = 100;
-/** Two runs are alike if one has this share of the other's usage and growth. */
-const ALIKE = 0.75;
-/** Go's linker keeps this name only if the program uses the method. */
-const GO_LIBRARY = "maelstrom/demo/go.(*Node).RPC";
+/** More nodes show no other leaks, and cost time. */
+const FEW_NODES = 3;
 
-/** A resource that keeps growing. */
-interface Growing {
-  resource: keyof Usage;
-  growth: Growth;
+/**
+ * Runs the program until there is a verdict. No process outlives it.
+ *
+ * @param hasFixedSize Whether the user has chosen the number of nodes.
+ * @param abandoned Ends the run early. A leak that it has found stands.
+ * @throws {MachineError}
+ */
+export async function findLeaks(
+  options: LeakOptions,
+  hasFixedSize: boolean,
+  onSample: (sample: Sample) => void,
+  abandoned: Deferred<NoVerdict>,
+): Promise<LeakResult> {
+  const byLine = (nodeIds: readonly string[]) =>
+    new LineRun({ ...options, nodeIds }, onSample, abandoned.promise).run();
+  const { nodeIds, pace } = options;
+  const few = hasFixedSize ? nodeIds : nodeIds.slice(0, FEW_NODES);
+  let result = await byLine(few);
+  // A program may expect the nodes of its challenge.
+  if (reasonOf(result) === "failed" && few.length < nodeIds.length) {
+    result = await byLine(nodeIds);
+  }
+  if (reasonOf(result) !== "no-probe" || pace === undefined) return result;
+  const early = { ...options, pace: { ...pace, collectsEarly: true } };
+  return await new SizeRun(early, onSample, abandoned).run();
 }
 
-export class LeakRun {
-  readonly #options: LeakOptions;
-  readonly #onSample: (sample: Sample) => void;
-  readonly #abandoned = deferred<NoVerdict>();
-
-  constructor(options: LeakOptions, onSample: (sample: Sample) => void) {
-    this.#options = options;
-    this.#onSample = onSample;
-  }
-
-  /** Ends the run early. A leak that it has found stands. */
-  abandon(reason: "out-of-time" | "interrupted"): void {
-    this.#abandoned.resolve({ verdict: "unknown", reason });
-  }
-
-  /**
-   * Runs the node. No process outlives it.
-   *
-   * @throws {MachineError}
-   */
-  async run(): Promise<LeakResult> {
-    let programs: Uint8Array[] = [];
-    const { found, samples, log } = await this.#play(true, async (node) => {
-      const found = await this.#watch(node);
-      if ("growth" in found) programs = node.process!.executables!();
-      return found;
-    });
-    if ("verdict" in found) return { verdict: found, samples, log };
-    const { resource, growth: [from, , to] } = found;
-    const per = await this.#blame(found);
-    const growthPer = (name: keyof Sample) =>
-      (to[resource] - from[resource]) / (to[name] - from[name]);
-    const hourly = growthPer("ms") * 3.6e6;
-    const verdict: Leak = {
-      verdict: "leak",
-      resource,
-      per,
-      each: per === "message"
-        ? growthPer("unanswered")
-        : per === "request"
-        ? growthPer("requests")
-        : hourly,
-      hourly,
-      usesGoLibrary: per === "message" &&
-        [readFileSync(this.#options.bin), ...programs].some((file) =>
-          Buffer.from(file).includes(GO_LIBRARY)
-        ),
-    };
-    return { verdict, samples, log };
-  }
-
-  /** Starts a node for a function, and ends it afterwards, or when the run can't go on. */
-  async #play<T>(repeats: boolean, use: (node: Experiment) => Promise<T>) {
-    const { promise, resolve } = this.#abandoned;
-    const failed = (failure: string) =>
-      resolve({ verdict: "unknown", reason: "failed", failure });
-    const machine = await openMachine(this.#options);
-    const node = new Experiment(this.#options, machine, failed);
-    try {
-      const playing = node.start(repeats).then(() => use(node), (error) => {
-        if (!(error instanceof SetUpFailure)) throw error;
-        failed(error.message);
-        return promise;
-      });
-      const found: T | NoVerdict = await Promise.race([promise, playing]);
-      return { found, samples: node.samples, log: node.process?.log ?? [] };
-    } finally {
-      await node.close();
-    }
-  }
-
-  async #step(node: Experiment, ms?: number): Promise<Sample> {
-    const sample = await node.step(ms);
-    this.#onSample(sample);
-    const resources = Object.keys(MAX_USAGE) as (keyof Usage)[];
-    if (resources.some((name) => sample[name] > MAX_USAGE[name])) {
-      this.#abandoned.resolve({ verdict: "unknown", reason: "too-large" });
-    }
-    return sample;
-  }
-
-  async #watch(node: Experiment): Promise<Growing | NoLeak | NoVerdict> {
-    const first = await this.#step(node);
-    /** For threads and files: the samples after the latest pauses, each with more than the one before, and the count that starts the next pause. */
-    const handles = (["threads", "files"] as const).map((resource) => (
-      { resource, stairs: [first], limit: first[resource] + MORE_HANDLES }
-    ));
-    let pausedAtMs = 0;
-    for (;;) {
-      const sample = await this.#step(node);
-      for (const one of handles) {
-        const { resource, stairs, limit } = one;
-        if (sample[resource] < limit) continue;
-        await node.pause(PAUSE_MS);
-        pausedAtMs = sample.ms;
-        const after = await this.#step(node, AFTER_PAUSE_MS);
-        const remain =
-          after[resource] >= stairs.at(-1)![resource] + MORE_HANDLES;
-        const [, a, b] = stairs;
-        if (remain && a && b) return { resource, growth: [a, b, after] };
-        one.stairs = remain ? [...stairs, after] : [after];
-        one.limit = remain
-          ? after[resource] + MORE_HANDLES
-          : 2 * sample[resource];
-      }
-      // A pause empties a correct node. Filling up again must not count as growth.
-      const growth = lastingGrowth(node.samples);
-      if (growth && growth[0].ms >= 2 * pausedAtMs) {
-        return { resource: "bytes", growth };
-      }
-      const verdict = acquit(node.samples);
-      if (verdict) return verdict;
-    }
-  }
-
-  /** Repeats the run without requests, to see whether they cause the growth. */
-  async #blame({ resource, growth }: Growing): Promise<Leak["per"]> {
-    const [from, middle, to] = growth;
-    const { found } = await this.#play(false, async (node) => {
-      /** Runs as far as `b`. Divides the gains since `a` by those of the first run. */
-      const compare = async (a: Sample, b: Sample) => {
-        let end: Sample;
-        do end = await this.#step(node); while (end.ms < b.ms);
-        const start = node.samples.find(({ ms }) => ms >= a.ms)!;
-        const share = (name: keyof Sample) =>
-          (end[name] - start[name]) / (b[name] - a[name]);
-        const level = end[resource] / b[resource];
-        return { level, growth: share(resource), rpcs: share("rpcs") };
-      };
-      // If the runs are alike halfway, the rest can be saved. Otherwise the end decides, where warming up is over.
-      const half = await compare(from, middle);
-      return Math.min(half.level, half.growth) > ALIKE
-        ? half
-        : await compare(middle, to);
-    });
-    if ("verdict" in found) return undefined;
-    const sendsRpcs = (to.rpcs - from.rpcs) * MAX_REQUESTS_PER_MESSAGE >
-      to.requests - from.requests;
-    if (found.growth > 1 / 2) return sendsRpcs ? "message" : "hour";
-    // If each request starts retries that never end, the messages come faster and faster.
-    const rate = (a: Sample, b: Sample) => (b.rpcs - a.rpcs) / (b.ms - a.ms);
-    const isSteady = rate(middle, to) < 1.4 * rate(from, middle);
-    return sendsRpcs && isSteady && found.rpcs < 1 / 2 ? "message" : "request";
-  }
-}
-
-/** Returns a verdict if nothing has grown for long enough. */
-function acquit(samples: readonly Sample[]): NoLeak | NoVerdict | undefined {
-  const plateau = plateauOf(samples);
-  if (plateau === undefined) return undefined;
-  const { from, to, visibleBytes } = plateau;
-  const gain = (name: keyof Sample) => to[name] - from[name];
-  const sends =
-    gain("unanswered") * MAX_REQUESTS_PER_MESSAGE >= gain("requests");
-  const messages = sends
-    ? gain("unanswered")
-    : gain("requests") + gain("serviceCalls");
-  const smallestLeak = Math.ceil(visibleBytes / messages);
-  const isLongEnough = smallestLeak <= MAX_HIDDEN;
-  const needsNoPeers = to.unanswered === 0 &&
-    gain("replies") >= gain("requests") / 2;
-  if (sends || needsNoPeers) {
-    return isLongEnough
-      ? { verdict: "no-leak", messages, bytes: to.bytes, smallestLeak }
-      : undefined;
-  }
-  return isLongEnough || gain("ms") >= MAX_SILENT_MS
-    ? { verdict: "unknown", reason: "too-few" }
-    : undefined;
+function reasonOf({ verdict }: LeakResult): string | undefined {
+  return "reason" in verdict ? verdict.reason : undefined;
 }

@@ -5,12 +5,22 @@ import type { Usage } from "../process/machine.ts";
 import { COLOURS } from "../report/colours.ts";
 import { escape, page } from "../report/html.ts";
 import { LEAK_GRADES, type StoredLeaks } from "../report/store.ts";
-import type { Sample } from "./experiment.ts";
-import type { LeakResult } from "./verdict.ts";
-import { rounded } from "./words.ts";
+import { rounded } from "./amounts.ts";
+import { levelOf, type LineSample } from "./by_line/rule.ts";
+import { MAX_SITES, placeOf, TOPICS } from "./by_line/words.ts";
+import type { Sample } from "./sample.ts";
+import type { ByLine, LeakResult } from "./verdict.ts";
+import { FIX_FILE } from "./words.ts";
 
 /** A quantity, and the size of its unit. */
 type Axis = readonly [name: keyof Sample, title: string, unit: number];
+
+type Point = readonly [x: number, y: number];
+
+interface Curve {
+  label: string;
+  points: readonly Point[];
+}
 
 const [WIDTH, HEIGHT] = [900, 320];
 const [LEFT, RIGHT, TOP, BOTTOM] = [60, 860, 15, 270];
@@ -32,17 +42,16 @@ export function saveLeaks(
   write("results.json", [JSON.stringify(stored, undefined, 2)]);
   write("samples.jsonl", result.samples.map((one) => JSON.stringify(one)));
   write(`node-logs/${node}.log`, result.log);
+  if (result.library) write(FIX_FILE, [result.library.details]);
   write("index.html", [leaksPage(result, stored)]);
 }
 
 function leaksPage(result: LeakResult, stored: StoredLeaks): string {
-  const { verdict, samples, log } = result;
+  const { verdict, samples, log, byLine, library } = result;
   const [headline = "", ...details] = stored.text;
-  const leaked = verdict.verdict === "leak" ? verdict.resource : "bytes";
-  const charts = samples.length < 2
-    ? []
-    : [...new Set([leaked, "bytes"] as const)]
-      .map((name) => chart(samples, horizontalOf(result), RESOURCES[name]));
+  const charts = byLine
+    ? lineCharts(samples as LineSample[], byLine)
+    : sizeCharts(result);
   return page(
     headline,
     `<h1 class="${LEAK_GRADES[verdict.verdict]}">${escape(headline)}</h1>
@@ -51,11 +60,65 @@ ${details.length > 0 ? `<pre>${escape(details.join("\n"))}</pre>` : ""}
       escape(stored.command)
     }</code> with seed ${stored.seed} on ${stored.date}</p>
 ${charts.join("\n")}
+${library ? `<pre>${escape(library.details)}</pre>` : ""}
 <h2>The end of the node's log</h2>
 <details><summary>stderr</summary><pre>${
       escape(log.join("\n")) || "empty"
     }</pre></details>`,
   );
+}
+
+function sizeCharts(result: LeakResult): string[] {
+  const { verdict, samples } = result;
+  if (samples.length < 2) return [];
+  const leaked = verdict.verdict === "leak" ? verdict.resource : "bytes";
+  const [across, title, size] = horizontalOf(result);
+  return [...new Set([leaked, "bytes"] as const)].map((resource) => {
+    const [name, up, unit] = RESOURCES[resource];
+    const points = samples.map((
+      one,
+    ): Point => [one[across] / size, one[name] / unit]);
+    return chart(up, title, [{ label: "", points }]);
+  });
+}
+
+/** Shows the growing sites, or else all live memory in each question. */
+function lineCharts(
+  samples: readonly LineSample[],
+  { question, sites }: ByLine,
+): string[] {
+  const curve = (
+    label: string,
+    of: unknown,
+    bytes: (sample: LineSample) => number,
+  ): Curve => ({
+    label,
+    points: samples.filter((one) => one.question === of && !one.isQuiet)
+      .map((one) => [one.rounds, Math.max(0, bytes(one)) / 1000]),
+  });
+  if (samples.length < 2) return [];
+  if (sites.length === 0) {
+    const curves = Object.entries(TOPICS).map(([of, label]) =>
+      curve(label, of, ({ bytes }) => bytes)
+    );
+    return [chart("Live memory in kB", "rounds", curves)];
+  }
+  const curves = sites.slice(0, MAX_SITES).map((
+    { objects: _, bytes: __, ...site },
+  ) =>
+    curve(
+      `${placeOf(site)} ${site.unit ?? ""}`,
+      question,
+      (one) => levelOf(JSON.stringify(site), one),
+    )
+  );
+  return [
+    chart(
+      "Live memory of the growing lines in kB",
+      `rounds with ${TOPICS[question!]}`,
+      curves,
+    ),
+  ];
 }
 
 function horizontalOf({ verdict, samples }: LeakResult): Axis {
@@ -68,10 +131,22 @@ function horizontalOf({ verdict, samples }: LeakResult): Axis {
     : ["ms", "virtual minutes", 60e3];
 }
 
-function chart(samples: readonly Sample[], across: Axis, up: Axis): string {
-  const x = scaleOf(samples, across, LEFT, RIGHT);
-  const y = scaleOf(samples, up, BOTTOM, TOP);
-  const points = samples.map((sample) => `${x.at(sample)},${y.at(sample)}`);
+function chart(up: string, across: string, curves: readonly Curve[]): string {
+  const all = curves.flatMap(({ points }) => points);
+  const x = scaleOf(all.map(([x]) => x), LEFT, RIGHT);
+  const y = scaleOf(all.map(([, y]) => y), BOTTOM, TOP);
+  const lines = curves.filter(({ points }) => points.length > 0).map((
+    { label, points },
+    i,
+  ) =>
+    `<polyline points="${
+      points.map(([a, b]) => `${x.at(a)},${y.at(b)}`).join(" ")
+    }" fill="none" stroke="${COLOURS[i]}" stroke-width="2"/><text x="${
+      LEFT + 12
+    }" y="${TOP + 18 * (i + 1)}" text-anchor="start" fill="${COLOURS[i]}">${
+      escape(label)
+    }</text>`
+  );
   const labels = [
     ...y.ticks.map(([at, text]) =>
       `<path d="M${LEFT} ${at}H${RIGHT}" stroke="#ddd"/><text x="${
@@ -82,33 +157,24 @@ function chart(samples: readonly Sample[], across: Axis, up: Axis): string {
       `<text x="${at}" y="${BOTTOM + 20}">${text}</text>`
     ),
   ];
-  return `<h2>${up[1]}</h2>
-<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${up[1]} against ${
-    across[1]
-  }" font-size="13" text-anchor="middle">
-${labels.join("")}<text x="${(LEFT + RIGHT) / 2}" y="${HEIGHT - 6}">${
-    across[1]
-  }</text>
-<polyline points="${points.join(" ")}" fill="none" stroke="${
-    COLOURS[0]
-  }" stroke-width="2"/></svg>`;
+  return `<h2>${up}</h2>
+<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${up} against ${across}" font-size="13" text-anchor="middle">
+${labels.join("")}<text x="${(LEFT + RIGHT) / 2}" y="${
+    HEIGHT - 6
+  }">${across}</text>
+${lines.join("\n")}</svg>`;
 }
 
-/** Maps a quantity to pixels, from zero to a round number. */
-function scaleOf(
-  samples: readonly Sample[],
-  [name, , unit]: Axis,
-  start: number,
-  end: number,
-) {
-  const most = Math.max(1, ...samples.map((sample) => sample[name] / unit));
+/** Maps values to pixels, from zero to a round number. */
+function scaleOf(values: readonly number[], start: number, end: number) {
+  const most = Math.max(1, ...values);
   const power = 10 ** Math.floor(Math.log10(most / 7));
   const step = [1, 2, 5, 10].find((n) => n * power * 7 >= most)! * power;
   const steps = Math.ceil(most / step);
   const pixel = (value: number) =>
     (start + (end - start) * value / step / steps).toFixed(1);
   return {
-    at: (sample: Sample) => pixel(sample[name] / unit),
+    at: pixel,
     ticks: Array.from(
       { length: steps + 1 },
       (_, i) => [pixel(i * step), rounded(i * step)],

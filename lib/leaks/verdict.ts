@@ -1,6 +1,8 @@
 /** The verdicts of `gyre leaks`. */
 import type { Usage } from "../process/machine.ts";
-import type { Sample } from "./experiment.ts";
+import type { LeakyLibrary, Site } from "../runtimes/runtime.ts";
+import type { LineSample, Question } from "./by_line/rule.ts";
+import type { Sample } from "./sample.ts";
 
 export interface Leak {
   verdict: "leak";
@@ -15,6 +17,25 @@ export interface Leak {
   usesGoLibrary: boolean;
 }
 
+/** A site whose memory has grown between the first and the last measurement. */
+export interface GrownSite extends Site {
+  objects: number;
+  bytes: number;
+}
+
+/** The findings of a run with probes. */
+export interface ByLine {
+  /** The questions whose answer is no. */
+  cleared: readonly Question[];
+  /** The question that has found a leak, or that is still open, and its growing sites. */
+  question?: Question;
+  sites: readonly GrownSite[];
+  nodes: number;
+  /** A callback with a longer deadline than this can look like a leak, in ms. */
+  deadlineMs: number;
+  isRealTime: boolean;
+}
+
 export interface NoLeak {
   verdict: "no-leak";
   /** The number of messages during which nothing has grown: to peers, or to others if the node has no use for peers. */
@@ -27,7 +48,14 @@ export interface NoLeak {
 export type NoVerdict =
   & { verdict: "unknown" }
   & (
-    | { reason: "too-few" | "too-large" | "out-of-time" | "interrupted" }
+    | {
+      reason:
+        | "too-few"
+        | "too-large"
+        | "no-probe"
+        | "out-of-time"
+        | "interrupted";
+    }
     | { reason: "failed"; failure: string }
   );
 
@@ -36,7 +64,11 @@ export type Verdict = Leak | NoLeak | NoVerdict;
 /** A finished run. */
 export interface LeakResult {
   verdict: Verdict;
-  samples: readonly Sample[];
-  /** The last lines of the node's stderr. */
+  samples: readonly (Sample | LineSample)[];
+  /** Missing if the program has no probe. */
+  byLine?: ByLine;
+  /** The library that has caused a leak. */
+  library?: LeakyLibrary | undefined;
+  /** The last lines of the first node's stderr. */
   log: readonly string[];
 }

@@ -42,8 +42,10 @@ export interface PlayedPeer {
 
 /** The requests of `gyre leaks`. */
 export interface LeakLoad {
-  /** Returns one of the few first operations, which give the node something to tell its peers. */
+  /** Returns an operation that gives a node something new to tell its peers. */
   first(index: number): Operation;
+  /** Whether such an operation may be sent to all nodes, as it adds nothing to one that knows it. */
+  isIdempotent?: boolean;
   /** Operations that add nothing to remember. The node gets them in turn, for the rest of the run. */
   repeated: readonly Operation[];
 }

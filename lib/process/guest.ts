@@ -22,6 +22,7 @@ export interface Guest {
   coverage?(): Coverage | undefined;
   /** Measures its CPU time. Only the difference across a call of `run` has a meaning. */
   cpuMs?(): number;
+  askProbe?(): void;
   /** Reads the executables that its processes run. */
   executables?(): Uint8Array[];
   /**
@@ -55,7 +56,7 @@ export interface GuestHost {
 export interface Guests {
   /** Prepares a program, without running any of its code. */
   create(
-    program: Pick<ProcessOptions, "file" | "args" | "node">,
+    program: Pick<ProcessOptions, "file" | "args" | "node" | "probe">,
     host: GuestHost,
   ): Guest;
   /** Frees its resources, after all guests were killed. */

@@ -6,7 +6,7 @@ import { guard, isPosix, release } from "./guard.ts";
 import type { NodeProcess, ProcessExit, ProcessOptions } from "./machine.ts";
 import { ProcessOutput } from "./output.ts";
 import { type Streams, withPipes } from "./pipes.ts";
-import { askGroupForStacks, DUMP_MS } from "./stack_signals.ts";
+import { DUMP_MS, signalRuntimes } from "./stack_signals.ts";
 
 /** Options of {@linkcode LineProcess.start}. */
 export interface LineProcessOptions extends ProcessOptions {
@@ -83,13 +83,14 @@ export class LineProcess implements NodeProcess {
    * @throws {Error} It can't be started.
    */
   static start(options: LineProcessOptions): Promise<LineProcess> {
-    const { file, args = [], cwd } = options;
+    const { file, args = [], cwd, probe } = options;
+    const env = variablesFor(process.env);
     const { child, streams } = withPipes((stdio) =>
       spawn(file, args, {
         detached: isPosix, // a process group of its own
         stdio,
         windowsHide: true,
-        env: variablesFor(process.env),
+        env: probe?.variables(env) ?? env,
         ...cwd === undefined ? {} : { cwd },
       })
     );
@@ -157,9 +158,13 @@ export class LineProcess implements NodeProcess {
     }
   }
 
+  askProbe(): void {
+    if (isPosix) signalRuntimes(this.pid, "probe");
+  }
+
   /** Makes its runtime print the stacks of its threads to its log. */
   async dumpStacks(): Promise<void> {
-    if (this.#isOver || !isPosix || !askGroupForStacks(this.pid)) return;
+    if (this.#isOver || !isPosix || !signalRuntimes(this.pid, "stacks")) return;
     this.#output.divert();
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, DUMP_MS);

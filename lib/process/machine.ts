@@ -1,5 +1,5 @@
 /** The interface of all ways to run a user's program: real, traced, and WebAssembly. */
-import type { Coverage } from "../runtimes/runtime.ts";
+import type { Coverage, Variables } from "../runtimes/runtime.ts";
 import type { Timeline } from "../util/timeline.ts";
 
 /** How a process ended: by itself, or by a signal. */
@@ -24,6 +24,12 @@ export interface ProcessOptions {
   node?: string;
   /** The file that gets its stderr. An existing file is continued. */
   logFile?: string;
+  probe?: {
+    /** Adds the variables that load the probes. */
+    variables(env: Variables): Variables;
+    /** Gets each line of stderr first. Returns whether it is a probe's, and no part of the log. */
+    takes(line: string): boolean;
+  } | undefined;
   /** Gets each line of its stdout, without the line break. */
   onLine(line: string): void;
   /** Gets the start of each line of its stdout that is too long. */
@@ -87,6 +93,8 @@ export interface NodeProcess {
   usage?(): Usage;
   /** Says which kinds of bugs its run could show. It must still be running. */
   coverage?(): Coverage | undefined;
+  /** Asks its probe for a report, if that doesn't look at a file of this machine. */
+  askProbe?(): void;
   /** Reads the executables that its processes run. Only a traced program has any. */
   executables?(): Uint8Array[];
   /**
@@ -100,6 +108,8 @@ export interface NodeProcess {
 /** The time of one test: real or virtual. */
 export interface TestTime extends Timeline {
   sleep(ms: number): Promise<void>;
+  /** Stops virtual time until the result is called, so that a caller may await something else. */
+  hold?(): () => void;
   /** Cancels all calls. */
   stop(): void;
 }

@@ -22,7 +22,7 @@ export class ProcessOutput {
   constructor(options: ProcessOptions) {
     const { logFile, onLine, onLongLine = () => {} } = options;
     const onLog = (line: string) => {
-      if (line === "") return;
+      if (line === "" || options.probe?.takes(line)) return;
       this.log.push(line);
       if (this.log.length > KEPT_LINES) this.log.shift();
       options.onLog?.(line);

@@ -1,4 +1,4 @@
-/** Asks real processes for the stacks of their threads. */
+/** Asks real processes for the stacks of their threads, or for a probe's report. */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import process from "node:process";
@@ -7,12 +7,15 @@ import { programFile, runtimeOf } from "../runtimes/runtimes.ts";
 /** The time that a runtime gets for printing, in ms. Some end afterwards, and others don't. */
 export const DUMP_MS = 2000;
 
-/** Sends each process of a group the signal of its runtime. Others get none, as it would only end them. Returns whether there was any. */
-export function askGroupForStacks(group: number): boolean {
+/** Sends each process of a group a signal of its runtime. Others get none, as it would only end them. Returns whether there was any. */
+export function signalRuntimes(
+  group: number,
+  purpose: "stacks" | "probe",
+): boolean {
   return programsOf(group).filter(([pid, path]) => {
     try {
       const file = programFile(path, () => readFileSync(path));
-      const signal = runtimeOf(file)?.stacks?.signal;
+      const signal = runtimeOf(file)?.[purpose]?.signal;
       return signal !== undefined && process.kill(pid, signal);
     } catch {
       return false; // it has ended

@@ -150,6 +150,11 @@ export class VirtualProcess implements NodeProcess {
     return this.#guest.coverage?.();
   }
 
+  askProbe(): void {
+    this.#guest.askProbe?.();
+    this.#runAt(this.#time.nowUs());
+  }
+
   executables(): Uint8Array[] {
     return this.#guest.executables?.() ?? [];
   }

@@ -1,6 +1,7 @@
 /** Time that jumps from event to event. */
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
+import { deferred } from "../util/deferred.ts";
 import { EventQueue } from "../util/event_queue.ts";
 import type { TestTime } from "./machine.ts";
 
@@ -16,6 +17,7 @@ export class VirtualTime implements TestTime {
   #nowUs = 0;
   #isRunning = false;
   #isOver = false;
+  #held: Promise<void> | undefined;
 
   nowUs(): number {
     return this.#nowUs;
@@ -32,6 +34,15 @@ export class VirtualTime implements TestTime {
     });
   }
 
+  hold(): () => void {
+    const { promise, resolve } = deferred<void>();
+    this.#held = promise;
+    return () => {
+      this.#held = undefined;
+      resolve();
+    };
+  }
+
   stop(): void {
     this.#isOver = true;
   }
@@ -40,6 +51,7 @@ export class VirtualTime implements TestTime {
     this.#isRunning = true;
     for (let events = 0;; events++) {
       await (events % EVENTS_PER_TURN === 0 ? setImmediate() : settled());
+      while (this.#held) await this.#held.then(settled);
       if (this.#isOver || this.#queue.size === 0) break;
       this.#nowUs = Math.max(this.#nowUs, this.#queue.nextTime);
       this.#queue.take()();

@@ -131,7 +131,8 @@ function placeOf({ file, line }: Frame): string {
   return file && line ? `${basename(file)}:${line}` : "?";
 }
 
-function table(rows: readonly string[][]): string[] {
+/** Aligns the cells of indented rows. */
+export function table(rows: readonly string[][]): string[] {
   const width = (i: number) => Math.max(...rows.map((row) => row[i]!.length));
   return rows.map((row) =>
     `  ${row.map((cell, i) => cell.padEnd(width(i))).join("  ")}`.trimEnd()

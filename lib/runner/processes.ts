@@ -38,6 +38,8 @@ export interface ProcessesContext {
   /** Gets each line of the nodes' logs, and whether it is part of a race report or of stacks. */
   onLog?: ((node: string, line: string, isDump: boolean) => void) | undefined;
   isStalled?: ProcessOptions["isStalled"];
+  /** Returns the probe for a node's new process. */
+  probeOf?(node: string): ProcessOptions["probe"];
   /** Called when a process has crashed, or can't be started. */
   failed(text: string): void;
   /** Called when a node does something that can't be simulated. */
@@ -103,6 +105,7 @@ export class Processes {
       file: bin,
       node,
       args,
+      probe: this.#context.probeOf?.(node),
       ...logDirectory && { logFile: join(logDirectory, `${node}.log`) },
       onLine: (line) => {
         if (this.#isOver) return;

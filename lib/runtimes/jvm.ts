@@ -1,5 +1,5 @@
 /** Java, and the other languages of its virtual machine. */
-import type { Frame, Runtime, Wait } from "./runtime.ts";
+import type { Frame, ProbeLine, Runtime, Wait } from "./runtime.ts";
 import { betweenThreads } from "./shared/blind_spots.ts";
 import { borderOf, findCrash, placesOf } from "./shared/stacks.ts";
 
@@ -8,6 +8,16 @@ const FRAME =
   /^\tat (?:[\w.@-]*\/)*?([^/\s]+|\S+\$\$Lambda\S+)\((?:.*\/)?([^:]*)(?::(\d+))?\)$/;
 const LIBRARY = /^(javax?|jdk|sun|com\.sun|kotlinx?|scala|clojure\.lang)\./;
 const LOCK = /^java\.util\.concurrent\.locks\.(.*\.(lock\w*|\w+Lock))$/;
+
+/** With these, SIGQUIT also collects garbage and counts the objects of each class. */
+const HISTOGRAM =
+  "-XX:+PrintClassHistogram -XX:+UnlockDiagnosticVMOptions -XX:+DisplayVMOutputToStderr";
+const CLASS = /^ *\d+: +(\d+) +(\d+) +(\S+)/;
+/** The lines before and after such a report. */
+const REPORT_START = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d$/;
+const REPORT_END = /^Total +\d+ +\d+$/;
+/** The garbage collector fills gaps with these. */
+const FILLER = /Filler|^\[I$/;
 
 export const jvm: Runtime = {
   name: "Java",
@@ -34,7 +44,35 @@ export const jvm: Runtime = {
     framesOf,
     waitOf,
   },
+  probe: {
+    install: () => (env) => ({
+      ...env,
+      JAVA_TOOL_OPTIONS: `${HISTOGRAM} ${env["JAVA_TOOL_OPTIONS"] ?? ""}`,
+    }),
+    signal: "SIGQUIT",
+    reader: histogramReader,
+  },
 };
+
+function histogramReader(): (line: string) => ProbeLine | undefined {
+  let isInReport = false;
+  return (line) => {
+    isInReport ||= line.startsWith("Full thread dump ");
+    if (!isInReport) {
+      return REPORT_START.test(line) ? { ignored: true } : undefined;
+    }
+    const [, objects, bytes, name] = CLASS.exec(line) ?? [];
+    if (name && !FILLER.test(name)) {
+      const site = {
+        name: name.replace(/^\[+L(.*);$/, "$1[]").replace(/\/0x\w+/, "")
+          .replace(/^\[B$/, "byte[]"),
+      };
+      return { site, objects: Number(objects), bytes: Number(bytes) };
+    }
+    isInReport = !REPORT_END.test(line);
+    return isInReport ? { ignored: true } : { end: jvm.name };
+  };
+}
 
 function framesOf(lines: readonly string[]): Frame[] {
   // The stack ends before the next thread's name, and before the JVM's report of a deadlock.

@@ -25,6 +25,7 @@ export interface Runtime {
   races?: RaceFormat;
   /** Returns the places at which a program takes the user's locks. Those of an interpreter aren't the user's. */
   lockSites?(elf: Elf): LockSites;
+  probe?: Probe;
   advice?: Advice;
 }
 
@@ -91,10 +92,16 @@ export interface Compiler {
   /**
    * Writes a program to `output`.
    *
+   * @param isProbed Whether to prepare it for the runtime's probe.
    * @returns The command that has built it, for people.
    * @throws {BuildFailure | UsageError}
    */
-  build(source: Source, target: Target, output: string): string;
+  build(
+    source: Source,
+    target: Target,
+    output: string,
+    isProbed: boolean,
+  ): string;
 }
 
 export interface Scripts {
@@ -180,6 +187,63 @@ export interface RaceFormat {
 
 /** Groups of addresses in the file. Each group deserves the same attention, whatever its size. */
 export type LockSites = readonly (readonly number[])[];
+
+/** Code inside a node that reports its live memory to `gyre leaks`. `shared/probe.ts` has the protocol. */
+export interface Probe {
+  /**
+   * Writes the probe into a folder. A compiler may have built it into the program instead.
+   *
+   * @returns Adds the variables that load it.
+   */
+  install?(
+    folder: string,
+    program: ProbedProgram,
+  ): (env: Variables) => Variables;
+  /** The signal that asks for a report, if the runtime has a report of its own. */
+  signal?: "SIGQUIT";
+  /** Returns a function that translates the lines of that report, and returns `undefined` for all others. */
+  reader?(): (line: string) => ProbeLine | undefined;
+  /** A library that keeps the callback of each RPC until its reply comes. */
+  leakyLibrary?: LeakyLibrary;
+}
+
+/** The command of a node. A probe may replace it with a wrapper. */
+export interface ProbedProgram {
+  bin: string;
+  /** The source that it was built from. */
+  readonly source: Source | undefined;
+}
+
+/** The place at which memory was allocated. Some runtimes know only a function or a class. */
+export interface Site {
+  file?: string;
+  line?: number;
+  /** The function or the class, if the line is not that of the allocation. */
+  name?: string;
+  /** The library's function that the line has called. */
+  calls?: string;
+  /** The word for its objects, if they are no memory, such as "goroutine". */
+  unit?: string;
+}
+
+export type ProbeLine =
+  /** A probe that only samples has no number of objects. */
+  | { site: Site; objects: number; bytes: number }
+  /** The end of a report, and the name of its runtime. */
+  | { end: string }
+  | { ignored: true };
+
+export interface LeakyLibrary {
+  /** A text that only programs with that leak contain. */
+  mark: string;
+  /** Matches {@linkcode Site.calls}, and captures the function's name. */
+  calls: RegExp;
+  /** Gets that name, if it is known. */
+  cause(call?: string): string;
+  fix: string;
+  /** The fix in full, in Markdown. */
+  details: string;
+}
 
 /** Advice in the language's terms. */
 export interface Advice {

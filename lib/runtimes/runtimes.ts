@@ -1,10 +1,11 @@
 /** The registry of languages. */
 import type { Buffer } from "node:buffer";
+import { listed } from "../util/listed.ts";
 import { c } from "./c.ts";
 import { dotnet } from "./dotnet.ts";
 import { go } from "./go/go.ts";
 import { haskell } from "./haskell.ts";
-import { javascript } from "./javascript.ts";
+import { javascript } from "./javascript/javascript.ts";
 import { jvm } from "./jvm.ts";
 import { otherInterpreter } from "./other_interpreter.ts";
 import { python } from "./python.ts";
@@ -79,4 +80,18 @@ export function compiledLanguages(): string {
 export function wasmExample(): string {
   const [command] = all("compiler").flatMap((one) => one.wasmCommand ?? []);
   return `as in ${command} -o node.wasm`;
+}
+
+/** Says which programs get a probe. */
+export function probedLanguages(): string {
+  const names = (isCompiled: boolean) =>
+    listed(
+      RUNTIMES.filter(({ probe, compiler }) =>
+        probe && !!compiler === isCompiled
+      )
+        .map(({ name }) => name),
+    );
+  return `name the source with --bin: that works for ${names(true)}. ${
+    names(false)
+  } need only an interpreter that takes Gyre's variables`;
 }

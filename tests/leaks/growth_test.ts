@@ -1,7 +1,7 @@
 /** The rule of `gyre leaks`, with the shapes that real heaps have. */
 import { assert, assertEquals } from "@std/assert";
-import type { Sample } from "../../lib/leaks/experiment.ts";
-import { lastingGrowth, plateauOf } from "../../lib/leaks/growth.ts";
+import type { Sample } from "../../lib/leaks/sample.ts";
+import { lastingGrowth, plateauOf } from "../../lib/leaks/by_size/growth.ts";
 
 const MB = 1e6;
 const MESSAGES_PER_MS = 0.1;

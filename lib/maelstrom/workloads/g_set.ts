@@ -57,6 +57,7 @@ export function setTest(
     keepsClient: () => false,
     leakLoad: {
       first: (value) => ({ f: "add", value }),
+      isIdempotent: true,
       repeated: [{ f: "read" }],
     },
     hasStableLatencies: true,

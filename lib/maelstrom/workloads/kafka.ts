@@ -169,7 +169,7 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     finalAgain: (id) => consumers.nextFinal(id),
     keepsClient: (entry) => hadNoEffect(entry, "committed"),
     leakLoad: {
-      first: (value) => ({ f: "send", key: "0", value }),
+      first: (value) => ({ f: "send", key: String(value % 4), value }),
       repeated: [
         { f: "poll", value: { "0": 0 } },
         { f: "committed", value: ["0"] },

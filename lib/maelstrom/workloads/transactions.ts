@@ -94,6 +94,7 @@ export function transactionsTest(
     keepsClient: () => true,
     leakLoad: {
       first: (key) => ({ f: "txn", value: [[write, key, 1]] }),
+      isIdempotent: write === "w",
       repeated: [{ f: "txn", value: [["r", 0, null]] }],
     },
     summary: (history) =>

@@ -50,8 +50,10 @@ export function tracedGuests(
   const unpin = pinToCore(core);
   const stopTicks = startTicks();
   return {
-    create: ({ file, args = [] }, host) =>
-      new TracedProgram([file, ...args], host, settings),
+    create: ({ file, args = [], probe }, host) => {
+      const env = probe?.variables(settings.env) ?? settings.env;
+      return new TracedProgram([file, ...args], host, { ...settings, env });
+    },
     close() {
       stopTicks();
       unpin();

@@ -166,6 +166,14 @@ export class TracedProgram implements Guest {
       .reduce((sum, { pid }) => sum + statOf(`${pid}`).cpuMs, 0);
   }
 
+  askProbe(): void {
+    const { tasks } = this.#node;
+    for (const process of tasks.processes) {
+      const name = executableOf(process.pid).runtime?.probe?.signal;
+      if (name !== undefined) signalProcess(tasks, process, SIGNAL[name]);
+    }
+  }
+
   askForStacks(loops: boolean): boolean {
     const { tasks } = this.#node;
     this.#loops = loops;

@@ -43,6 +43,8 @@ export const Value = {
   memoryBytes: 7,
   /** The number of files that it has opened and not closed. */
   openFiles: 8,
+  /** The number of reports that its probe was asked for. It sees that as the size of stdin. */
+  reports: 9,
 } as const;
 
 /** The exit code of a program that has trapped. */

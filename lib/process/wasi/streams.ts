@@ -1,6 +1,7 @@
 /** The descriptors of stdin, stdout and stderr. */
 import { allAdvice } from "../../runtimes/runtimes.ts";
 import { Unsupported } from "../guest.ts";
+import { Value } from "./channel.ts";
 import type { Pipe } from "./pipe.ts";
 import type { Scheduler } from "./scheduler.ts";
 import { Fd, wasi } from "./shim.ts";
@@ -36,6 +37,14 @@ export class Input extends Stream {
   constructor(scheduler: Scheduler) {
     super();
     this.#scheduler = scheduler;
+  }
+
+  override fd_filestat_get(): ReturnType<Fd["fd_filestat_get"]> {
+    const result = super.fd_filestat_get();
+    result.filestat!.size = BigInt(
+      this.#scheduler.channel.values[Value.reports]!,
+    );
+    return result;
   }
 
   /** Blocks until a read is possible. Returns `false` instead if the program has set `NONBLOCK`, as Go does. */

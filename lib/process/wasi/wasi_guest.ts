@@ -76,6 +76,10 @@ export class WasiGuest implements Guest {
     return sum;
   }
 
+  askProbe(): void {
+    this.#thread.channel.values[Value.reports]!++;
+  }
+
   coverage(): Coverage {
     return {
       runtime: this.#runtime?.name,

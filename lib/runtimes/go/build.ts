@@ -1,8 +1,10 @@
 /** Builds a package or a file of Go. */
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import type { Compiler, Source, Target } from "../runtime.ts";
 import { BuildFailure, onlyProgram, runTool } from "../shared/toolchain.ts";
+import { withOverlay } from "./overlay.ts";
+import { PROBE } from "./probe.ts";
 
 const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
 const WASM_COMMAND = "GOOS=wasip1 GOARCH=wasm go build";
@@ -18,14 +20,34 @@ export const compiler: Compiler = {
 };
 
 /** The target "race" falls back to "plain". */
-function build(source: Source, target: Target, output: string): string {
+function build(
+  source: Source,
+  target: Target,
+  output: string,
+  isProbed: boolean,
+): string {
   const env = target === "wasm" ? WASM : thisSystem(source);
   const choices = inputsOf(source, env);
   const compile = (...flags: string[]) =>
     withFirstThatBuilds(choices, (inputs) => {
-      // The state of the repository would change the program, and so its runs.
-      const all = [...flags, "-buildvcs=false", "-o", output, ...inputs];
-      runTool(source, ["go", "build", ...all], env);
+      const isList = inputs[0]!.endsWith(".go");
+      const folder = isList ? dirname(inputs[0]!) : inputs[0]!;
+      const probe = `${folder}/gyre_probe.go`;
+      const files = new Map(
+        isProbed ? [[resolve(source.folder, probe), PROBE]] : [],
+      );
+      withOverlay(files, (overlay) =>
+        runTool(source, [
+          "go",
+          "build",
+          ...flags,
+          ...overlay,
+          // The probe tells libraries by their paths.
+          ...isProbed ? ["-trimpath=false"] : [],
+          // The state of the repository would change the program, and so its runs.
+          ...["-buildvcs=false", "-o", output, ...inputs],
+          ...isProbed && isList ? [probe] : [],
+        ], env));
     });
   if (target !== "race") {
     compile();

@@ -3,6 +3,7 @@ import type { Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
 import { findCrash, placesOf } from "../shared/stacks.ts";
 import { compiler } from "./build.ts";
+import { leakyLibrary } from "./leaky_library.ts";
 import { lockSites } from "./locks.ts";
 import { framesOf, races, stacks } from "./stacks.ts";
 
@@ -36,6 +37,7 @@ export const go: Runtime = {
   stacks,
   races,
   lockSites,
+  probe: { leakyLibrary },
   advice: {
     spinning:
       "If a select in a loop has an empty default, remove that default. Otherwise look for a loop that never ends",

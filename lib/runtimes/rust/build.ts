@@ -5,6 +5,11 @@ import { cargoFolder } from "../shared/cache.ts";
 import type { Compiler, Source, Target } from "../runtime.ts";
 import { onlyProgram, runTool } from "../shared/toolchain.ts";
 
+/** The probe needs the lines of the code. */
+const WITH_LINES = {
+  CARGO_PROFILE_RELEASE_DEBUG: "1",
+  CARGO_PROFILE_RELEASE_STRIP: "false",
+};
 const KINDS = ["bin", "example"];
 
 /** The fields of `cargo metadata` that matter here. */
@@ -39,10 +44,24 @@ export const compiler: Compiler = {
   build,
 };
 
-function build(source: Source, _: Target, output: string): string {
+function build(
+  source: Source,
+  _: Target,
+  output: string,
+  isProbed: boolean,
+): string {
   if (!isInProject(source.folder)) {
     const file = `./${source.file ?? "main.rs"}`;
-    runTool(source, ["rustc", "-O", "--edition=2021", "-o", output, file]);
+    const debug = isProbed ? ["-Cdebuginfo=1"] : [];
+    runTool(source, [
+      "rustc",
+      "-O",
+      "--edition=2021",
+      ...debug,
+      "-o",
+      output,
+      file,
+    ]);
     return "rustc -O";
   }
   const metadata: Metadata = JSON.parse(
@@ -59,9 +78,11 @@ function build(source: Source, _: Target, output: string): string {
     `--package=${packageName}`,
     `--${kind}=${name}`,
     `--manifest-path=${manifest}`,
-    `--target-dir=${cargoFolder(metadata.workspace_root)}`,
+    `--target-dir=${
+      cargoFolder(metadata.workspace_root + (isProbed ? " probed" : ""))
+    }`,
     "--message-format=json-render-diagnostics",
-  ]);
+  ], isProbed ? WITH_LINES : {});
   // Macros may print to stdout, too.
   const [, path] = [...messages.matchAll(/"executable":("(?:\\.|[^"])*")/g)]
     .at(-1)!;

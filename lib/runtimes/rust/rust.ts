@@ -3,6 +3,7 @@ import type { Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
 import { mutexSites } from "../shared/machine_code.ts";
 import { compiler } from "./build.ts";
+import { probe } from "./probe.ts";
 import { pathsOf } from "./symbols.ts";
 
 /** The locks of the standard library and of `parking_lot`, and the semaphore in those of Tokio. */
@@ -36,6 +37,7 @@ export const rust: Runtime = {
     return { at, text: lines.join(" ").trim(), places: [] };
   },
   lockSites: (elf) => mutexSites(elf, LOCK, hasOwnLocks),
+  probe,
   advice: { launcher: "cargo run" },
 };
 

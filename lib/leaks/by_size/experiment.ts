@@ -1,35 +1,19 @@
 /** One node whose peers are silent. Maelstrom's services answer it. */
-import { maelstromServices } from "../maelstrom/services.ts";
-import type { LeakLoad, TestWorkload } from "../maelstrom/test_workload.ts";
-import { topology } from "../maelstrom/topology.ts";
-import type { Operation } from "../checkers/history.ts";
-import type { Machine, NodeProcess, Usage } from "../process/machine.ts";
-import { type SentMessage, TestNetwork } from "../runner/network.ts";
-import type { TestOptions } from "../runner/options.ts";
-import { Processes } from "../runner/processes.ts";
-import { askOnce } from "../runner/set_up.ts";
-import { Random } from "../util/random.ts";
-
-/** The node's counters since its start. */
-export interface Counts {
-  /** Its messages to peers. */
-  unanswered: number;
-  /** Those of them that have a `msg_id`, and so ask for a reply. */
-  rpcs: number;
-  serviceCalls: number;
-  requests: number;
-  replies: number;
-}
-
-/** The state of the node after it has run for `ms` of virtual time. */
-export interface Sample extends Usage, Counts {
-  ms: number;
-}
-
-export interface LeakOptions extends TestOptions {
-  /** The test's workload, which must have a `leakLoad`. */
-  load: TestWorkload & { leakLoad: LeakLoad };
-}
+import { maelstromServices } from "../../maelstrom/services.ts";
+import { topology } from "../../maelstrom/topology.ts";
+import type { Operation } from "../../checkers/history.ts";
+import type { Machine, NodeProcess } from "../../process/machine.ts";
+import { type SentMessage, TestNetwork } from "../../runner/network.ts";
+import { Processes } from "../../runner/processes.ts";
+import { askOnce } from "../../runner/set_up.ts";
+import { Random } from "../../util/random.ts";
+import {
+  asksForReply,
+  type Counts,
+  type LeakOptions,
+  noCounts,
+  type Sample,
+} from "../sample.ts";
 
 const FIRST_REQUESTS = 8;
 /** The node gets no further requests for this long. Its messages in the second half decide their rate. */
@@ -54,13 +38,7 @@ export class Experiment {
   readonly #network: TestNetwork;
   readonly #processes: Processes;
   readonly #client: string;
-  readonly #counts: Counts = {
-    unanswered: 0,
-    rpcs: 0,
-    serviceCalls: 0,
-    requests: 0,
-    replies: 0,
-  };
+  readonly #counts: Counts = noCounts();
   #pausedMs = 0;
   #isPaused = false;
 
@@ -175,7 +153,7 @@ export class Experiment {
       src === this.#node && dest !== src && this.#nodeIds.includes(dest)
     ) {
       this.#counts.unanswered++;
-      if (/"msg_id":[^n]/.test(line)) this.#counts.rpcs++;
+      if (asksForReply(line)) this.#counts.rpcs++;
     }
   }
 }

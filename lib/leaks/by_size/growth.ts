@@ -1,5 +1,5 @@
 /** Decides from a run's samples whether a node's memory keeps growing. The rule is the same for all languages. */
-import type { Sample } from "./experiment.ts";
+import type { Sample } from "../sample.ts";
 
 /** Three samples between which a resource has grown twice. */
 export type Growth = readonly [Sample, Sample, Sample];

@@ -2,8 +2,9 @@
 import { mkdirSync, symlinkSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import type { Crash, Runtime, Variables } from "./runtime.ts";
-import { findCrash } from "./shared/stacks.ts";
+import type { Crash, Runtime, Variables } from "../runtime.ts";
+import { findCrash } from "../shared/stacks.ts";
+import { probe } from "./probe.ts";
 
 /** The place that Node.js prints above an error. */
 const PLACE_ABOVE = /^((?:file:\/\/|[A-Z]:\\|\/).*\.[cm]?[jt]sx?:\d+)$/;
@@ -34,6 +35,7 @@ export const javascript: Runtime = {
       ...placesIn(above, PLACE_ABOVE),
       ...placesIn(below, PLACE_BELOW),
     ]),
+  probe,
 };
 
 function placesIn(lines: readonly string[], pattern: RegExp): Crash["places"] {

@@ -1,0 +1,82 @@
+/** The probes in the nodes of one cluster. Each node gets those of all runtimes, as its program may be a wrapper. */
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { ProcessOptions } from "../../process/machine.ts";
+import type {
+  LeakyLibrary,
+  ProbedProgram,
+  Site,
+  Variables,
+} from "../../runtimes/runtime.ts";
+import { all } from "../../runtimes/runtimes.ts";
+import {
+  PROBE_FILE,
+  PROBE_VARIABLE,
+  probeLineOf,
+} from "../../runtimes/shared/probe.ts";
+
+export const LEAKY: readonly LeakyLibrary[] = all("probe")
+  .flatMap((probe) => probe.leakyLibrary ?? []);
+
+export class Probes {
+  /** The sums of the reports since the last request, by the JSON of their site. */
+  live: Record<string, [objects: number, bytes: number]> = {};
+  /** For each node, the runtimes that have completed such a report. */
+  readonly reported: Map<string, string[]> = new Map();
+  readonly #folder: string = mkdtempSync(join(tmpdir(), "gyre-probes-"));
+  readonly #requests: string = join(this.#folder, PROBE_FILE);
+  readonly #loaders: ((env: Variables) => Variables)[];
+
+  constructor(program: ProbedProgram) {
+    writeFileSync(this.#requests, "");
+    this.#loaders = all("probe")
+      .flatMap((probe) => probe.install?.(this.#folder, program) ?? []);
+  }
+
+  /** Returns the options for a node's process. */
+  of(node: string): ProcessOptions["probe"] {
+    const readers = [
+      probeLineOf,
+      ...all("probe").flatMap((probe) => probe.reader?.() ?? []),
+    ];
+    return {
+      variables: (env) =>
+        this.#loaders.reduce((env, load) => load(env), {
+          ...env,
+          [PROBE_VARIABLE]: this.#requests,
+        } as Variables),
+      takes: (text) => {
+        const [line] = readers.flatMap((read) => read(text) ?? []);
+        if (line && "site" in line) {
+          this.add(line.site, line.objects, line.bytes);
+        }
+        if (line && "end" in line) {
+          this.reported.set(node, [...this.reported.get(node) ?? [], line.end]);
+        }
+        return line !== undefined;
+      },
+    };
+  }
+
+  /** Asks the probes that look at a file for a new report. */
+  ask(): void {
+    this.live = {};
+    this.reported.clear();
+    appendFileSync(this.#requests, ".");
+  }
+
+  add({ calls, ...site }: Site, objects: number, bytes: number): void {
+    if (!(bytes > 0)) return;
+    // Only a leaky library's share of a line is worth a site of its own.
+    const isLeaky = LEAKY.some((library) => library.calls.test(calls ?? ""));
+    const key = JSON.stringify({ ...site, ...isLeaky && { calls } });
+    const sum = this.live[key] ??= [0, 0];
+    sum[0] += objects;
+    sum[1] += bytes;
+  }
+
+  close(): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}

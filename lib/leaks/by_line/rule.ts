@@ -1,0 +1,139 @@
+/**
+ * Decides from the samples of one question whether a site leaks. The samples come after 1,
+ * 2, 4, 8, … equal rounds, so a leak doubles its growth each time. Memory that depends on
+ * the busiest moment doesn't, as all rounds are equally busy.
+ */
+import type { Sample } from "../sample.ts";
+
+/** Does something remain for each lost message, grow in a healthy cluster, or grow in an outage? */
+export const QUESTIONS = ["lost", "healthy", "outage"] as const;
+export type Question = typeof QUESTIONS[number];
+
+/** The live memory of all nodes, by the JSON of its site. */
+export type Live = Readonly<
+  Record<string, readonly [objects: number, bytes: number]>
+>;
+
+export interface LineSample extends Sample {
+  question: Question;
+  rounds: number;
+  /** Whether the rounds since the sample before had no requests. */
+  isQuiet: boolean;
+  /** The number of messages between nodes that have arrived. */
+  delivered: number;
+  live: Live;
+  /** For the question "lost": the same run without loss. */
+  control?: Live;
+}
+
+/** The answer so far. `sites` are the growing ones, the fastest first. */
+export type Judgement =
+  & { sites: string[] }
+  & (
+    | { state: "clear" }
+    /** The next sample must come after twice as many rounds. */
+    | { state: "open" }
+    /** The next sample must come after as many quiet rounds again. */
+    | { state: "convicted" }
+    /** `follows` is missing if the quiet rounds don't tell. */
+    | { state: "leak"; follows: "requests" | "time" | undefined }
+  );
+
+/** The number of samples that only look for candidates. Deadlines may expire from the next one on. */
+export const QUICK_SAMPLES = 3;
+/** The range of the growth in each round below which a site is ignored, in bytes. */
+const FLOOR = { least: 128, most: 1024 };
+/** Between those, it ignores this much for each lost message, such as a log entry for each election. */
+const BYTES_PER_LOST = 8;
+/** A site must grow by this many times the square root of its size, as some probes only sample. */
+const NOISE = 32;
+/** Growth that is not in proportion gets this many rounds to become so. */
+const UNEVEN_ROUNDS = 32;
+
+/** @param isLongEnough Whether a table with a limit has had the chance to reach that. */
+export function judge(
+  samples: readonly LineSample[],
+  isLongEnough: boolean,
+): Judgement {
+  if (samples.length < QUICK_SAMPLES) return { state: "open", sites: [] };
+  if (samples.at(-1)!.isQuiet) return afterQuiet(samples);
+  const [first, quick] = [samples[0]!, samples[QUICK_SAMPLES - 1]!];
+  const [a, b, c] = samples.slice(-3) as [LineSample, LineSample, LineSample];
+  // The pauses of later rounds cause elections, so a leak must show without them, too.
+  const candidates = Object.keys(c.live)
+    .filter((site) => gain(site, first, quick) >= floorOf(first, quick))
+    .sort((x, y) => gain(y, b, c) - gain(x, b, c));
+  const open = (sites: string[]): Judgement => (
+    { state: sites.length > 0 ? "open" : "clear", sites }
+  );
+  if (c === quick) return open(candidates);
+  // Callbacks that have just expired may hide a leak in the same site.
+  if (b === quick) {
+    return open(candidates.filter((site) => isChanging(site, b, c)));
+  }
+  const growing = candidates
+    .filter((site) => gain(site, b, c) > 0 && isChanging(site, b, c));
+  const sites = growing.filter((site) => {
+    // Tables grow in jumps, so the bounds around 2 are wide.
+    const ratio = gain(site, b, c) / gain(site, a, b);
+    return ratio >= 1.2 && ratio <= 8;
+  });
+  // Data that arrives in another way is allocated at another site, but is no more.
+  const all = Object.keys({ ...b.live, ...b.control, ...c.live, ...c.control });
+  if (sites.length > 0 && total(all, b, c) >= total(sites, b, c) / 2) {
+    return { state: isLongEnough ? "convicted" : "open", sites };
+  }
+  return open(c.rounds < UNEVEN_ROUNDS ? growing : []);
+}
+
+/** Rounds without requests show whether a backlog drains, and what the growth follows. */
+function afterQuiet(samples: readonly LineSample[]): Judgement {
+  const { sites } = judge(samples.slice(0, -1), true);
+  const [b, c, quiet] = samples.slice(-3) as [
+    LineSample,
+    LineSample,
+    LineSample,
+  ];
+  const share = total(sites, c, quiet) / total(sites, b, c);
+  if (quiet.question === "lost" && share < -1 / 4) {
+    return { state: "clear", sites: [] };
+  }
+  const follows = share >= 1 ? "time" : share <= 1 / 4 ? "requests" : undefined;
+  return { state: "leak", sites, follows };
+}
+
+/** Returns the smallest growth between two samples that counts, in bytes. */
+export function floorOf(from: LineSample, to: LineSample): number {
+  const rounds = to.rounds - from.rounds;
+  const lost = to.question === "lost" ? to.unanswered - from.unanswered : 0;
+  return Math.min(
+    Math.max(BYTES_PER_LOST * lost, FLOOR.least * rounds),
+    FLOOR.most * rounds,
+  );
+}
+
+function isChanging(site: string, from: LineSample, to: LineSample): boolean {
+  const noise = NOISE * Math.sqrt(to.live[site]?.[1] ?? 0);
+  return Math.abs(gain(site, from, to)) >= Math.max(floorOf(from, to), noise);
+}
+
+/** Returns a site's bytes, or its objects, beyond those of the run without loss. */
+export function levelOf(
+  site: string,
+  { live, control }: LineSample,
+  of: 0 | 1 = 1,
+): number {
+  return (live[site]?.[of] ?? 0) - (control?.[site]?.[of] ?? 0);
+}
+
+function gain(site: string, from: LineSample, to: LineSample): number {
+  return levelOf(site, to) - levelOf(site, from);
+}
+
+export function total(
+  sites: readonly string[],
+  from: LineSample,
+  to: LineSample,
+): number {
+  return sites.reduce((sum, site) => sum + gain(site, from, to), 0);
+}

@@ -1,0 +1,44 @@
+/** The options and the measurements of both methods of `gyre leaks`. */
+import type { LeakLoad, TestWorkload } from "../maelstrom/test_workload.ts";
+import type { Usage } from "../process/machine.ts";
+import type { TestOptions } from "../runner/options.ts";
+import type { Source } from "../runtimes/runtime.ts";
+
+export interface LeakOptions extends TestOptions {
+  /** The test's workload, which must have a `leakLoad`. */
+  load: TestWorkload & { leakLoad: LeakLoad };
+  /** The source that the program was built from. */
+  source: Source | undefined;
+}
+
+/** The counters of the nodes since their start. */
+export interface Counts {
+  /** Their messages to peers that got lost. */
+  unanswered: number;
+  /** Those of them that have a `msg_id`, and so ask for a reply. */
+  rpcs: number;
+  serviceCalls: number;
+  requests: number;
+  replies: number;
+}
+
+/** The state of the nodes after they have run for `ms`. */
+export interface Sample extends Usage, Counts {
+  ms: number;
+}
+
+/** A run ends here, to protect the machine. */
+const MAX_USAGE: Usage = { bytes: 800e6, threads: 4000, files: 4000 };
+
+export function isTooLarge(usage: Usage): boolean {
+  const resources = Object.keys(MAX_USAGE) as (keyof Usage)[];
+  return resources.some((name) => usage[name] > MAX_USAGE[name]);
+}
+
+export function noCounts(): Counts {
+  return { unanswered: 0, rpcs: 0, serviceCalls: 0, requests: 0, replies: 0 };
+}
+
+export function asksForReply(line: string): boolean {
+  return /"msg_id":[^n]/.test(line);
+}

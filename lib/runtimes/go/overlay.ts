@@ -1,0 +1,31 @@
+/** Adds and replaces files in a build, while the user's own stay as they are. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+/**
+ * Calls a function with the flags of `go build` for an overlay.
+ *
+ * @param files The texts, by the absolute paths at which the compiler sees them.
+ */
+export function withOverlay(
+  files: ReadonlyMap<string, string>,
+  build: (flags: string[]) => void,
+): void {
+  if (files.size === 0) return build([]);
+  const folder = mkdtempSync(join(tmpdir(), "gyre-overlay-"));
+  try {
+    const entries = [...files].map(([path, text], i) => {
+      writeFileSync(join(folder, `${i}.go`), text);
+      return [path, join(folder, `${i}.go`)];
+    });
+    const index = join(folder, "overlay.json");
+    writeFileSync(
+      index,
+      JSON.stringify({ Replace: Object.fromEntries(entries) }),
+    );
+    build(["-overlay", index]);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}

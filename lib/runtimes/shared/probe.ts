@@ -1,0 +1,34 @@
+/**
+ * The protocol of probes. A probe looks at the size of the file that `GYRE_PROBE` names
+ * twice a second. When that has grown, it collects garbage, and writes a line for each
+ * site to stderr. Tabs separate the fields:
+ *
+ *     gyre-probe  OBJECTS  BYTES  FILE  LINE  NAME  CALLS  UNIT
+ *     gyre-probe  end  RUNTIME
+ *
+ * A site is the innermost line of the user's code, or else that of a library. Memory
+ * that has neither belongs to the runtime, and is left out.
+ */
+import type { ProbeLine } from "../runtime.ts";
+
+export const PROBE_MARK = "gyre-probe\t";
+export const PROBE_VARIABLE = "GYRE_PROBE";
+/** The name of that file, in the folder of the probes. */
+export const PROBE_FILE = "requests";
+export const PROBE_POLL_MS = 500;
+
+/** Reads a line of a log. It may start with a part of the node's own output. */
+export function probeLineOf(text: string): ProbeLine | undefined {
+  const at = text.indexOf(PROBE_MARK);
+  if (at === -1) return undefined;
+  const [objects, bytes = "", file, line, name, calls, unit] = text
+    .slice(at + PROBE_MARK.length).split("\t");
+  if (objects === "end") return { end: bytes };
+  const site = {
+    ...file && { file, line: Number(line) },
+    ...name && { name },
+    ...calls && { calls },
+    ...unit && { unit },
+  };
+  return { site, objects: Number(objects), bytes: Number(bytes) };
+}
