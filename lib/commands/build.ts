@@ -51,9 +51,8 @@ function explained(error: Error, { typed }: Source, needsWasm: boolean): Error {
     const how = needsWasm
       ? "for WebAssembly, which virtual time needs here. If it builds for this system, use gyre test in real time"
       : `with ${error.message}`;
-    return new UsageError(
-      `--bin: ${typed} can't be built ${how}`,
-    );
+    const message = `--bin: ${typed} can't be built ${how}`;
+    return Object.assign(new UsageError(message), { cause: error });
   }
   return "code" in error
     ? new UsageError(

@@ -5,6 +5,7 @@ import { findLeaks } from "../leaks/leak_run.ts";
 import { saveLeaks } from "../leaks/report.ts";
 import type { LeakResult, NoVerdict } from "../leaks/verdict.ts";
 import { progressText, verdictLines } from "../leaks/words.ts";
+import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import { MachineError } from "../process/machine.ts";
 import { lackOfNative } from "../process/native/open.ts";
@@ -23,7 +24,7 @@ import {
 import { deferred } from "../util/deferred.ts";
 import { quoted } from "../util/shell.ts";
 import { COMMANDS } from "./commands.ts";
-import { eachChallenge } from "./each_challenge.ts";
+import { eachChallenge, type Output } from "./each_challenge.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { build } from "./build.ts";
 import {
@@ -89,49 +90,58 @@ const LEAKS: CommandLine<typeof FLAGS> = {
 /** Runs `gyre leaks`, and returns its exit code. */
 export function main(args: readonly string[]): Promise<number> {
   const codes = [EXIT_CODES["no-leak"], EXIT_CODES.unknown, EXIT_CODES.leak];
-  return eachChallenge(LEAKS, args, codes, async (parsed, args) => {
-    const { options, challenge } = await planOf(parsed, args);
-    const { json } = parsed.values;
-    try {
-      const result = await watch(options, parsed);
-      const { directory, shown } = createStore(options.workload);
-      const { verdict, samples, byLine } = result;
-      const { workload, seed, date, nodeIds: [node] } = options;
-      const stored = {
-        kind: "leaks" as const,
-        ...verdict,
-        ...byLine,
-        workload,
-        challenge,
-        seed,
-        date: date!,
-        command: ["gyre", "leaks", ...args].map(quoted).join(" "),
-        text: verdictLines(result, node!, shown),
-        last: samples.at(-1) &&
-          { ...samples.at(-1), live: undefined, control: undefined },
-      };
-      const [headline, ...details] = stored.text;
-      const first = coloured(headline!, LEAK_GRADES[verdict.verdict]);
-      console.log(
-        json ? JSON.stringify(stored) : [first, ...details].join("\n"),
-      );
-      saveLeaks(directory, stored, result, node!);
-      const report = join(shown, "index.html");
-      (json ? console.error : console.log)(
-        `Details: ${report}    Repeat: add --seed ${seed}${
-          options.pace ? ` --date ${date}` : ""
-        }`,
-      );
-      const isInterrupted = "reason" in verdict &&
-        verdict.reason === "interrupted";
-      return EXIT_CODES[isInterrupted ? "interrupted" : verdict.verdict];
-    } catch (error) {
-      const isKnown = error instanceof StoreError ||
-        error instanceof MachineError;
-      console.error("gyre leaks:", isKnown ? error.message : error);
-      return EXIT_CODES.unknown;
-    }
-  });
+  const ids = [...CHALLENGES].flatMap(([id, { options }]) =>
+    CHECKABLE.includes(options.split(" ")[1]!) ? id : []
+  );
+  return eachChallenge({ line: LEAKS, codes, ids, run: check }, args);
+}
+
+async function check(
+  parsed: Arguments<typeof FLAGS>,
+  args: readonly string[],
+  { print }: Output,
+): Promise<number> {
+  const { options, challenge } = await planOf(parsed, args);
+  const { json } = parsed.values;
+  try {
+    const result = await watch(options, parsed);
+    const { directory, shown } = createStore(options.workload);
+    const { verdict, samples, byLine } = result;
+    const { workload, seed, date, nodeIds: [node] } = options;
+    const stored = {
+      kind: "leaks" as const,
+      ...verdict,
+      ...byLine,
+      workload,
+      challenge,
+      seed,
+      date: date!,
+      command: ["gyre", "leaks", ...args].map(quoted).join(" "),
+      text: verdictLines(result, node!, shown),
+      last: samples.at(-1) &&
+        { ...samples.at(-1), live: undefined, control: undefined },
+    };
+    const [headline, ...details] = stored.text;
+    const first = coloured(headline!, LEAK_GRADES[verdict.verdict]);
+    print(
+      json ? JSON.stringify(stored) : [first, ...details].join("\n"),
+    );
+    saveLeaks(directory, stored, result, node!);
+    const report = join(shown, "index.html");
+    (json ? console.error : print)(
+      `Details: ${report}    Repeat: add --seed ${seed}${
+        options.pace ? ` --date ${date}` : ""
+      }`,
+    );
+    const isInterrupted = "reason" in verdict &&
+      verdict.reason === "interrupted";
+    return EXIT_CODES[isInterrupted ? "interrupted" : verdict.verdict];
+  } catch (error) {
+    const isKnown = error instanceof StoreError ||
+      error instanceof MachineError;
+    console.error("gyre leaks:", isKnown ? error.message : error);
+    return EXIT_CODES.unknown;
+  }
 }
 
 /** Reads the flags as `gyre test --virtual-time` does, and builds a source. */

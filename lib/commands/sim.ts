@@ -53,19 +53,15 @@ export function sim(
   typed: readonly string[],
 ): Promise<number> {
   const isHelp = args.join(" ") === "--bin --help";
-  return eachChallenge(
-    SIM,
-    isHelp ? ["--help"] : args,
-    CODES,
-    async (parsed, args) => {
+  return eachChallenge({
+    line: SIM,
+    codes: CODES,
+    async run(parsed, args, { print }) {
       const prepare = parsed.given.includes("bin") ? forProgram : forNodes;
-      return await search(
-        await prepare(parsed, args),
-        args,
-        typedCommand(typed),
-      );
+      const prepared = await prepare(parsed, args);
+      return await search(prepared, args, typedCommand(typed), print);
     },
-  );
+  }, isHelp ? ["--help"] : args);
 }
 
 async function forProgram(
@@ -108,6 +104,7 @@ async function search(
   { plan, workers, start }: Prepared,
   args: readonly string[],
   program: string,
+  print: (text: string) => void,
 ): Promise<number> {
   const controller = new AbortController();
   const interrupt = () => {
@@ -131,7 +128,7 @@ async function search(
       commandWith: (flags) =>
         `${program} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`,
       signal: controller.signal,
-      print: (line) => console.log(line),
+      print,
       directory: process.cwd(),
     }).run();
   } catch (error) {

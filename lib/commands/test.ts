@@ -9,14 +9,14 @@ import { saveTest } from "../report/save.ts";
 import { createStore, lastLimits, StoreError } from "../report/store.ts";
 import { gradeOf, type Summary, summaryOf } from "../report/summary.ts";
 import { coloured } from "../report/terminal.ts";
-import { verdictLines } from "../report/verdict.ts";
+import { shortVerdict, verdictLines } from "../report/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
 import { givenValues, UsageError } from "../util/command_line.ts";
 import { stringifyExact } from "../util/exact_json.ts";
 import { quoted } from "../util/shell.ts";
-import { eachChallenge } from "./each_challenge.ts";
+import { eachChallenge, type Output } from "./each_challenge.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { build } from "./build.ts";
 import {
@@ -36,20 +36,24 @@ const EXIT_CODES: Readonly<Record<TestResult["outcome"], number>> = {
 /** Runs `gyre test`, and returns its exit code. */
 export function main(args: readonly string[]): Promise<number> {
   const { valid, unknown, invalid, failed } = EXIT_CODES;
-  const codes = [valid, unknown, invalid, failed];
-  return eachChallenge(TEST, args, codes, (parsed, args) => {
-    const { date, "virtual-time": isVirtual } = parsed.values;
-    if (date === undefined || isVirtual) {
+  return eachChallenge({
+    line: TEST,
+    codes: [valid, unknown, invalid, failed],
+    run(parsed, args, output) {
+      const { date, "virtual-time": isVirtual } = parsed.values;
+      if (date !== undefined && !isVirtual) {
+        throw new UsageError("--date needs --virtual-time");
+      }
       const line = { ...parsed, flags: givenValues(parsed) };
-      return test(testCommandOf(line, args), args);
-    }
-    throw new UsageError("--date needs --virtual-time");
-  });
+      return test(testCommandOf(line, args), args, output);
+    },
+  }, args);
 }
 
 async function test(
   command: TestCommand,
   args: readonly string[],
+  output: Output,
 ): Promise<number> {
   for (const line of command.warnings) console.error(`gyre test: ${line}`);
   const [first, second] = command.options.nodeIds;
@@ -70,7 +74,7 @@ async function test(
   }
   try {
     for (let i = 0; i < command.testCount; i++) {
-      const outcome = gradeOf(await testOnce(command, args));
+      const outcome = gradeOf(await testOnce(command, args, output));
       if (outcome !== "valid") return EXIT_CODES[outcome];
     }
     return EXIT_CODES.valid;
@@ -99,6 +103,7 @@ function defaultWorkloadText(
 async function testOnce(
   { options: { seed, ...chosen }, challenge, strict, json }: TestCommand,
   args: readonly string[],
+  { print, summarize }: Output,
 ): Promise<Summary> {
   const start = performance.now();
   const options = {
@@ -118,14 +123,15 @@ async function testOnce(
   const verdict = verdictLines(result, options, summary, lastLimits(summary));
   const stored = { ...summary, text: verdict };
   const [headline, ...details] = verdict;
-  console.log(
+  summarize?.(shortVerdict(result, summary));
+  print(
     json
       ? stringifyExact(stored)
       : [coloured(headline!, gradeOf(summary)), ...details].join("\n"),
   );
   saveTest(directory, stored, result, options.nodeIds);
   const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
-  (json ? console.error : console.log)(
+  (json ? console.error : print)(
     `Details: ${
       join(shown, "index.html")
     }    Repeat: add --seed ${options.seed}${date}`,

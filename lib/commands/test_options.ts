@@ -65,7 +65,7 @@ const FLAGS = {
   bin: {
     value: "PROGRAM",
     help:
-      `the program that runs a node, or its source in ${compiledLanguages()}; it gets ARGUMENTS`,
+      `the program that runs a node, its source in ${compiledLanguages()}, or a folder with a program for each challenge; it gets ARGUMENTS`,
     traits: ["neutral"],
   },
   "node-count": {
@@ -271,12 +271,13 @@ export const TEST: CommandLine<typeof FLAGS> = {
     "Starts several processes of a program, sends them requests, and checks their replies. The options and exit codes are those of maelstrom test.",
   usage: [
     "CHALLENGE… --bin PROGRAM [options] [-- ARGUMENTS]",
+    "all --bin FOLDER [options]",
     "-w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS]",
   ],
   flags: FLAGS,
   notes: [
     challengesHelp(),
-    "Several challenges run in turn, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
+    "Several challenges, or all, run in turn, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
   ],
   positionals: true,
   repeats: true,
@@ -404,12 +405,15 @@ function challengeOf(
   throw unknownChallenge(word);
 }
 
-export function unknownChallenge(word: string): UsageError {
-  return new UsageError(
-    `there is no challenge '${word}': choose one of ${
-      [...CHALLENGES.keys()].join(", ")
-    }`,
-  );
+/** @param known The challenges that the command can run. */
+export function unknownChallenge(
+  word: string,
+  known: readonly string[] = [...CHALLENGES.keys()],
+): UsageError {
+  const problem = CHALLENGES.has(word)
+    ? `challenge ${word} can't be checked in this way`
+    : `there is no challenge '${word}'`;
+  return new UsageError(`${problem}: choose one of ${known.join(", ")}`);
 }
 
 /** Lets a bare number name a challenge after options, too. Only `gyre test` must keep Maelstrom's meaning. */

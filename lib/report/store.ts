@@ -1,11 +1,13 @@
 /** The directory of a test's files, in the place where Maelstrom has them. */
 import {
   closeSync,
+  existsSync,
   fstatSync,
   mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
   readSync,
   symlinkSync,
   unlinkSync,
@@ -64,7 +66,7 @@ export interface Store {
 
 /**
  * Creates the directory `store/WORKLOAD/TIME`. The links `store/latest` and
- * `store/WORKLOAD/latest` lead there.
+ * `store/WORKLOAD/latest` lead there. Git ignores a new `store`.
  *
  * @param parent The directory that contains `store`; by default the working directory.
  * @throws {StoreError} It can't be created.
@@ -73,8 +75,10 @@ export function createStore(workload: string, parent = ""): Store {
   const time = new Date().toISOString().replaceAll(/[-:]/g, "");
   const store = join(parent, "store");
   const directory = join(store, workload, time);
+  const isNew = !existsSync(store);
   try {
     mkdirSync(join(directory, "node-logs"), { recursive: true });
+    if (isNew) writeFileSync(join(store, ".gitignore"), "*\n");
   } catch (error) {
     const { message } = error as Error;
     throw new StoreError(
@@ -87,6 +91,15 @@ export function createStore(workload: string, parent = ""): Store {
   const latest = join(store, "latest");
   const isLinked = link(latest, join(workload, time));
   return { directory, shown: isLinked ? latest : directory };
+}
+
+/** Replaces the link to the latest report in a line by its target, which a later run doesn't change. */
+export function withoutLatest(line: string): string {
+  const latest = join("store", "latest");
+  return line.replace(
+    `Details: ${latest}`,
+    () => `Details: ${join("store", readlinkSync(latest))}`,
+  );
 }
 
 /** Makes a link, in place of an earlier one; returns whether that was possible. */

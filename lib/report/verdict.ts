@@ -71,6 +71,18 @@ export function verdictLines(
   return [...reasons, cost, ...challengeNotes(summary)];
 }
 
+/** Returns the verdict for a row of a table. */
+export function shortVerdict(result: TestResult, summary: Summary): string {
+  const { verdict, passed, hints, limits } = summary;
+  const count = plural(hints.length, "hint");
+  if (passed) return hints.length > 0 ? `passed, with ${count}` : "passed";
+  if (verdict === "valid") {
+    return `failed: ${limits.every(({ met }) => met) ? count : "over a limit"}`;
+  }
+  const grade = verdict === "unknown" ? "no verdict" : "failed";
+  return `${grade}: ${problemLines(result)[0]}`;
+}
+
 /** Puts the verdict before a text that starts in lower case. */
 function headlineOf(
   { challenge, verdict, passed }: Summary,

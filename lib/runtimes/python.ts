@@ -67,6 +67,8 @@ export const python: Runtime = {
   blindSpots: (search) => betweenThreads(search, "n += 1"),
   scripts: {
     files: /\.py$/,
+    main:
+      /^(if __name__|for .*stdin|while |([\w.()]+\.)?(main|run|serve|start|loop)\w*\()/m,
     interpreter: [process.platform === "win32" ? "python" : "python3"],
     resolve: (path) =>
       spawnSync(path, ["-c", "import sys; print(sys.executable)"], {

@@ -85,6 +85,8 @@ export type Target = "plain" | "race" | "wasm";
 export interface Compiler {
   /** Matches the names of source files. */
   files: RegExp;
+  /** Matches the text of a file with which a program starts. */
+  main: RegExp;
   /** The names of the files that define a project. */
   manifests: readonly string[];
   /** The command for the target "wasm", if it has that. */
@@ -107,6 +109,8 @@ export interface Compiler {
 export interface Scripts {
   /** Matches their names. */
   files: RegExp;
+  /** Matches the text of one that starts a node, unlike a library. */
+  main?: RegExp;
   /** The usual interpreter, and its arguments before the script. */
   interpreter: readonly [string, ...string[]];
   /** The change with which Maelstrom can start such a file. By default, that is a first line with `#!`. */

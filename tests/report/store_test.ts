@@ -37,3 +37,14 @@ Deno.test("a store that can't be created is an error with the next step", () => 
   );
   Deno.removeSync(parent, { recursive: true });
 });
+
+Deno.test("git ignores a new store, but not a folder of that name that the user has", () => {
+  const parent = Deno.makeTempDirSync();
+  const ignore = join(parent, "store/.gitignore");
+  createStore("echo", parent);
+  assertEquals(Deno.readTextFileSync(ignore), "*\n");
+  Deno.removeSync(ignore);
+  createStore("echo", parent);
+  assertThrows(() => Deno.statSync(ignore), Deno.errors.NotFound);
+  Deno.removeSync(parent, { recursive: true });
+});

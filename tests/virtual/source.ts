@@ -112,7 +112,7 @@ Deno.test("source: a Go file names one of several programs", async () => {
   await assertRefuses(project, "shared", /one of shared\/a.go, shared\/b.go/);
   await assertBuilds(project, "shared/a.go", "a");
   await assertBuilds(project, "apart/c.go", "c");
-  await assertRefuses(project, ".", /4 programs: name one of apart\/c.go, /);
+  await assertRefuses(project, ".", /challenge 1: name one of apart\/c.go, /);
 });
 
 Deno.test("source: a Go workspace with one program needs no further name", async () => {
@@ -157,7 +157,7 @@ Deno.test("source: Cargo's workspaces, packages and programs, and a single file 
   await assertRefuses(
     project,
     "all",
-    /3 programs: .* all\/two\/src\/bin\/x.rs,/,
+    /challenge 1: .* all\/two\/src\/bin\/x.rs,/,
   );
   await assertBuilds(project, "all/one", "one");
   await assertBuilds(project, "all/two/src/bin/y.rs", "y");
@@ -198,4 +198,24 @@ Deno.test("source: a Go file that the shell runs is a program", async () => {
   using project = new Project({ "run.go": "//usr/bin/env echo I am sh >&2\n" });
   Deno.chmodSync(`${project.folder}/run.go`, 0o755);
   await assertBuilds(project, "run.go", "sh");
+});
+
+Deno.test("source: all tests a module for each challenge, and each row keeps its report", async () => {
+  using project = new Project({
+    "1-echo/go.mod": MODULE["go.mod"],
+    "1-echo/main.go": goMain("a"),
+    "1-echo/node.go": NODE,
+    "2-ids/main.go": goExit("ids"),
+    "4/main.go": "package main\nfunc main() { missing() }",
+    "kafka-a.py": "main()",
+  });
+  const { code, stdout } = await project.gyre(
+    "test all --bin . --virtual-time --time-limit 1",
+  );
+  assertEquals(code, 255);
+  match(stdout, /^1 +1-echo +passed\n2 +2-ids +failed: .*\n3a +no program\n/);
+  match(stdout, /\n4 +4 +doesn't build\n5a +kafka-a.py +failed: /);
+  match(stdout, /\n== 4\n[^=]*undefined: missing/);
+  const [, report] = /\n== 2\n[^]*?Details: (\S+)/.exec(stdout)!;
+  match(project.read(report!), /I am ids/);
 });

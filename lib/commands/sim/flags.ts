@@ -257,6 +257,7 @@ export const SIM: CommandLine<typeof FLAGS> = {
     "Tries many short, different runs in virtual time. Shrinks the first one that fails, shows it, and stores it in store/latest.",
   usage: [
     "CHALLENGE… --bin PROGRAM [options] [-- ARGUMENTS]",
+    "all --bin FOLDER [options]",
     "CHALLENGE… --node FILE [options]",
     "[options]",
   ],

@@ -14,6 +14,7 @@ const MAIN_FILES =
 
 export const compiler: Compiler = {
   files: /\.go$/,
+  main: /^package main\b[^]*^func\s+main\s*\(/m,
   manifests: ["go.mod", "go.work"],
   wasmCommand: WASM_COMMAND,
   build,
@@ -137,5 +138,5 @@ function inputsOf(source: Source, env: Record<string, string>): string[][] {
 }
 
 function hasMain(path: string): boolean {
-  return /^func\s+main\s*\(/m.test(readFileSync(path, "utf8"));
+  return compiler.main.test(readFileSync(path, "utf8"));
 }

@@ -20,7 +20,11 @@ export const javascript: Runtime = {
   recognizes: ({ has }) => has("NODE_EXTRA_CA_CERTS") || has("libnode.so"),
   // The user's code has one thread, and the search varies the order of its callbacks.
   blindSpots: () => [],
-  scripts: { files: /\.[cm]?js$/, interpreter: ["node"] },
+  scripts: {
+    files: /\.[cm]?js$/,
+    main: /^(await |new )?([\w.()]+\.)?(main|run|serve|start|listen|on)\(/m,
+    interpreter: ["node"],
+  },
   variables: (env, virtual) =>
     virtual === undefined ? env : {
       DENO_NO_UPDATE_CHECK: "1",

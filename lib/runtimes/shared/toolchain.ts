@@ -17,6 +17,9 @@ export class BuildFailure extends Error {
   }
 }
 
+/** A source has no program, or several. */
+export class NotOneProgram extends UsageError {}
+
 /**
  * Runs a tool in the source's folder, whose files may choose its version and settings.
  *
@@ -48,7 +51,7 @@ export function runTool(
  * Returns the only one of a source's programs.
  *
  * @param paths The path with which `--bin` would name each program.
- * @throws {UsageError} There are none, or several.
+ * @throws {NotOneProgram} There are none, or several.
  */
 export function onlyProgram(
   { typed }: Source,
@@ -56,7 +59,7 @@ export function onlyProgram(
 ): string {
   if (paths.length === 1) return paths[0]!;
   const names = paths.map((path) => quoted(relative(".", path) || ".")).sort();
-  throw new UsageError(
+  throw new NotOneProgram(
     paths.length === 0
       ? `--bin: ${typed} has no program: name the folder or the file with the function main`
       : `--bin: ${typed} has ${paths.length} programs: name one of ${
