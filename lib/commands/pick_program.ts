@@ -8,7 +8,7 @@ const WORKLOADS = {
   2: /uniq|\b[ug]?uids?\b|\bids?\b/,
   3: /broadcast/,
   4: /counter|\bgcount\b/,
-  5: /kafka/,
+  5: /kafka|replicated log/,
   6: /\b(txn?|transaction)s?\b/,
 };
 /** Words of the challenges' titles, and the parts that they may mean. The first match counts. */
@@ -25,9 +25,9 @@ const TITLES: readonly (readonly [RegExp, string])[] = [
 /** A number at the start of a name, with the letters of its parts; or one with letters anywhere. */
 const NUMBER =
   /(?<=^|\/ )(?:(?:c|ch|chall?|challenge) ?)?0?(\d+)(?: ?([a-e]{1,3}))?\b|\b0?(\d)([a-e]{1,3})\b/g;
-/** Words for other workloads of Maelstrom, and for tools. */
+/** Words for other workloads of Maelstrom, for tools, and for discarded code. */
 const OTHER =
-  /\b(\d[f-z]|raft|datomic|pn\w*|g?set|lin|append|tests?|spec|bench\w*|plot|client|check|run|lib|utils?|tools?|scripts?)\b/;
+  /\b(\d[f-z]|raft|datomic|pn\w*|g?set|lin|append|tests?|spec|bench\w*|plot|client|check|run|lib|utils?|tools?|scripts?|old|archived?|backup)\b/;
 
 /** The challenges that a program's path stands for. */
 interface Name {

@@ -93,13 +93,14 @@ export function createStore(workload: string, parent = ""): Store {
   return { directory, shown: isLinked ? latest : directory };
 }
 
-/** Replaces the link to the latest report in a line by its target, which a later run doesn't change. */
+/** Replaces `store/latest` in a line by its target, which a later run doesn't change. */
 export function withoutLatest(line: string): string {
   const latest = join("store", "latest");
-  return line.replace(
-    `Details: ${latest}`,
-    () => `Details: ${join("store", readlinkSync(latest))}`,
-  );
+  try {
+    return line.replaceAll(latest, join("store", readlinkSync(latest)));
+  } catch {
+    return line; // there is no link
+  }
 }
 
 /** Makes a link, in place of an earlier one; returns whether that was possible. */

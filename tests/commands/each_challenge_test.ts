@@ -111,7 +111,7 @@ Deno.test("a name picks a program only if it leaves no doubt", () => {
       "txn-uncommitted txn-read-committed": "6a=- 6b=0 6c=1",
       "counter-cas counter-crdt": "4=?",
       "g_counter.py pn_counter.py lib/g_counter.py": "4=0",
-      "challenge-6-raft txn-datomic test_echo.py": "1=? 6a=?",
+      "challenge-6-raft txn-datomic test_echo.py old/2": "1=? 2=? 6a=?",
       "3d_broadcast/tree.py": "3d=?",
       "03-broadcast 04-broadcast 05-gossip 06-counter": "3a=? 4=3 5a=? 6a=-",
       "v2 tool4 guide build": "2=- 4=-",
