@@ -26,7 +26,9 @@ function self(): Omit<Self, "version"> {
   const file = Deno.execPath();
   if (Deno.build.standalone) return { typed: ["gyre"], file, args: [] };
   const args = ["run", "-A", import.meta.filename!];
-  return { typed: ["deno", ...args], file, args };
+  // The script of `deno task install` sets this variable.
+  const typed = Deno.env.has("GYRE_INSTALLED") ? ["gyre"] : ["deno", ...args];
+  return { typed, file, args };
 }
 
 const code = await dispatch(Deno.args, {

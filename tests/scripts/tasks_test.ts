@@ -7,12 +7,12 @@ import { CHECKS } from "../verify.ts";
 
 const tasks: Record<string, string | { command: string }> = config.tasks;
 
-Deno.test("deno task describes 15 tasks, after the old names, which it can't hide", () => {
+Deno.test("deno task describes 16 tasks, after the old names, which it can't hide", () => {
   const isDescribed = Object.values(tasks).map((task) =>
     typeof task !== "string"
   );
-  assertEquals(isDescribed.length - isDescribed.indexOf(true), 15);
-  assertEquals(isDescribed.filter(Boolean).length, 15);
+  assertEquals(isDescribed.length - isDescribed.indexOf(true), 16);
+  assertEquals(isDescribed.filter(Boolean).length, 16);
 });
 
 Deno.test("every alias of deno task verify names a check", () => {
@@ -25,7 +25,9 @@ Deno.test("every alias of deno task verify names a check", () => {
 
 Deno.test("every task and check prints its usage with --help", async () => {
   const commands = [
-    ..."bench compile demo new npm playground sim site verify".split(" ").map(
+    ..."bench compile demo install new npm playground sim site verify".split(
+      " ",
+    ).map(
       (name) => {
         const { command } = tasks[name] as { command: string };
         // Without `deno task setup`, which has run before the tests.
