@@ -16,7 +16,7 @@ import { quoted } from "../util/shell.ts";
 import { jsonOf, type Row, tableLines } from "./challenge_table.ts";
 import { wasInterrupted } from "./interrupt.ts";
 import { type Picked, pickProgram } from "./pick_program.ts";
-import { CHALLENGE, unknownChallenge } from "./test_options.ts";
+import { CHALLENGE, TEST, unknownChallenge } from "./test_options.ts";
 
 /** The receiver of a challenge's result. */
 export interface Output {
@@ -66,7 +66,12 @@ export function eachChallenge<T extends Flags>(
     }
     const named = args.slice(0, end).map((word) => word.toLowerCase());
     if (end < 2 && named[0] !== "all") {
-      return runOne(command, parsed, args, named[0]);
+      // After options, gyre test keeps Maelstrom's meaning of a bare number.
+      const [word = ""] = parsed.positionals;
+      const isLate = !hasWorkload &&
+        (word.length > 1 || line.name !== TEST.name);
+      const id = end === 1 || isLate ? word.toLowerCase() : "";
+      return runOne(command, parsed, args, id);
     }
     const wrong = named.find((id) => id !== "all" && !known.includes(id));
     if (wrong !== undefined) throw unknownChallenge(wrong, known);
@@ -80,7 +85,7 @@ async function runOne<T extends Flags>(
   command: ChallengeCommand<T>,
   parsed: Arguments<T>,
   args: readonly string[],
-  id = "",
+  id: string,
 ): Promise<number> {
   const output = { print: console.log };
   const bin = String(parsed.values["bin"] ?? "");
@@ -202,7 +207,7 @@ async function runRow<T extends Flags>(
   args: readonly string[],
   isPicked: boolean,
 ): Promise<Row> {
-  console.error(`== Challenge ${id}: ${program}`);
+  if (program !== "") console.error(`== Challenge ${id}: ${program}`);
   const printed: string[] = [];
   let summary: string | undefined;
   try {

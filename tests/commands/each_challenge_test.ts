@@ -204,6 +204,9 @@ Deno.test("one challenge gets its program too, unless the folder is a program it
     const picked = await runs("3c --bin DIR -- --bin y", {}, folder);
     assertEquals(picked.calls, ["3c --bin DIR/3c -- --bin y"]);
     assertStringIncludes(picked.stderr, "challenge 3c is DIR/3c");
+    const late = await runs("--bin DIR 3c", {}, folder);
+    assertEquals(late.calls, ["--bin DIR/3c 3c"]);
+    assertEquals((await runs("--bin DIR 1", {}, folder)).calls, []);
     const own = await runs("3c --bin DIR", {}, folder, true);
     assertEquals(own.calls, ["3c --bin DIR"]);
     match(own.stderr, /default program of DIR.* use --bin '?DIR\/3c/);
