@@ -7,7 +7,11 @@ import { StatusLine } from "../search/status_line.ts";
 import { UsageError } from "../util/command_line.ts";
 
 /** The use of a program. Only a search wants the race detector, which costs time and memory. */
-export type Purpose = "real-time" | "virtual-time" | "search";
+export type Purpose =
+  | "real-time"
+  | "virtual-time"
+  | "search"
+  | "real-time-search";
 
 /**
  * Builds a program, and says so on stderr.
@@ -21,11 +25,15 @@ export async function build(
   isProbed = false,
 ): Promise<string> {
   const { compiler } = source;
-  const lack = compiler.wasmCommand && purpose !== "real-time"
+  const lack = compiler.wasmCommand && !purpose.startsWith("real-time")
     ? await lackOfNative()
     : undefined;
   const needsWasm = lack !== undefined;
-  const target = needsWasm ? "wasm" : purpose === "search" ? "race" : "plain";
+  const target = needsWasm
+    ? "wasm"
+    : purpose.endsWith("search")
+    ? "race"
+    : "plain";
   const status = new StatusLine();
   status.show(`Building ${source.typed}`);
   let command = "";
@@ -49,7 +57,7 @@ function explained(error: Error, { typed }: Source, needsWasm: boolean): Error {
   if (error instanceof BuildFailure) {
     console.error(error.output);
     const how = needsWasm
-      ? "for WebAssembly, which virtual time needs here. If it builds for this system, use gyre test in real time"
+      ? "for WebAssembly, which virtual time needs here. If it builds for this system, use gyre test in real time, or add --real-time"
       : `with ${error.message}`;
     const message = `--bin: ${typed} can't be built ${how}`;
     return Object.assign(new UsageError(message), { cause: error });

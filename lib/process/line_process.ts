@@ -1,12 +1,13 @@
 /** A node as a process: it exchanges lines through stdin and stdout, and logs to stderr. */
 import { type ChildProcess, spawn } from "node:child_process";
 import process from "node:process";
+import type { Coverage } from "../runtimes/runtime.ts";
 import { variablesFor } from "../runtimes/runtimes.ts";
 import { guard, isPosix, release } from "./guard.ts";
 import type { NodeProcess, ProcessExit, ProcessOptions } from "./machine.ts";
 import { ProcessOutput } from "./output.ts";
 import { type Streams, withPipes } from "./pipes.ts";
-import { DUMP_MS, signalRuntimes } from "./stack_signals.ts";
+import { coverageOf, DUMP_MS, signalRuntimes } from "./stack_signals.ts";
 
 /** Options of {@linkcode LineProcess.start}. */
 export interface LineProcessOptions extends ProcessOptions {
@@ -22,6 +23,9 @@ export interface LineProcessOptions extends ProcessOptions {
 const GRACE_MS = 300;
 /** How long the output of a killed process may stay open, in ms: a process that left its group may hold it. */
 const CLOSE_MS = 1000;
+
+/** The coverage of each command. Finding it holds up all other runs. */
+const coverages = new Map<string, Coverage>();
 
 /**
  * A program that runs as the leader of its own process group. Signals reach all
@@ -156,6 +160,14 @@ export class LineProcess implements NodeProcess {
     } catch {
       // All of them have ended.
     }
+  }
+
+  coverage(): Coverage {
+    const { spawnfile, spawnargs } = this.#child;
+    const command = [spawnfile, ...spawnargs].join(" ");
+    const coverage = coverages.get(command) ?? coverageOf(this.pid, spawnfile);
+    coverages.set(command, coverage);
+    return coverage;
   }
 
   askProbe(): void {

@@ -58,7 +58,7 @@ async function guestsFor(
   return pace && await openNative(pace, core);
 }
 
-function realMachine(): Machine {
+export function realMachine(): Machine {
   return {
     time: new RealTime(),
     // Maelstrom starts programs in this directory, too.

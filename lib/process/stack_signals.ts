@@ -1,8 +1,16 @@
-/** Asks real processes for the stacks of their threads, or for a probe's report. */
+/** Finds the runtimes of real processes, and asks them for their stacks or for a probe's report. */
+import { Buffer } from "node:buffer";
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
-import { programFile, runtimeOf } from "../runtimes/runtimes.ts";
+import { isPosix } from "./guard.ts";
+import type { Coverage } from "../runtimes/runtime.ts";
+import {
+  detectsRaces,
+  programFile,
+  runtimeOf,
+  RUNTIMES,
+} from "../runtimes/runtimes.ts";
 
 /** The time that a runtime gets for printing, in ms. Some end afterwards, and others don't. */
 export const DUMP_MS = 2000;
@@ -21,6 +29,22 @@ export function signalRuntimes(
       return false; // it has ended
     }
   }).length > 0;
+}
+
+/** Describes the program of a group, whose leader runs `path`. Wrappers and shells come last among the runtimes. */
+export function coverageOf(group: number, path: string): Coverage {
+  const paths = isPosix ? programsOf(group).map(([, path]) => path) : [path];
+  const files = paths.map((path) =>
+    programFile(path, () => existsSync(path) ? readFileSync(path) : Buffer.of())
+  );
+  const runtime = RUNTIMES.find((one) => files.some(one.recognizes));
+  return {
+    runtime: runtime?.name,
+    machine: "real",
+    detectsRaces: runtime?.races !== undefined && files.some(detectsRaces),
+    hasThreads: true,
+    locks: "none-found",
+  };
 }
 
 /** Lists the processes of a group. Deno needs all permissions to read `/proc`, so a shell does that. */

@@ -24,12 +24,17 @@ export function joinCoverage(
  */
 export function blindSpotLine(search: Coverage, forNative?: string): string {
   const runtime = RUNTIMES.find(({ name }) => name === search.runtime);
-  const native = `search with a native build${
-    forNative ? `: ${forNative}` : ""
-  }`;
+  const how = forNative ? `: ${forNative}` : "";
+  const native = `search with a native build${how}`;
   const spots = [
     ...search.machine === "wasm"
       ? [{ bugs: "thread switches in WebAssembly", step: native }]
+      : [],
+    ...search.machine === "real"
+      ? [{
+        bugs: "rare timings and thread switches",
+        step: `search in virtual time${how}`,
+      }]
       : [],
     ...runtime?.blindSpots(search) ?? [],
     { bugs: "leaks", step: "use gyre leaks" },

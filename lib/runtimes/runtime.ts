@@ -44,10 +44,10 @@ export interface ProgramFile {
 export interface Coverage {
   /** The name of the program's runtime, if Gyre knows that. */
   runtime: string | undefined;
-  machine: "traced" | "wasm";
+  machine: "traced" | "wasm" | "real";
   /** Whether the program was built with a race detector. */
   detectsRaces: boolean;
-  /** Whether it has started a second thread. */
+  /** Whether it has started a second thread. A real process may always have. */
   hasThreads: boolean;
   locks: LockCoverage;
 }

@@ -46,6 +46,11 @@ export function runtimeOf(file: ProgramFile): Runtime | undefined {
   return RUNTIMES.find((runtime) => runtime.recognizes(file));
 }
 
+/** Whether a program was built with ThreadSanitizer, or with a race detector that uses it. */
+export function detectsRaces(file: ProgramFile): boolean {
+  return file.has("__tsan_init") || file.has("ThreadSanitizer: ");
+}
+
 /** Returns one member of each runtime that has it. */
 export function all<Key extends keyof Runtime>(
   key: Key,

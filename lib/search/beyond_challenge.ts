@@ -37,7 +37,7 @@ export async function beyondChallenge(
     return [`This run differs from the official challenge in ${flags}.`];
   }
   // Maelstrom overlooks a data race in any case.
-  if (hasOnlyRaces(result)) return [];
+  if (hasOnlyRaces(result) || !engine.withinChallenge) return [];
   const clients = mostAtOnce(result.history);
   const faults = addedFaults.filter((kind) =>
     result.causedFaults.some(({ scripted }) => scripted?.kind === kind)

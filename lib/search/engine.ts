@@ -1,5 +1,6 @@
 /** The interface between the search and the two ways to run nodes. */
 import type { ShortRun } from "../report/short_run.ts";
+import type { TestResult } from "../runner/result.ts";
 import type { Demands } from "./judge.ts";
 
 /** The parts of a run that are left. Numbers count from 0, and a missing field leaves everything. */
@@ -27,6 +28,23 @@ export interface Trial {
 export interface Played extends Trial, ShortRun {
   /** Whether it was stopped because a node hung. Playing it again would only cost time. */
   hangs?: boolean;
+  /** In real time: how many further runs of a failure failed in the same way. */
+  repeats?: { failed: number; of: number };
+  /** In real time: a failure of the same trial that did not happen again. */
+  unconfirmed?: TestResult;
+}
+
+/** Whether a run is still of use. An engine in real time keeps asking, before and after its start. */
+export type IsWanted = (hasStarted: boolean) => boolean;
+
+/** A run was not played to its end, as it was no longer wanted. */
+export class Dropped extends Error {}
+
+export function unlessDropped<T>(run: Promise<T>): Promise<T | undefined> {
+  return run.catch((error) => {
+    if (error instanceof Dropped) return undefined;
+    throw error;
+  });
 }
 
 /** The limits and the progress of shrinking. */
@@ -44,17 +62,19 @@ export interface Smallest {
   isCutShort: boolean;
 }
 
-/** Runs nodes: programs in virtual time, or Gyre's nodes in the simulator. */
+/** Runs nodes: programs in virtual or real time, or Gyre's nodes in the simulator. */
 export interface Engine {
   /** The types of requests that need not ever succeed. */
   readonly optional: readonly string[];
+  /** Whether two runs of one trial differ. */
+  readonly isRealTime?: boolean;
   /** Calls may overlap. */
-  play(trial: Trial): Promise<Played>;
+  play(trial: Trial, isWanted?: IsWanted): Promise<Played>;
   shrink(found: Played, limits: ShrinkLimits): Promise<Smallest>;
   /** Returns the flags that repeat a trial, besides its seed and demands. `undefined` removes a flag. */
   flagsOf(trial: Trial): Record<string, string | undefined>;
   /** Returns an engine whose runs have only the clients and faults of the challenge. */
-  withinChallenge(): Engine;
+  withinChallenge?(): Engine;
   /** Describes the seeds so far, in place of the usual line. `passes` is false if that reveals a failure. */
   statistics?(
     seconds: number,

@@ -1,4 +1,5 @@
 /** Judges short runs. Some of Maelstrom's checks need a long one, and some bugs need a long one to fail them. */
+import type { FindingKind } from "../checkers/facts.ts";
 import { problem } from "../checkers/finding.ts";
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import { raceText } from "../report/thread_lines.ts";
@@ -10,7 +11,23 @@ export interface Demands {
   strict: boolean;
   /** A type of request that must succeed at least once. */
   mustSucceed?: string | undefined;
+  /** Whether only data races count. */
+  onlyRaces?: boolean;
 }
+
+/** The failures that no delay excuses. */
+const NEVER_DELAY: readonly FindingKind[] = [
+  "data-race",
+  "duplicate",
+  "unsent-value",
+  "dirty-read",
+  "lost-update",
+  "cycle",
+  "not-linearizable",
+  "malformed-result",
+  "malformed-reply",
+  "invalid-output",
+];
 
 /**
  * Returns the result with the findings that hold for a run of any length. It is no
@@ -18,6 +35,11 @@ export interface Demands {
  * one if a node has a data race, is stuck at the end, or prints a line that Maelstrom rejects.
  */
 export function judged(result: TestResult, demands: Demands): TestResult {
+  if (demands.onlyRaces) {
+    const rest = { failure: undefined, faults: [], findings: [], history: [] };
+    const { history } = result;
+    return { ...judged({ ...result, ...rest }, { strict: false }), history };
+  }
   if (result.failure !== undefined) return { ...result, isShort: true };
   const isRejected = result.faults.some(({ kind }) =>
     kind === "invalid-output"
@@ -58,6 +80,12 @@ function counts({ outcome, kind, type }: Finding, demands: Demands): boolean {
 /** Whether a judged run fails only because of a data race, which may be harmless. */
 export function hasOnlyRaces({ findings }: TestResult): boolean {
   return findings[0]?.kind === "data-race";
+}
+
+/** Whether a judged run did not pass, and slow nodes could be the reason. */
+export function mayBeDelay(result: TestResult): boolean {
+  const kind = failureKind(result)?.split("/").at(-1);
+  return result.outcome !== "valid" && !NEVER_DELAY.some((one) => one === kind);
 }
 
 /** Returns the first data race as a finding. */

@@ -21,6 +21,8 @@ import { plural } from "../util/plural.ts";
 import { beyondChallenge, type SearchedChallenge } from "./beyond_challenge.ts";
 import type { Engine, Played, Smallest } from "./engine.ts";
 import { failureKind, hasOnlyRaces } from "./judge.ts";
+import { CROWDED } from "./programs/draw_run.ts";
+import { MAX_RUNS } from "./real_time/engine.ts";
 import { type SeedPlan, Seeds } from "./seeds.ts";
 import { StatusLine } from "./status_line.ts";
 
@@ -30,6 +32,8 @@ const REPORT_STEPS = 300;
 const INTERRUPTED = 130;
 /** A search that passes with fewer seeds says so. */
 const ENOUGH_SEEDS = 100;
+/** The time in which runs with a race detector start, after a search without one. */
+const RACES_MS = 3000;
 
 /** The search that a command line asks for. */
 export interface SearchPlan extends SeedPlan {
@@ -38,6 +42,8 @@ export interface SearchPlan extends SeedPlan {
   challenge: SearchedChallenge | undefined;
   /** The change after which virtual time could run native programs, if it can't. */
   forNative?: string | undefined;
+  /** Whether `--real-time` is the next step if there is no verdict. */
+  offersRealTime?: boolean;
   /** The exit code if there is no verdict. */
   noVerdictCode: number;
   /** Whether to print one line of JSON instead of text. */
@@ -47,6 +53,8 @@ export interface SearchPlan extends SeedPlan {
 /** The surroundings of a {@linkcode Search}. */
 export interface SearchContext {
   engine: Engine;
+  /** Returns an engine that detects data races, if `engine` can't. */
+  forRaces?: (() => Promise<Engine | undefined>) | undefined;
   /** The number of runs that the engine plays at once. */
   width: number;
   /** Returns the user's command with other values for some flags. */
@@ -61,7 +69,7 @@ export interface SearchContext {
 /** One use of `gyre sim`. */
 export class Search {
   readonly #plan: SearchPlan;
-  readonly #context: SearchContext;
+  #context: SearchContext;
   readonly #seeds: Seeds;
   readonly #startedAt: number = performance.now();
   /** The lines so far. */
@@ -94,7 +102,7 @@ export class Search {
   }
 
   async #search(): Promise<TestResult["outcome"]> {
-    const { engine, width } = this.#context;
+    const { engine, width, signal } = this.#context;
     const seeds = this.#seeds;
     const status = new StatusLine();
     const showProgress = () => {
@@ -105,7 +113,13 @@ export class Search {
     status.show("Starting the nodes");
     const found = await this.#unlessInterrupted(seeds.run(width, showProgress))
       .finally(() => status.end());
-    if (found === undefined) {
+    const raced = found?.result.outcome === "valid" &&
+      await this.#unlessInterrupted(this.#searchRaces());
+    if (raced) return await this.#failed(raced).then(() => "invalid");
+    if (
+      found === undefined || engine.isRealTime && signal.aborted ||
+      raced === undefined
+    ) {
       this.#say([`Interrupted after ${plural(seeds.passed, "passed seed")}.`]);
       return "unknown";
     }
@@ -122,9 +136,33 @@ export class Search {
       this.#say([`Other seeds that did not pass: ${others.join(", ")}`]);
     }
     if (statistics) this.#say([""]);
-    if (outcome === "unknown") this.#noVerdict(found);
-    else await this.#failed(found);
+    if (outcome !== "unknown") await this.#failed(found);
+    else {
+      this.#noVerdict(found);
+      if (this.#plan.offersRealTime) this.#say([realTimeLine(this.#context)]);
+    }
     return outcome;
+  }
+
+  /** Plays crowded runs with a race detector. Returns one with a race, and goes on with its engine. */
+  async #searchRaces(): Promise<Played | false> {
+    const engine = await this.#context.forRaces?.();
+    if (engine === undefined) return false;
+    const demands = { strict: false, onlyRaces: true };
+    const limits = { ...CROWDED, seeds: Infinity, maxMs: RACES_MS, demands };
+    const seeds = new Seeds({ ...this.#plan, ...limits }, engine);
+    const found = await seeds.run(MAX_RUNS, () => {});
+    this.#context.signal.throwIfAborted();
+    if (found.result.outcome === "valid") {
+      const { coverage } = this.#seeds;
+      if (coverage && seeds.coverage?.detectsRaces) {
+        coverage.detectsRaces = true;
+      }
+      return false;
+    }
+    for (const [key, race] of seeds.races) this.#seeds.races.set(key, race);
+    this.#context = { ...this.#context, engine };
+    return found;
   }
 
   #passed(last: Played): void {
@@ -178,12 +216,14 @@ export class Search {
   async #failed(found: Played): Promise<void> {
     const { firstSeed, cut, shrinkMs } = this.#plan;
     const second = await this.#again(found);
-    const shrinks = second !== undefined && !cut && shrinkMs > 0 &&
-      failureKind(second) === failureKind(found.result);
+    const shrinks = !cut && shrinkMs > 0 && (this.#context.engine.isRealTime ||
+      second !== undefined &&
+        failureKind(second) === failureKind(found.result));
     const { small, isCutShort } = shrinks && await this.#shrink(found) ||
       { small: found, isCutShort: false };
     const again = small === found ? second : await this.#again(small);
     const { passed, onlyRaced } = this.#seeds;
+    const { repeats } = small;
     const notes = [
       ...hasOnlyRaces(small.result) && passed + onlyRaced > 1
         ? [`No other check failed in ${passed + onlyRaced} seeds.`]
@@ -194,12 +234,17 @@ export class Search {
         ? ["A smaller run may exist: --shrink-seconds allows more time."]
         : [],
       ...again ? differenceLines(small.result, again) : [],
+      ...repeats
+        ? [
+          `This run failed again in ${repeats.failed} of ${repeats.of} attempts.`,
+        ]
+        : [],
     ];
     const total = firstSeed === 1 ? this.#ofTotal() : "";
     this.#show(small, (steps) => [
       `Seed ${small.seed}${total} fails: ${problemText(small.result)}.`,
       ...small.hangs ? [] : [
-        `${small === found ? "The run" : "Smallest failing run"}: ${
+        `${small.cut === found.cut ? "The run" : "Smallest failing run"}: ${
           sizeOfRun(small)
         }`,
         ...runLines(this.#withAllRaces(small), steps),
@@ -219,11 +264,11 @@ export class Search {
     return { ...run, result: { ...run.result, races: [...races, ...others] } };
   }
 
-  /** Plays a run a second time, unless it hangs or the user has interrupted. */
+  /** Plays a run a second time, unless it hangs, differs anyway, or the user has interrupted. */
   async #again(run: Played): Promise<TestResult | undefined> {
     const { engine, signal } = this.#context;
     const { seed, cut, demands, hangs } = run;
-    if (hangs || signal.aborted) return undefined;
+    if (hangs || engine.isRealTime || signal.aborted) return undefined;
     const playing = engine.play({ seed, cut, demands });
     return (await this.#unlessInterrupted(playing))?.result;
   }
@@ -315,6 +360,15 @@ export class Search {
   #elapsedMs(): number {
     return performance.now() - this.#startedAt;
   }
+}
+
+/** Returns the next step after virtual time has given no verdict. */
+export function realTimeLine(
+  { commandWith }: Pick<SearchContext, "commandWith">,
+): string {
+  return `To search in real time: ${
+    commandWith({ date: undefined, "real-time": "" })
+  }`;
 }
 
 function writeLogs(directory: string, { options, logs }: Played): void {

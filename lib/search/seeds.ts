@@ -2,8 +2,15 @@
 import { joinCoverage } from "../report/blind_spots.ts";
 import type { Coverage } from "../runtimes/runtime.ts";
 import { cautionsOf } from "../report/hints.ts";
+import { problemText } from "../report/short_run.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
-import type { Cut, Engine, Played } from "./engine.ts";
+import {
+  type Cut,
+  type Engine,
+  type IsWanted,
+  type Played,
+  unlessDropped,
+} from "./engine.ts";
 import { type Demands, hasOnlyRaces } from "./judge.ts";
 import { WorkerError } from "./watched_worker.ts";
 
@@ -15,6 +22,8 @@ const HOPELESS_REQUESTS = 300;
 /** The seeds to try. */
 export interface SeedPlan {
   firstSeed: number;
+  /** The distance between two seeds; 1 by default. */
+  step?: number;
   /** The number of seeds; `Infinity` if only time limits them. */
   seeds: number;
   /** The time after which no further seed starts; `Infinity` without a limit. */
@@ -65,22 +74,28 @@ export class Seeds {
    * @param onEnded Called after each seed.
    */
   async run(width: number, onEnded: () => void): Promise<Played> {
-    const { firstSeed, seeds, maxMs, playsAll, demands } = this.#plan;
+    const { firstSeed, seeds, maxMs, playsAll, demands, step = 1 } = this.#plan;
     const untilMs = performance.now() + maxMs;
     let found: Played | undefined;
     let raced: Played | undefined;
     let last: Played | undefined;
     let next = firstSeed;
-    const goesOn = () =>
-      (playsAll || found === undefined) && next < firstSeed + seeds &&
+    const isWanted = (seed: number, hasStarted: boolean) =>
+      (playsAll || found === undefined) && seed < firstSeed + seeds * step &&
       this.#alwaysFailing(HOPELESS_REQUESTS).length === 0 &&
-      (next === firstSeed || performance.now() < untilMs);
+      (hasStarted || seed === firstSeed || performance.now() < untilMs);
     // Among all seeds, a failure matters more than a missing verdict.
     const rank = ({ result }: Played) =>
       Number(playsAll && result.outcome === "unknown");
     await Promise.all(Array.from({ length: width }, async () => {
-      while (goesOn()) {
-        last = await this.#play(next++, demands);
+      while (isWanted(next, false)) {
+        const seed = next;
+        next += step;
+        const played = await unlessDropped(
+          this.#play(seed, demands, (hasStarted) => isWanted(seed, hasStarted)),
+        );
+        if (played === undefined) return;
+        last = played;
         this.#noteRaces(last);
         if (last.result.outcome === "valid") this.passed++;
         else this.failed.push(last.seed);
@@ -107,10 +122,14 @@ export class Seeds {
     }
   }
 
-  async #play(seed: number, demands: Demands): Promise<Played> {
+  async #play(
+    seed: number,
+    demands: Demands,
+    isWanted?: IsWanted,
+  ): Promise<Played> {
     const { cut = {}, seeds } = this.#plan;
     try {
-      return await this.#engine.play({ seed, cut, demands });
+      return await this.#engine.play({ seed, cut, demands }, isWanted);
     } catch (error) {
       const isOfSeed = error instanceof WorkerError && seeds > 1 &&
         (error.kind === "stalled" || error.kind === "forbidden");
@@ -119,7 +138,14 @@ export class Seeds {
     }
   }
 
-  #count({ seed, result }: Played): void {
+  #count({ seed, result, unconfirmed }: Played): void {
+    if (unconfirmed) {
+      const text =
+        `one run failed, but not again with few other runs. The cause is a busy machine or a rare bug: ${
+          problemText(unconfirmed)
+        }`;
+      this.hints.set(`unconfirmed ${seed}`, { seed, text });
+    }
     this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
     const strict = result.hints.map(({ check, text }) =>
       [check, `${text}. Maelstrom accepts that, but --strict doesn't`] as const

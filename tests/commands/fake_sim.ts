@@ -3,8 +3,11 @@ import { assert } from "@std/assert";
 import { existsSync } from "node:fs";
 import { argumentsWith, SIM } from "../../lib/commands/sim/flags.ts";
 import { programSearchOf } from "../../lib/commands/sim/program_options.ts";
+import type { Capacity } from "../../lib/process/capacity.ts";
 import { ProgramEngine } from "../../lib/search/programs/engine.ts";
 import { playRun } from "../../lib/search/programs/play_run.ts";
+import { RealTimeEngine } from "../../lib/search/real_time/engine.ts";
+import { Runs } from "../../lib/search/real_time/runs.ts";
 import { Search } from "../../lib/search/search.ts";
 import { parseFlags } from "../../lib/util/command_line.ts";
 import { quoted } from "../../lib/util/shell.ts";
@@ -18,6 +21,12 @@ const STORED = [
   "node-logs/n0.log",
 ];
 
+/** A machine that always has room. */
+export const ROOMY: Capacity = {
+  processes: Infinity,
+  load: () => new Promise((resolve) => setTimeout(resolve, 0, "free")),
+};
+
 export function assertMatch(text: string, pattern: RegExp): void {
   assert(pattern.test(text), `${pattern} does not match:\n${text}`);
 }
@@ -29,7 +38,8 @@ export function read(line: string) {
   );
   const parsed = parseFlags(SIM, args);
   assert(parsed !== "help");
-  return { args, ...programSearchOf(parsed, args) };
+  const isRealTime = parsed.values["real-time"];
+  return { args, isRealTime, ...programSearchOf(parsed, args, isRealTime) };
 }
 
 /** Runs the command. It is interrupted before the run with the number `interruptAt`. */
@@ -38,19 +48,26 @@ export async function sim(
   program: FakeProgram,
   interruptAt = Infinity,
 ) {
-  const { args, plan, space } = read(line);
+  const { args, plan, space, isRealTime } = read(line);
   const controller = new AbortController();
   const { signal } = controller;
   let runs = 0;
   /** The runs that did not pass, in order. */
   const failed: TestResult[] = [];
-  const engine = new ProgramEngine(space, async (run, demands) => {
+  const open = () => {
     if (++runs === interruptAt) controller.abort();
-    signal.throwIfAborted();
-    const played = await playRun(run, demands, fakeMachine(program));
-    if (played.result.outcome !== "valid") failed.push(played.result);
-    return played;
-  });
+    return fakeMachine(program);
+  };
+  const real = new RealTimeEngine(space, new Runs(ROOMY, open, signal));
+  const engine = isRealTime
+    ? real
+    : new ProgramEngine(space, async (run, demands) => {
+      if (++runs === interruptAt) controller.abort();
+      signal.throwIfAborted();
+      const played = await playRun(run, demands, fakeMachine(program));
+      if (played.result.outcome !== "valid") failed.push(played.result);
+      return played;
+    });
   const lines: string[] = [];
   const directory = Deno.makeTempDirSync();
   try {

@@ -45,6 +45,12 @@ const { values } = readTask({
       help: "instead, count how many of N runs of gyre test find each bug",
       parse: numberIn({ min: 1 }),
     },
+    searches: {
+      value: "N",
+      help:
+        "instead, search N times in real time, with GYRE_NATIVE=off, for each bug that isn't at locks. Two thirds must find it, and its corrected version must pass",
+      parse: numberIn({ min: 1 }),
+    },
     verbose: { help: "print the output of gyre sim" },
   },
 });
@@ -79,7 +85,7 @@ async function gyre(
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "-A", MAIN, command, ...all],
     cwd: directory,
-    env: { PATH },
+    env: { PATH, ...values.searches && { GYRE_NATIVE: "off" } },
   }).output();
   const [out, err] = [stdout, stderr].map((one) =>
     new TextDecoder().decode(one)
@@ -135,6 +141,31 @@ async function countInRealTime(bug: Bug, runs: number): Promise<void> {
   console.log(`${labelOf(bug)} ${found} of ${plural(runs, "run")}`);
 }
 
+/** Shrinking is left out: it takes a minute, and changes no verdict. */
+async function isFoundInRealTime(
+  bug: Bug,
+  searches: number,
+): Promise<boolean[]> {
+  const seeds: string[] = [];
+  const all: Ended = { code: 0, output: "", seconds: 0 };
+  for (let i = 0; i < searches; i++) {
+    const ended = await gyre("sim", bug, "buggy", ["--shrink-seconds", "0"]);
+    if (ended.code === 1) seeds.push(/Seed (\d+)/.exec(ended.output)![1]!);
+    all.output += ended.output;
+    all.seconds += ended.seconds / searches;
+  }
+  const text = `found in ${seeds.length} of ${searches}, by seeds ${
+    seeds.join(", ")
+  }`;
+  const isFound = report(bug, 3 * seeds.length >= 2 * searches, text, all);
+  const fixed = await gyre("sim", bug, "fixed");
+  const count = /All (\d+ seeds)/.exec(fixed.output)?.[1];
+  return [
+    isFound,
+    report(bug, fixed.code === 0, `corrected version, ${count}`, fixed),
+  ];
+}
+
 const names = values.only ?? (values.sample ? SAMPLE : undefined);
 const { seeds = values.sample ? SAMPLE_SEEDS : ALL_SEEDS } = values;
 const results: boolean[] = [];
@@ -142,6 +173,12 @@ try {
   for (const bug of BUGS.filter(({ name }) => names?.includes(name) ?? true)) {
     if (values["real-time"] !== undefined) {
       await countInRealTime(bug, values["real-time"]);
+      continue;
+    }
+    if (values.searches !== undefined) {
+      if (!bug.isAtLocks) {
+        results.push(...await isFoundInRealTime(bug, values.searches));
+      }
       continue;
     }
     results.push(await isFound(bug));

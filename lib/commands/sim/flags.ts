@@ -132,6 +132,11 @@ const OWN_FLAGS = {
     default: 30,
     parse: numberIn({ min: 0.1, max: 1e6, whole: false }),
   },
+  "real-time": {
+    help:
+      "with --bin, run in real time, as where virtual time can't run the program",
+    traits: ["needs-bin"],
+  },
   date: { ...TEST.flags.date, help: `with --bin, ${TEST.flags.date.help}` },
   json: {
     help: "print the result as one line of JSON",
@@ -254,7 +259,7 @@ export const SIM: CommandLine<typeof FLAGS> = {
   name: "gyre sim",
   does: COMMANDS.sim,
   about:
-    "Tries many short, different runs in virtual time. Shrinks the first one that fails, shows it, and stores it in store/latest.",
+    "Tries many short, different runs, in virtual time where that works. Shrinks the first one that fails, shows it, and stores it in store/latest.",
   usage: [
     "CHALLENGE… --bin PROGRAM [options] [-- ARGUMENTS]",
     "all --bin FOLDER [options]",
@@ -293,7 +298,7 @@ export function refuse({ given }: Parsed, trait: Trait, problem: string): void {
   if (name !== undefined) throw new UsageError(`--${name} ${problem}`);
 }
 
-/** Returns arguments with other values for some flags, for a shell. `undefined` removes a flag. */
+/** Returns arguments with other values for some flags, for a shell. `undefined` removes a flag, and "" adds one without a value. */
 export function argumentsWith(
   args: readonly string[],
   flags: Readonly<Record<string, string | undefined>>,
@@ -307,7 +312,7 @@ export function argumentsWith(
     .filter((arg, i) => !isReplaced(arg.split("=", 1)[0]) && !isValue(i));
   const added = Object.entries(flags)
     .flatMap(([name, value]) =>
-      value === undefined ? [] : [`--${name}`, value]
+      value === undefined ? [] : [`--${name}`, ...value === "" ? [] : [value]]
     );
   return [...kept, ...added, ...args.slice(end)].map(quoted).join(" ");
 }

@@ -1,17 +1,21 @@
 /** Reads the flags of `gyre sim --bin`. */
 import { WORKLOADS } from "../../maelstrom/workloads.ts";
+import { isPosix } from "../../process/guard.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
 import type { Cut } from "../../search/engine.ts";
 import { drawRun, type RunSpace } from "../../search/programs/draw_run.ts";
 import { CUT_FLAGS, faultsOf } from "../../search/programs/engine.ts";
 import type { SearchPlan } from "../../search/search.ts";
 import { numberIn, UsageError, withTrait } from "../../util/command_line.ts";
+import { listed } from "../../util/listed.ts";
 import type { Source } from "../../runtimes/runtime.ts";
 import { hasNoEffect, withLateChallenge } from "../test_options.ts";
 import { NUMBERS, type Parsed, refuse, seedsOf, SIM } from "./flags.ts";
 import { addedFaults, challengeOf, testOf } from "./test_flags.ts";
 
 const SHRINK_SECONDS = 45;
+/** The faults that real processes can't get. Windows has no signal that stops one. */
+const NOT_IN_REAL_TIME = ["drift", "wall-clock", ...isPosix ? [] : ["pause"]];
 const REQUESTS = numberIn({ min: 1, max: 100_000 });
 
 /** The search for a program. */
@@ -26,11 +30,13 @@ export interface ProgramSearch {
 /**
  * Checks the flags that depend on each other or on files.
  *
+ * @param isRealTime Whether the runs are in real time, which lacks some faults.
  * @throws {UsageError} An argument is wrong.
  */
 export function programSearchOf(
   parsed: Parsed,
   args: readonly string[],
+  isRealTime = false,
 ): ProgramSearch {
   const { values, given } = parsed;
   if (given.includes("node")) {
@@ -49,8 +55,17 @@ export function programSearchOf(
       "name a challenge or a workload: gyre sim 3b --bin …, or gyre sim -w broadcast --bin …",
     );
   }
-  const added = addedFaults(parsed, SCRIPT_FAULTS, SCRIPT_FAULTS) ?? [];
+  const lacking = isRealTime ? NOT_IN_REAL_TIME : [];
+  const possible = SCRIPT_FAULTS.filter((kind) => !lacking.includes(kind));
+  const added = addedFaults(parsed, SCRIPT_FAULTS, possible) ?? [];
   const space = spaceOf(parsed, command.options, added);
+  const refused = space.faults.find((kind) => lacking.includes(kind));
+  if (refused !== undefined) {
+    throw new UsageError(
+      `real time can't cause the fault ${refused} on this system: leave it out`,
+    );
+  }
+  space.lacksPauses = lacking.includes("pause");
   return {
     plan: {
       ...seeds,
@@ -67,6 +82,9 @@ export function programSearchOf(
     warnings: [
       ...command.warnings,
       ...withTrait(SIM.flags, "ignored-by-sim", given).map(hasNoEffect),
+      ...isRealTime && (values.faults === "all" || space.lacksPauses)
+        ? [`in real time, the runs have no ${listed(lacking)} faults.`]
+        : [],
     ],
   };
 }

@@ -1,6 +1,10 @@
 /** The facts of the program that a traced process runs. Each file is read once. */
 import type { LockSites, Runtime } from "../../runtimes/runtime.ts";
-import { programFile, runtimeOf } from "../../runtimes/runtimes.ts";
+import {
+  detectsRaces,
+  programFile,
+  runtimeOf,
+} from "../../runtimes/runtimes.ts";
 import { Elf, longAt } from "../../runtimes/shared/elf.ts";
 import { readProc, readProcBytes } from "./libc.ts";
 
@@ -39,7 +43,7 @@ function read(pid: number, path: string): Executable {
   const runtime = runtimeOf(file);
   const facts = { runtime, detectsRaces: false, entry: 0, lockSites: [] };
   if (runtime?.lockSites === undefined) return facts;
-  facts.detectsRaces = file.has("__tsan_init") || file.has("ThreadSanitizer: ");
+  facts.detectsRaces = detectsRaces(file);
   try {
     const elf = new Elf(file.bytes());
     return { ...facts, entry: elf.entry, lockSites: runtime.lockSites(elf) };

@@ -13,9 +13,9 @@ export const go: Runtime = {
   blindSpots: (search) => [
     ...search.detectsRaces ? [] : [{
       bugs: "data races",
-      step: search.machine === "traced"
+      step: search.machine !== "wasm"
         ? "build with go build -race"
-        : "build with go build -race, and use gyre test --concurrency 4n --rate 1000",
+        : "build with go build -race, and add --real-time",
     }],
     ...atLocks(search),
   ],

@@ -20,13 +20,14 @@ export function atLocks({ machine, hasThreads, locks }: Coverage): BlindSpot[] {
  * @param example A statement that needs a lock.
  */
 export function betweenThreads(
-  { hasThreads }: Coverage,
+  { hasThreads, machine }: Coverage,
   example: string,
 ): BlindSpot[] {
   if (!hasThreads) return [];
   return [{
     bugs: "races between threads",
-    step:
-      `Gyre switches them only at system calls: look for ${example} without a lock, and for a lock that is released between a check and an update`,
+    step: `${
+      machine === "real" ? "" : "Gyre switches them only at system calls: "
+    }look for ${example} without a lock, and for a lock that is released between a check and an update`,
   }];
 }

@@ -16,6 +16,8 @@ export interface RunSpace {
   /** The test that the runs are short variants of. */
   test: Omit<TestOptions, "seed">;
   faults: readonly ScriptFaultKind[];
+  /** Whether nodes can't be paused, so that they never stall. */
+  lacksPauses?: boolean;
   /** The user's choices. The seed chooses those that are missing. */
   fixed: {
     requests: number | undefined;
@@ -24,7 +26,7 @@ export interface RunSpace {
   };
 }
 
-/** The options of a test in virtual time that plays a script. */
+/** The options of a test that plays a script. */
 export interface ScriptedRun extends TestOptions {
   script: Script;
 }
@@ -75,6 +77,12 @@ const STYLES: readonly Style[] = [{ // anything
   stallShare: 0.15,
 }];
 
+/** The seeds of the crowded runs. */
+export const CROWDED: { firstSeed: number; step: number } = {
+  firstSeed: 2,
+  step: STYLES.length,
+};
+
 /** The highest `busyMs` of a run. */
 export const MAX_BUSY_MS = 3;
 const BUSY_MS = [0.05, 0.2, 1, MAX_BUSY_MS];
@@ -124,7 +132,8 @@ export function drawRun(space: RunSpace, seed: number): ScriptedRun {
       : drawFaults(options, kind, periodMs)
   );
   // A workload that refuses faults measures time.
-  if (!WORKLOADS[test.workload]!.refused?.includes("nemesis")) {
+  const measuresTime = WORKLOADS[test.workload]!.refused?.includes("nemesis");
+  if (!measuresTime && !space.lacksPauses) {
     drawn.push(...drawStalls(options, requests, style.stallShare));
   }
   return {

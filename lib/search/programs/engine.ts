@@ -38,16 +38,18 @@ export class ProgramEngine implements Engine {
   readonly #play: Play;
 
   constructor(space: RunSpace, play: Play) {
-    const { test } = space;
-    this.optional =
-      createWorkload(test.workload, { ...test, seed: 0 }).optional ?? [];
+    this.optional = optionalTypes(space);
     this.#space = space;
     this.#play = play;
   }
 
-  async play(
+  play(trial: Trial): Promise<Played & PlayedRun> {
+    return this.#playTrial(trial, false);
+  }
+
+  async #playTrial(
     { seed, cut, demands }: Trial,
-    skipsStacks = false,
+    skipsStacks: boolean,
   ): Promise<Played & PlayedRun> {
     const options = cutRun(drawRun(this.#space, seed), cut);
     const played = await this.#play({ ...options, skipsStacks }, demands);
@@ -63,7 +65,7 @@ export class ProgramEngine implements Engine {
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
     const run = async (cut: Cut, skipsStacks = true) => {
-      const played = await this.play({ ...found, cut }, skipsStacks)
+      const played = await this.#playTrial({ ...found, cut }, skipsStacks)
         .catch((error: WorkerError) => {
           // A smaller run that stalls is no reason to lose the failure.
           if (error.kind !== "stalled" && !signal.aborted) throw error;
@@ -97,12 +99,7 @@ export class ProgramEngine implements Engine {
   }
 
   flagsOf({ cut }: Trial): Record<string, string | undefined> {
-    const entries = Object.entries(CUT_FLAGS).map(([field, flag]) => {
-      const value = cut[field as keyof Cut];
-      const isList = typeof value === "object";
-      return [flag, isList ? rangesText(value) : value?.toString()];
-    });
-    return { date: this.#space.test.date, ...Object.fromEntries(entries) };
+    return { date: this.#space.test.date, ...cutFlags(cut) };
   }
 
   withinChallenge(): Engine {
@@ -115,6 +112,21 @@ export class ProgramEngine implements Engine {
   }
 }
 
+/** Returns the types of requests that need not ever succeed. */
+export function optionalTypes({ test }: RunSpace): readonly string[] {
+  return createWorkload(test.workload, { ...test, seed: 0 }).optional ?? [];
+}
+
+export function cutFlags(cut: Cut): Record<string, string | undefined> {
+  return Object.fromEntries(
+    Object.entries(CUT_FLAGS).map(([field, flag]) => {
+      const value = cut[field as keyof Cut];
+      const isList = typeof value === "object";
+      return [flag, isList ? rangesText(value) : value?.toString()];
+    }),
+  );
+}
+
 /** Returns the kinds of a test's faults, and the added ones. */
 export function faultsOf(
   { nemesis }: RunSpace["test"],
@@ -125,7 +137,7 @@ export function faultsOf(
 }
 
 /** Returns the same cut, without the numbers of requests and faults whose nodes are gone. */
-function shortest(run: ScriptedRun, cut: Cut): Cut {
+export function shortest(run: ScriptedRun, cut: Cut): Cut {
   const { requests, faults } = partsOf(run, cut);
   return {
     ...cut,

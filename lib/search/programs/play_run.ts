@@ -26,28 +26,28 @@ export interface PlayedRun {
 /**
  * Plays and judges a run. It writes no files.
  *
- * @param onProgress Called as long as virtual time passes, or a node is known to compute.
+ * @param onProgress Called as long as time passes, or a node is known to compute.
  * @param stallMs The real time after which a node that holds up virtual time ends the run.
  */
 export async function playRun(
   run: ScriptedRun,
   demands: Demands,
   machine: Machine,
-  onProgress: () => void = () => {},
+  onProgress: (test: TestRun) => void = () => {},
   stallMs: number = Infinity,
 ): Promise<PlayedRun> {
   const { time } = machine;
   const logs: LogLine[] = [];
   const kept = KEPT_LINES * run.nodeIds.length;
   let checkedMs = performance.now();
-  const test = new TestRun(run, machine, {
+  const test: TestRun = new TestRun(run, machine, {
     print() {},
     isStalled() {
-      onProgress();
+      onProgress(test);
       return performance.now() - checkedMs > stallMs;
     },
     onLog(node, text, isDump) {
-      if (isDump) onProgress(); // stacks are printed after time has stopped
+      if (isDump) onProgress(test); // stacks are printed after time has stopped
       const line = { atMs: time.nowUs() / 1000, node, text, isDump };
       if (logs.push(line) > 2 * kept) logs.splice(0, kept);
     },
@@ -63,7 +63,7 @@ export async function playRun(
         } s, too many to simulate`,
       );
     }
-    onProgress();
+    onProgress(test);
     checkedMs = performance.now();
     time.schedule(time.nowUs() + CHECK_US, check);
   };

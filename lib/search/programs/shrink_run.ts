@@ -6,7 +6,7 @@ import type { ScriptedRun } from "./draw_run.ts";
 import type { PlayedRun } from "./play_run.ts";
 
 /** The limits for waits, in ms. The first one with which the run fails is kept. */
-const MAX_GAPS_MS = [0, 10, 1000];
+export const MAX_GAPS_MS: readonly number[] = [0, 10, 1000];
 const MAX_FAULTS_MS = [100, 1000, 6000];
 /** The number of runs that are tried at once. It is fixed, so that all machines find the same cut. */
 const WIDTH = 2;
@@ -97,14 +97,7 @@ class RunShrinker {
     const { cut, failure: { suspects } } = this.best;
     if (suspects.length === 0) return false;
     const left = this.left("requests");
-    const times = cutRun(this.#run, cut).script.requests.map(({ atMs }) =>
-      atMs
-    );
-    const distance = (i: number) =>
-      suspects.includes(i)
-        ? -1
-        : Math.min(...suspects.map((one) => Math.abs(times[one]! - times[i]!)));
-    const nearest = [...left.keys()].sort((a, b) => distance(a) - distance(b));
+    const nearest = byDistance(cutRun(this.#run, cut), suspects);
     const changes = Array.from({ length: count }, (_, i): Cut => {
       const size = suspects.length + NEIGHBOURS[i % NEIGHBOURS.length]!;
       const kept = nearest.slice(0, size);
@@ -146,8 +139,18 @@ class RunShrinker {
   }
 }
 
+/** Returns the positions of a run's requests: the suspects, and then the others by their distance in time. */
+export function byDistance(run: ScriptedRun, suspects: number[]): number[] {
+  const times = run.script.requests.map(({ atMs }) => atMs);
+  const distance = (i: number) =>
+    suspects.includes(i)
+      ? -1
+      : Math.min(...suspects.map((one) => Math.abs(times[one]! - times[i]!)));
+  return [...times.keys()].sort((a, b) => distance(a) - distance(b));
+}
+
 /** Returns a number that falls with each node, request or fault that is cut, and else with the duration. */
-function sizeOf({ nodeIds, script, timeLimitMs }: ScriptedRun): number {
+export function sizeOf({ nodeIds, script, timeLimitMs }: ScriptedRun): number {
   const parts = nodeIds.length + script.requests.length + script.faults.length;
   return parts + timeLimitMs / (timeLimitMs + 1);
 }

@@ -15,6 +15,8 @@ export interface Bug {
   description: string;
   /** The arguments of `gyre test` and `gyre sim` with which it can fail. */
   options: readonly string[];
+  /** Whether it needs a thread switch between two locks, which real time rarely has. */
+  isAtLocks?: boolean;
 }
 
 /** A program for `--bin`, and its arguments. */
@@ -110,7 +112,9 @@ const COMPILERS = {
 
 export const BUGS: readonly Bug[] = OF_ONE_LANGUAGE.concat(
   (Object.keys(COMPILERS) as Language[])
-    .flatMap((language) => AT_LOCKS.map((bug) => ({ ...bug, language }))),
+    .flatMap((language) =>
+      AT_LOCKS.map((bug) => ({ ...bug, language, isAtLocks: true }))
+    ),
 );
 
 /** Returns the program of a bug, or of its corrected version. Builds it if its sources have changed. */

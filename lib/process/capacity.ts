@@ -1,0 +1,47 @@
+/** Measures how many real processes this machine can take. */
+import { spawnSync } from "node:child_process";
+import { cpus, freemem, totalmem } from "node:os";
+import process from "node:process";
+import { isPosix } from "./guard.ts";
+
+/** A process costs three pipes, and a descriptor that reports its end. */
+const FILES_PER_PROCESS = 4;
+const OWN_FILES = 64;
+const BYTES_PER_PROCESS = 48e6;
+const SPARE_BYTES = 1e9;
+const SAMPLE_MS = 50;
+/** A timer that is later than this shows that Gyre itself lacks CPU time, in ms. */
+const MAX_LATE_MS = 15;
+const MIN_IDLE_CORES = 0.4;
+
+/** "busy": no core is idle, but a process that wakes up gets one soon. */
+export type Load = "free" | "busy" | "full";
+
+export interface Capacity {
+  /** The number of processes that open files and memory allow. */
+  processes: number;
+  /** Watches the machine for a moment. */
+  load(): Promise<Load>;
+}
+
+export function capacityOfMachine(): Capacity {
+  const limit = isPosix && spawnSync("/bin/sh", ["-c", "ulimit -n"]).stdout;
+  const files = parseInt(String(limit)) || Infinity;
+  const processes = Math.min(
+    (files - OWN_FILES) / FILES_PER_PROCESS,
+    totalmem() / BYTES_PER_PROCESS,
+  );
+  return { processes, load };
+}
+
+async function load(): Promise<Load> {
+  const idleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0);
+  const [idleBefore, startMs] = [idleMs(), performance.now()];
+  await new Promise((resolve) => setTimeout(resolve, SAMPLE_MS));
+  const ms = performance.now() - startMs;
+  // macOS keeps almost no memory free. Only the first function knows a container's limit.
+  const lacksMemory = process.platform !== "darwin" &&
+    (process.availableMemory?.() ?? freemem()) < SPARE_BYTES;
+  if (lacksMemory || ms > SAMPLE_MS + MAX_LATE_MS) return "full";
+  return idleMs() - idleBefore >= MIN_IDLE_CORES * ms ? "free" : "busy";
+}

@@ -1,0 +1,139 @@
+/** The engine for `--bin` in real time, where a run may fail only because the machine is busy. */
+import { sizeText } from "../../report/short_run.ts";
+import {
+  type Engine,
+  type IsWanted,
+  type Played,
+  type ShrinkLimits,
+  type Smallest,
+  type Trial,
+  unlessDropped,
+} from "../engine.ts";
+import { failureKind, hasOnlyRaces, mayBeDelay } from "../judge.ts";
+import { cutRun, partsOf } from "../programs/cut_run.ts";
+import { drawRun, type RunSpace } from "../programs/draw_run.ts";
+import { cutFlags, optionalTypes, shortest } from "../programs/engine.ts";
+import type { PlayedRun } from "../programs/play_run.ts";
+import type { Runs } from "./runs.ts";
+import { shrinkAtOnce } from "./shrink.ts";
+
+/** The largest number of seeds at once. */
+export const MAX_RUNS = 64;
+/** A failing run is repeated with at most this many nodes at once. A small one is repeated more often. */
+const FEW_NODES = 20;
+const MIN_REPEATS = 3;
+const MAX_REPEATS = 10;
+
+type RealRun = Played & PlayedRun;
+
+export class RealTimeEngine implements Engine {
+  readonly isRealTime = true;
+  readonly optional: readonly string[];
+  readonly #space: RunSpace;
+  readonly #runs: Runs;
+  /** The latest check of a failure. Each check stops all other runs, which start again after it. */
+  #check: Promise<unknown> = Promise.resolve();
+
+  constructor(space: RunSpace, runs: Runs) {
+    this.optional = optionalTypes(space);
+    this.#space = space;
+    this.#runs = runs;
+  }
+
+  /** A failure that a delay could explain counts only if it happens again with few other runs. */
+  async play(trial: Trial, isWanted: IsWanted = () => true): Promise<RealRun> {
+    let hasStarted = false;
+    for (;;) {
+      const check = this.#check;
+      await check;
+      const isCurrent = () => check === this.#check;
+      try {
+        const run = await this.#play(
+          trial,
+          (isRunning) => isWanted(hasStarted ||= isRunning) && isCurrent(),
+        );
+        if (!mayBeDelay(run.result)) return run;
+        if (!isCurrent()) continue;
+        const checked = this.#checked(run);
+        this.#check = checked.catch(() => {});
+        return checked;
+      } catch (error) {
+        if (isCurrent()) throw error;
+      }
+    }
+  }
+
+  async #checked(run: RealRun): Promise<RealRun> {
+    const { nodes } = this.#runs;
+    const again = await this.#repeat(run);
+    const failed = again.find(({ result }) =>
+      result.outcome !== "valid" && !hasOnlyRaces(result)
+    );
+    if (failed) return counted(again.find(failsLike(run)) ?? failed, again);
+    const fewer = Math.max(nodes / 2, FEW_NODES);
+    this.#runs.maxNodes = Math.min(this.#runs.maxNodes, fewer);
+    return { ...again[0]!, unconfirmed: run.result };
+  }
+
+  async shrink(
+    found: RealRun,
+    { maxMs, signal, onAttempt }: ShrinkLimits,
+  ): Promise<Smallest> {
+    const whole = drawRun(this.#space, found.seed);
+    const untilMs = performance.now() + maxMs;
+    const isOver = () => performance.now() >= untilMs || signal.aborted;
+    const { seed, demands } = found;
+    const best = await shrinkAtOnce(whole, found, isOver, async (cut, is) => {
+      const playing = this.#play({ seed, cut, demands }, is, true);
+      const run = await unlessDropped(playing);
+      return run && failsLike(found)(run) ? run : undefined;
+    }, ({ cut }) => {
+      const { nodes, requests, faults } = partsOf(whole, cut);
+      onAttempt(sizeText(nodes.length, requests.length, faults.length));
+    });
+    const isCutShort = isOver();
+    if (best.repeats) return { small: best, isCutShort };
+    const small = { ...best, cut: shortest(whole, best.cut) };
+    const again = await unlessDropped(this.#repeat(small));
+    const seen = again?.find(failsLike(found));
+    // The load of the other attempts may have made it fail.
+    if (!seen && mayBeDelay(small.result)) return { small: found, isCutShort };
+    return { small: again ? counted(seen ?? small, again) : small, isCutShort };
+  }
+
+  flagsOf({ cut }: Trial): Record<string, string | undefined> {
+    return { date: undefined, "real-time": "", ...cutFlags(cut) };
+  }
+
+  async #repeat({ seed, cut, demands, options }: Played): Promise<RealRun[]> {
+    const atOnce = Math.floor(FEW_NODES / options.nodeIds.length);
+    const length = Math.min(Math.max(atOnce, MIN_REPEATS), MAX_REPEATS);
+    const { maxNodes } = this.#runs;
+    this.#runs.maxNodes = Math.min(maxNodes, FEW_NODES);
+    const play = () => this.#play({ seed, cut, demands }, () => true);
+    return await Promise.all(Array.from({ length }, play))
+      .finally(() => this.#runs.maxNodes = maxNodes);
+  }
+
+  async #play(
+    trial: Trial,
+    isWanted: IsWanted,
+    skipsStacks = false,
+  ): Promise<RealRun> {
+    const drawn = cutRun(drawRun(this.#space, trial.seed), trial.cut);
+    const options = { ...drawn, pace: undefined, skipsStacks };
+    const played = await this.#runs.play(options, trial.demands, isWanted);
+    return { ...played, ...trial, options };
+  }
+}
+
+function failsLike({ result }: Played): (other: Played) => boolean {
+  return (other) =>
+    other.result.outcome === result.outcome &&
+    failureKind(other.result) === failureKind(result);
+}
+
+function counted(run: RealRun, again: readonly Played[]): RealRun {
+  const failed = again.filter(failsLike(run)).length;
+  return { ...run, repeats: { failed, of: again.length } };
+}
