@@ -109,6 +109,17 @@ export default {
     "3d": challenge("3d"),
     search: search("a node that sends each message", nodeArguments, SEEDS),
     ticker: search("a node that gossips every 100 ms", tickerArguments, 60),
+    "real-search": {
+      title:
+        "The speed of `gyre sim 3c --seeds 200` with a node that sends each message.",
+      variants: ["virtual time", "real time"],
+      base: "virtual time",
+      async run(variant) {
+        const flags = variant === "real time" ? ["--real-time"] : [];
+        const sim = [...gyre, "sim", "3c", "--seeds", "200", ...flags];
+        return { "seeds a second": 200 / await secondsOf(sim) };
+      },
+    },
     cores: {
       title: `The speed of \`gyre sim 3c --seeds ${SEEDS}\`.`,
       variants: ["1 core", "2 cores"],

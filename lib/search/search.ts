@@ -240,7 +240,9 @@ export class Search {
         ]
         : [],
     ];
-    const total = firstSeed === 1 ? this.#ofTotal() : "";
+    const total = firstSeed === 1 && !small.demands.onlyRaces
+      ? this.#ofTotal()
+      : "";
     this.#show(small, (steps) => [
       `Seed ${small.seed}${total} fails: ${problemText(small.result)}.`,
       ...small.hangs ? [] : [
