@@ -17,6 +17,8 @@ export interface LineProcessOptions extends ProcessOptions {
    * @default that of this process
    */
   cwd?: string;
+  /** The mean time for which its input is held back, in ms, as if it were busy. */
+  busyMs?: number;
 }
 
 /** How long a process may take to end after SIGTERM and the end of its input, in ms. */
@@ -37,6 +39,7 @@ export class LineProcess implements NodeProcess {
   readonly #child: ChildProcess;
   readonly #stdin: Streams["stdin"];
   readonly #output: ProcessOutput;
+  readonly #busyMs: number;
   /** Lines to write at the end of this turn of the event loop. */
   #unsent = "";
   #isOver = false;
@@ -47,6 +50,7 @@ export class LineProcess implements NodeProcess {
     options: LineProcessOptions,
   ) {
     this.#child = child;
+    this.#busyMs = options.busyMs ?? 0;
     guard(this.pid);
     const output = this.#output = new ProcessOutput(options);
     stdout.on("data", (bytes: Uint8Array) => output.stdout(bytes));
@@ -133,7 +137,11 @@ export class LineProcess implements NodeProcess {
    * @param line The line, without a line break.
    */
   send(line: string): void {
-    if (this.#unsent === "") queueMicrotask(() => this.#write());
+    if (this.#unsent === "") {
+      const ms = Math.round(-Math.log(1 - Math.random()) * this.#busyMs);
+      if (ms > 0) setTimeout(() => this.#write(), ms);
+      else queueMicrotask(() => this.#write());
+    }
     this.#unsent += line + "\n";
   }
 

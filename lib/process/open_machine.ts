@@ -58,11 +58,13 @@ async function guestsFor(
   return pace && await openNative(pace, core);
 }
 
-export function realMachine(): Machine {
+/** @param busyMs As in {@linkcode Pace}. */
+export function realMachine(busyMs = 0): Machine {
   return {
     time: new RealTime(),
     // Maelstrom starts programs in this directory, too.
-    start: (options) => LineProcess.start({ ...options, cwd: tmpdir() }),
+    start: (options) =>
+      LineProcess.start({ ...options, busyMs, cwd: tmpdir() }),
     close() {},
   };
 }

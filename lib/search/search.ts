@@ -54,7 +54,7 @@ export interface SearchPlan extends SeedPlan {
 export interface SearchContext {
   engine: Engine;
   /** Returns an engine that detects data races, if `engine` can't. */
-  forRaces?: (() => Promise<Engine | undefined>) | undefined;
+  forRaces?: ((signal: AbortSignal) => Promise<Engine | undefined>) | undefined;
   /** The number of runs that the engine plays at once. */
   width: number;
   /** Returns the user's command with other values for some flags. */
@@ -111,15 +111,12 @@ export class Search {
       status.show(`${passed}${this.#ofTotal()} seeds passed${others}`);
     };
     status.show("Starting the nodes");
-    const found = await this.#unlessInterrupted(seeds.run(width, showProgress))
+    const first = await this.#unlessInterrupted(seeds.run(width, showProgress))
       .finally(() => status.end());
-    const raced = found?.result.outcome === "valid" &&
-      await this.#unlessInterrupted(this.#searchRaces());
-    if (raced) return await this.#failed(raced).then(() => "invalid");
-    if (
-      found === undefined || engine.isRealTime && signal.aborted ||
-      raced === undefined
-    ) {
+    const found = first?.result.outcome === "valid"
+      ? await this.#unlessInterrupted(this.#searchRaces(first))
+      : first;
+    if (found === undefined || engine.isRealTime && signal.aborted) {
       this.#say([`Interrupted after ${plural(seeds.passed, "passed seed")}.`]);
       return "unknown";
     }
@@ -144,23 +141,20 @@ export class Search {
     return outcome;
   }
 
-  /** Plays crowded runs with a race detector. Returns one with a race, and goes on with its engine. */
-  async #searchRaces(): Promise<Played | false> {
-    const engine = await this.#context.forRaces?.();
-    if (engine === undefined) return false;
+  /** Plays crowded runs with a race detector. If one has a race, the search goes on with it and its engine. */
+  async #searchRaces(passed: Played): Promise<Played> {
+    const { forRaces, signal } = this.#context;
+    const engine = await forRaces?.(signal);
+    if (engine === undefined) return passed;
     const demands = { strict: false, onlyRaces: true };
     const limits = { ...CROWDED, seeds: Infinity, maxMs: RACES_MS, demands };
     const seeds = new Seeds({ ...this.#plan, ...limits }, engine);
     const found = await seeds.run(MAX_RUNS, () => {});
-    this.#context.signal.throwIfAborted();
-    if (found.result.outcome === "valid") {
-      const { coverage } = this.#seeds;
-      if (coverage && seeds.coverage?.detectsRaces) {
-        coverage.detectsRaces = true;
-      }
-      return false;
-    }
-    for (const [key, race] of seeds.races) this.#seeds.races.set(key, race);
+    signal.throwIfAborted();
+    const { coverage, races } = this.#seeds;
+    if (coverage && seeds.coverage?.detectsRaces) coverage.detectsRaces = true;
+    if (found.result.outcome === "valid") return passed;
+    for (const [key, race] of seeds.races) races.set(key, race);
     this.#context = { ...this.#context, engine };
     return found;
   }

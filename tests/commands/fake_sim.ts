@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { argumentsWith, SIM } from "../../lib/commands/sim/flags.ts";
 import { programSearchOf } from "../../lib/commands/sim/program_options.ts";
 import type { Capacity } from "../../lib/process/capacity.ts";
+import type { Lack } from "../../lib/process/native/open.ts";
 import { ProgramEngine } from "../../lib/search/programs/engine.ts";
 import { playRun } from "../../lib/search/programs/play_run.ts";
 import { RealTimeEngine } from "../../lib/search/real_time/engine.ts";
@@ -32,14 +33,13 @@ export function assertMatch(text: string, pattern: RegExp): void {
 }
 
 /** Reads a command line, in which BIN stands for a program. */
-export function read(line: string) {
+export function read(line: string, lack?: Lack) {
   const args = line.split(" ").map((arg) =>
     arg === "BIN" ? Deno.execPath() : arg
   );
   const parsed = parseFlags(SIM, args);
   assert(parsed !== "help");
-  const isRealTime = parsed.values["real-time"];
-  return { args, isRealTime, ...programSearchOf(parsed, args, isRealTime) };
+  return { args, ...programSearchOf(parsed, args, lack) };
 }
 
 /** Runs the command. It is interrupted before the run with the number `interruptAt`. */

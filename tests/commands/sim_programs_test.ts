@@ -122,7 +122,10 @@ Deno.test("sim --bin: there is no verdict on a node that can't be simulated, or 
     node.options.onUnsupported!("opens a network socket");
     return {};
   });
-  assertEquals(text, "No verdict for seed 1: n0 opens a network socket.");
+  assertEquals(
+    text,
+    "No verdict for seed 1: n0 opens a network socket.\nTo search in real time: sim 1 --bin BIN --real-time",
+  );
   assertEquals(code, 3);
   const storm = await sim(
     "3b --node-count 2 --bin BIN --seed 2",

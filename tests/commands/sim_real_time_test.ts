@@ -123,3 +123,13 @@ Deno.test("real time: faults of clocks are refused, or named if all faults are a
   assertEquals(space.faults.at(-1), "crash");
   assertMatch(warnings.join(), /no drift and wall-clock faults/);
 });
+
+Deno.test("real time: it is chosen where virtual time lacks native programs, and one line says so", () => {
+  const lack = { reason: "this is a Mac", step: "use Linux" };
+  const { isRealTime, plan, warnings } = read("1 --bin BIN", lack);
+  assertEquals([isRealTime, plan.offersRealTime], [true, false]);
+  assertEquals(warnings, [
+    "running in real time, as this is a Mac. A seed repeats only the requests and faults.",
+  ]);
+  assertEquals(read("1 --bin BIN").isRealTime, false);
+});

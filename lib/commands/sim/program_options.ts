@@ -1,10 +1,12 @@
 /** Reads the flags of `gyre sim --bin`. */
 import { WORKLOADS } from "../../maelstrom/workloads.ts";
-import { isPosix } from "../../process/guard.ts";
+import type { Lack } from "../../process/native/open.ts";
+import { isWebAssembly } from "../../process/program_file.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
 import type { Cut } from "../../search/engine.ts";
 import { drawRun, type RunSpace } from "../../search/programs/draw_run.ts";
 import { CUT_FLAGS, faultsOf } from "../../search/programs/engine.ts";
+import { NOT_IN_REAL_TIME } from "../../search/real_time/engine.ts";
 import type { SearchPlan } from "../../search/search.ts";
 import { numberIn, UsageError, withTrait } from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
@@ -14,8 +16,6 @@ import { NUMBERS, type Parsed, refuse, seedsOf, SIM } from "./flags.ts";
 import { addedFaults, challengeOf, testOf } from "./test_flags.ts";
 
 const SHRINK_SECONDS = 45;
-/** The faults that real processes can't get. Windows has no signal that stops one. */
-const NOT_IN_REAL_TIME = ["drift", "wall-clock", ...isPosix ? [] : ["pause"]];
 const REQUESTS = numberIn({ min: 1, max: 100_000 });
 
 /** The search for a program. */
@@ -23,6 +23,7 @@ export interface ProgramSearch {
   plan: SearchPlan;
   space: RunSpace;
   source: Source | undefined;
+  isRealTime: boolean;
   /** Lines for stderr. */
   warnings: readonly string[];
 }
@@ -30,13 +31,13 @@ export interface ProgramSearch {
 /**
  * Checks the flags that depend on each other or on files.
  *
- * @param isRealTime Whether the runs are in real time, which lacks some faults.
+ * @param lack The reason why virtual time can't run native programs, if any.
  * @throws {UsageError} An argument is wrong.
  */
 export function programSearchOf(
   parsed: Parsed,
   args: readonly string[],
-  isRealTime = false,
+  lack?: Lack,
 ): ProgramSearch {
   const { values, given } = parsed;
   if (given.includes("node")) {
@@ -55,6 +56,15 @@ export function programSearchOf(
       "name a challenge or a workload: gyre sim 3b --bin …, or gyre sim -w broadcast --bin …",
     );
   }
+  const { source, options: { bin } } = command;
+  const isWasmFile = !source && isWebAssembly(bin);
+  if (values["real-time"] && isWasmFile) {
+    throw new UsageError(
+      "--real-time can't run WebAssembly: name the source or a native build with --bin",
+    );
+  }
+  const isRealTime = values["real-time"] ||
+    lack !== undefined && !isWasmFile && !source?.compiler.wasmCommand;
   const lacking = isRealTime ? NOT_IN_REAL_TIME : [];
   const possible = SCRIPT_FAULTS.filter((kind) => !lacking.includes(kind));
   const added = addedFaults(parsed, SCRIPT_FAULTS, possible) ?? [];
@@ -65,7 +75,10 @@ export function programSearchOf(
       `real time can't cause the fault ${refused} on this system: leave it out`,
     );
   }
-  space.lacksPauses = lacking.includes("pause");
+  const reason = values["real-time"] ? "" : `, as ${lack?.reason}`;
+  const without = values.faults === "all" || lacking.includes("pause")
+    ? ` The runs have no ${listed(lacking)} faults.`
+    : "";
   return {
     plan: {
       ...seeds,
@@ -74,16 +87,21 @@ export function programSearchOf(
       cut: cutOf(parsed, space),
       shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
       challenge: challengeOf(command, added),
+      forNative: lack?.step,
+      offersRealTime: !isRealTime && !isWasmFile,
       noVerdictCode: 3,
       json: values.json,
     },
     space,
-    source: command.source,
+    source,
+    isRealTime,
     warnings: [
       ...command.warnings,
       ...withTrait(SIM.flags, "ignored-by-sim", given).map(hasNoEffect),
-      ...isRealTime && (values.faults === "all" || space.lacksPauses)
-        ? [`in real time, the runs have no ${listed(lacking)} faults.`]
+      ...isRealTime
+        ? [
+          `running in real time${reason}. A seed repeats only the requests and faults.${without}`,
+        ]
         : [],
     ],
   };

@@ -1,4 +1,5 @@
 /** The engine for `--bin` in real time, where a run may fail only because the machine is busy. */
+import { isPosix } from "../../process/guard.ts";
 import { sizeText } from "../../report/short_run.ts";
 import {
   type Engine,
@@ -17,6 +18,12 @@ import type { PlayedRun } from "../programs/play_run.ts";
 import type { Runs } from "./runs.ts";
 import { shrinkAtOnce } from "./shrink.ts";
 
+/** The faults that real processes can't get. Windows has no signal that stops one. */
+export const NOT_IN_REAL_TIME: readonly string[] = [
+  "drift",
+  "wall-clock",
+  ...isPosix ? [] : ["pause"],
+];
 /** The largest number of seeds at once. */
 export const MAX_RUNS = 64;
 /** A failing run is repeated with at most this many nodes at once. A small one is repeated more often. */
@@ -36,7 +43,7 @@ export class RealTimeEngine implements Engine {
 
   constructor(space: RunSpace, runs: Runs) {
     this.optional = optionalTypes(space);
-    this.#space = space;
+    this.#space = { ...space, lacksPauses: NOT_IN_REAL_TIME.includes("pause") };
     this.#runs = runs;
   }
 
@@ -111,8 +118,10 @@ export class RealTimeEngine implements Engine {
     const { maxNodes } = this.#runs;
     this.#runs.maxNodes = Math.min(maxNodes, FEW_NODES);
     const play = () => this.#play({ seed, cut, demands }, () => true);
-    return await Promise.all(Array.from({ length }, play))
-      .finally(() => this.#runs.maxNodes = maxNodes);
+    const runs = Array.from({ length }, play);
+    await Promise.allSettled(runs); // no process may outlive an interruption
+    this.#runs.maxNodes = maxNodes;
+    return Promise.all(runs);
   }
 
   async #play(
@@ -121,9 +130,13 @@ export class RealTimeEngine implements Engine {
     skipsStacks = false,
   ): Promise<RealRun> {
     const drawn = cutRun(drawRun(this.#space, trial.seed), trial.cut);
-    const options = { ...drawn, pace: undefined, skipsStacks };
-    const played = await this.#runs.play(options, trial.demands, isWanted);
-    return { ...played, ...trial, options };
+    const played = await this.#runs.play(
+      { ...drawn, skipsStacks },
+      trial.demands,
+      isWanted,
+    );
+    // Reports tell real time by the missing pace.
+    return { ...played, ...trial, options: { ...drawn, pace: undefined } };
   }
 }
 

@@ -12,7 +12,7 @@ export class Runs {
   /** The largest number of nodes at once. A single run may have more. */
   maxNodes: number;
   readonly #capacity: Capacity;
-  readonly #open: () => Machine;
+  readonly #open: (busyMs: number) => Machine;
   readonly #signal: AbortSignal;
   #nodes = 0;
   /** Resolves when the latest run has been set up. */
@@ -21,7 +21,11 @@ export class Runs {
   #restsUntilMs = 0;
 
   /** @param signal Ends all runs. */
-  constructor(capacity: Capacity, open: () => Machine, signal: AbortSignal) {
+  constructor(
+    capacity: Capacity,
+    open: (busyMs: number) => Machine,
+    signal: AbortSignal,
+  ) {
     this.maxNodes = capacity.processes;
     this.#capacity = capacity;
     this.#open = open;
@@ -54,11 +58,16 @@ export class Runs {
       );
       this.#nodes += length;
       let isDropped = false;
-      const played = await playRun(run, demands, this.#open(), (test) => {
-        if (test.progress.nowMs > 0) setUp.resolve();
-        isDropped ||= !goesOn(true);
-        if (isDropped) test.abandon("it was dropped");
-      }).finally(() => this.#nodes -= length);
+      const played = await playRun(
+        run,
+        demands,
+        this.#open(run.pace!.busyMs),
+        (test) => {
+          if (test.progress.nowMs > 0) setUp.resolve();
+          isDropped ||= !goesOn(true);
+          if (isDropped) test.abandon("it was dropped");
+        },
+      ).finally(() => this.#nodes -= length);
       if (isDropped || !goesOn(true)) throw new Dropped();
       return played;
     } finally {

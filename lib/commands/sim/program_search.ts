@@ -1,0 +1,77 @@
+/** Prepares the search of `gyre sim --bin`: builds the program, and chooses its engine. */
+import { capacityOfMachine } from "../../process/capacity.ts";
+import { lackOfNative } from "../../process/native/open.ts";
+import { realMachine } from "../../process/open_machine.ts";
+import { isWebAssembly } from "../../process/program_file.ts";
+import type { Engine } from "../../search/engine.ts";
+import type { RunSpace } from "../../search/programs/draw_run.ts";
+import { ProgramEngine } from "../../search/programs/engine.ts";
+import { playIn, type Task } from "../../search/programs/tasks.ts";
+import {
+  MAX_RUNS,
+  NOT_IN_REAL_TIME,
+  RealTimeEngine,
+} from "../../search/real_time/engine.ts";
+import { Runs } from "../../search/real_time/runs.ts";
+import type { SearchPlan } from "../../search/search.ts";
+import { Workers } from "../../search/workers.ts";
+import { build } from "../build.ts";
+import type { Parsed } from "./flags.ts";
+import { programSearchOf } from "./program_options.ts";
+
+/** The wait before the final requests of a run that only looks for data races, in ms. Timers fire in it. */
+const RACE_RECOVERY_MS = 1000;
+
+/** A search, ready to start. Each `signal` aborts when the user interrupts. */
+export interface Prepared {
+  plan: SearchPlan;
+  workers: Pick<Workers<unknown>, "size" | "end">;
+  /** Returns the engine, or an exit code. It adds a function for each thing to clean up. */
+  start(
+    signal: AbortSignal,
+    cleanUps: (() => void)[],
+  ): Promise<Engine | number> | Engine;
+  /** Returns an engine that detects data races, if the first can't. */
+  forRaces?(signal: AbortSignal): Promise<Engine | undefined>;
+}
+
+export async function forProgram(
+  parsed: Parsed,
+  args: readonly string[],
+): Promise<Prepared> {
+  const lack = await lackOfNative();
+  const { plan, space, source, warnings, isRealTime } = programSearchOf(
+    parsed,
+    args,
+    lack,
+  );
+  const { test } = space;
+  for (const line of warnings) console.error(`gyre sim: ${line}`);
+  if (source) {
+    test.bin = await build(source, isRealTime ? "real-time-search" : "search");
+  }
+  if (isRealTime) {
+    const workers = { size: MAX_RUNS, end() {} };
+    return { plan, workers, start: (signal) => inRealTime(space, signal) };
+  }
+  const stallSeconds = parsed.values["stall-seconds"];
+  const workers = new Workers<Task>("search/programs/worker", stallSeconds);
+  const forRaces = async (signal: AbortSignal) => {
+    if (!source || !isWebAssembly(test.bin) || plan.seeds === 1) return;
+    // Without this build, the verdict names data races as not checked.
+    const bin = await build(source, "real-time-search").catch(() => {});
+    if (!bin) return;
+    const brief = { ...test, bin, recoveryMs: RACE_RECOVERY_MS };
+    const faults = space.faults.filter((kind) =>
+      !NOT_IN_REAL_TIME.includes(kind)
+    );
+    return inRealTime({ ...space, test: brief, faults }, signal);
+  };
+  const start = () => new ProgramEngine(space, playIn(workers));
+  return { plan, workers, start, forRaces };
+}
+
+function inRealTime(space: RunSpace, signal: AbortSignal): Engine {
+  const runs = new Runs(capacityOfMachine(), realMachine, signal);
+  return new RealTimeEngine(space, runs);
+}
