@@ -1,4 +1,5 @@
 /** Chooses the thread of a node that runs next. The seed decides, and nothing else does. */
+import { HOLD_AT_LOCK_ONE_IN, Holds } from "../holds.ts";
 import type { Pace } from "../machine.ts";
 import { isInterrupted } from "./signals.ts";
 import type { Thread, TracedNode } from "./tasks.ts";
@@ -7,25 +8,20 @@ import type { Thread, TracedNode } from "./tasks.ts";
 const SWITCH_ONE_IN = 4;
 /** With interleaving, a thread is held up at one of this many system calls. The seed picks a number for each node. */
 const HOLD_ONE_IN = [2, 4, 8];
-/** It is held up at one of this many locks. */
-const HOLD_AT_LOCK_ONE_IN = 2;
-/** Holds of each kind take at most one part in this many of a node's time, so that it keeps up with its input. */
-const HOLD_SHARE = 4;
-/** The period over which that share counts, in ns. */
-const HOLD_PERIOD_NS = 100e6;
 
 export class Scheduler {
   readonly #node: TracedNode;
   readonly #pace: Pace;
-  readonly #holdOneIn: number;
-  /** The times from which the holds so far no longer count. */
-  readonly #repaidNs = { call: 0, lock: 0 };
+  readonly #holds: Record<"call" | "lock", Holds>;
   #turns = 0;
 
   constructor(node: TracedNode, pace: Pace) {
     this.#node = node;
     this.#pace = pace;
-    this.#holdOneIn = node.order.pick(HOLD_ONE_IN);
+    this.#holds = {
+      call: new Holds(node.order, pace.busyMs, node.order.pick(HOLD_ONE_IN)),
+      lock: new Holds(node.order, pace.busyMs, HOLD_AT_LOCK_ONE_IN),
+    };
   }
 
   /** The next time at which a thread or a timer is due. */
@@ -59,7 +55,7 @@ export class Scheduler {
 
   /** Decides on a thread that is about to take a lock. */
   atLock(thread: Thread): void {
-    this.#mayHold(thread, "lock", HOLD_AT_LOCK_ONE_IN);
+    this.#mayHold(thread, "lock");
   }
 
   /** Without interleaving, threads take turns: that is closest to a machine on which all run at once. */
@@ -74,20 +70,17 @@ export class Scheduler {
     const { tasks, order, clock } = this.#node;
     if (thread.isGone || thread.wait || thread.hasYielded) return false;
     if (this.#pace.interleaves && thread.isAtCall) {
-      this.#mayHold(thread, "call", this.#holdOneIn);
+      this.#mayHold(thread, "call");
     }
     if (thread.heldUntilNs > clock.ns) return false;
     return tasks.threads.length === 1 || order.int(SWITCH_ONE_IN) > 0;
   }
 
-  #mayHold(thread: Thread, at: "call" | "lock", oneIn: number): void {
-    const { clock: { ns }, order, tasks } = this.#node;
-    const repaidNs = this.#repaidNs[at];
-    if (tasks.threads.length === 1 || repaidNs > ns + HOLD_PERIOD_NS) return;
-    if (order.int(oneIn) > 0) return;
-    const holdNs = Math.ceil(this.#pace.busyMs * 1e6 * order.exponential());
-    this.#repaidNs[at] = Math.max(repaidNs, ns) + HOLD_SHARE * holdNs;
-    thread.heldUntilNs = ns + holdNs;
+  #mayHold(thread: Thread, at: "call" | "lock"): void {
+    const { clock: { ns }, tasks } = this.#node;
+    if (tasks.threads.length === 1) return;
+    const holdNs = this.#holds[at].draw(ns);
+    if (holdNs !== undefined) thread.heldUntilNs = ns + holdNs;
   }
 }
 
