@@ -6,7 +6,7 @@ import { BuildFailure } from "../runtimes/shared/toolchain.ts";
 import { StatusLine } from "../search/status_line.ts";
 import { UsageError } from "../util/command_line.ts";
 
-/** The use of a program. Only a search wants the race detector, which costs time and memory. */
+/** The use of a program. Only a search wants the race detector or switches at locks, which cost time and memory. */
 export type Purpose =
   | "real-time"
   | "virtual-time"
@@ -29,10 +29,10 @@ export async function build(
     ? await lackOfNative()
     : undefined;
   const needsWasm = lack !== undefined;
-  const target = needsWasm
+  const target = purpose.endsWith("search")
+    ? needsWasm ? "wasm-with-switches" : "race"
+    : needsWasm
     ? "wasm"
-    : purpose.endsWith("search")
-    ? "race"
     : "plain";
   const status = new StatusLine();
   status.show(`Building ${source.typed}`);

@@ -26,7 +26,7 @@ export interface Guest {
   /** Reads the executables that its processes run. */
   executables?(): Uint8Array[];
   /**
-   * Sends the signals that make runtimes print their stacks. Returns whether any of its processes has one.
+   * Makes its runtimes print their stacks. Returns whether any of its processes can.
    *
    * @param loops Whether it is in an {@linkcode EndlessLoop}.
    */

@@ -53,7 +53,7 @@ async function guestsFor(
 ): Promise<Guests | undefined> {
   if (isWebAssembly(bin)) {
     const { openWasiGuests } = await import("./wasi/wasi_guests.ts");
-    return openWasiGuests(bin);
+    return openWasiGuests(bin, pace);
   }
   return pace && await openNative(pace, core);
 }

@@ -28,7 +28,12 @@ export function blindSpotLine(search: Coverage, forNative?: string): string {
   const native = `search with a native build${how}`;
   const spots = [
     ...search.machine === "wasm"
-      ? [{ bugs: "thread switches in WebAssembly", step: native }]
+      ? [{
+        bugs: search.locks === "stopped"
+          ? "thread switches in libraries and at system calls"
+          : "thread switches in WebAssembly",
+        step: native,
+      }]
       : [],
     ...search.machine === "real"
       ? [{

@@ -80,7 +80,10 @@ export interface Source {
 }
 
 /** The kind of program to build. A compiler without a race detector builds "race" as "plain". */
-export type Target = "plain" | "race" | "wasm";
+export type Target = "plain" | "race" | "wasm" | "wasm-with-switches";
+
+/** The target "wasm-with-switches" calls this function before each lock. It returns the time to sleep, in ns. */
+export const HOLD_IMPORT = { module: "gyre", name: "hold" } as const;
 
 export interface Compiler {
   /** Matches the names of source files. */
@@ -160,6 +163,8 @@ export interface Wait {
 /** The stacks that a runtime prints on a signal. */
 export interface StackFormat {
   signal: "SIGQUIT" | "SIGABRT";
+  /** Whether it also prints them when it can't poll or read the clock. WebAssembly has no signals. */
+  followsFailedCall?: boolean;
   /** Its word for a thread. */
   unit: string;
   /** Matches the first line of each thread. */

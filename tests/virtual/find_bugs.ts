@@ -9,7 +9,7 @@ import type { StoredResults } from "../../lib/report/store.ts";
 import { listOf, numberIn, oneOf } from "../../lib/util/command_line.ts";
 import { plural } from "../../lib/util/plural.ts";
 import { readTask } from "../../scripts/options.ts";
-import { type Bug, BUGS, programOf } from "./bugs/bugs.ts";
+import { type Bug, BUGS, folderOf, programOf } from "./bugs/bugs.ts";
 
 const MAX_SECONDS = 60;
 const MAX_REQUESTS = 10;
@@ -51,6 +51,9 @@ const { values } = readTask({
         "instead, search N times in real time, with GYRE_NATIVE=off, for each bug that isn't at locks. Two thirds must find it, and its corrected version must pass",
       parse: numberIn({ min: 1 }),
     },
+    wasm: {
+      help: "only the bugs in Go, which gyre sim builds with GYRE_NATIVE=off",
+    },
     verbose: { help: "print the output of gyre sim" },
   },
 });
@@ -80,12 +83,14 @@ async function gyre(
   flags: readonly string[] = [],
 ): Promise<Ended> {
   const { bin, args } = programOf(bug, version);
-  const all = [...bug.options, "--bin", bin, ...flags, "--", ...args];
+  const program = values.wasm ? folderOf(bug.language) : bin;
+  const isNativeOff = values.wasm || values.searches !== undefined;
+  const all = [...bug.options, "--bin", program, ...flags, "--", ...args];
   const startMs = performance.now();
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "-A", MAIN, command, ...all],
     cwd: directory,
-    env: { PATH, ...values.searches && { GYRE_NATIVE: "off" } },
+    env: { PATH, ...isNativeOff && { GYRE_NATIVE: "off" } },
   }).output();
   const [out, err] = [stdout, stderr].map((one) =>
     new TextDecoder().decode(one)
@@ -171,6 +176,7 @@ const { seeds = values.sample ? SAMPLE_SEEDS : ALL_SEEDS } = values;
 const results: boolean[] = [];
 try {
   for (const bug of BUGS.filter(({ name }) => names?.includes(name) ?? true)) {
+    if (values.wasm && bug.language !== "go") continue;
     if (values["real-time"] !== undefined) {
       await countInRealTime(bug, values["real-time"]);
       continue;

@@ -94,7 +94,7 @@ Deno.test("source: without the race detector or native virtual time, gyre sim bu
   const wasm = await project.gyre(search, { GYRE_NATIVE: "off" });
   match(
     wasm.stderr,
-    /^Built \. with GOOS=wasip1 GOARCH=wasm go build, as GYRE_NATIVE=off .*: unset that variable\.\nBuilt \. with go build -race\.\n$/,
+    /^Built \. with GOOS=wasip1 GOARCH=wasm go build and switches at locks, as GYRE_NATIVE=off .*: unset that variable\.\nBuilt \. with go build -race\.\n$/,
   );
   assertEquals([plain.code, wasm.code], [0, 0]);
 });

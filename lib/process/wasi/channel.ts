@@ -1,12 +1,14 @@
 /** The memory that a test shares with the thread of a program. The two take turns, so only one runs at a time. */
+import type { Pace } from "../machine.ts";
 import { Pipe } from "./pipe.ts";
 
 /** A program for a thread. */
 export interface Launch {
   module: WebAssembly.Module;
   args: readonly string[];
-  /** The seed of its random bytes. */
+  /** The seed of its random bytes and its holds. */
   seed: number;
+  pace: Pace | undefined;
 }
 
 /** The owner of the turn: the program, or else the test, for one of several reasons. */
@@ -45,6 +47,10 @@ export const Value = {
   openFiles: 8,
   /** The number of reports that its probe was asked for. It sees that as the size of stdin. */
   reports: 9,
+  /** 1 if it has been held up at a lock. */
+  wasHeld: 10,
+  /** 1 if its next poll or reading of the clock must fail. */
+  failsCall: 11,
 } as const;
 
 /** The exit code of a program that has trapped. */

@@ -1,5 +1,6 @@
 /** Compiles a WebAssembly file, and checks that it is a program for WASI preview 1. */
 import { readFileSync, statSync } from "node:fs";
+import { HOLD_IMPORT } from "../../runtimes/runtime.ts";
 import { allAdvice } from "../../runtimes/runtimes.ts";
 import { MachineError } from "../machine.ts";
 
@@ -62,7 +63,8 @@ function problemWith(module: WebAssembly.Module): string | undefined {
     if (imports.some((name) => pattern.test(name))) return problem;
   }
   const foreign = imports.find((name) =>
-    !name.startsWith("wasi_snapshot_preview1.")
+    !name.startsWith("wasi_snapshot_preview1.") &&
+    name !== `${HOLD_IMPORT.module}.${HOLD_IMPORT.name}`
   );
   if (foreign !== undefined) {
     return `imports ${foreign}, which is not part of WASI preview 1: build it for wasip1`;

@@ -26,7 +26,7 @@ export interface Poll {
   count: number;
 }
 
-/** Blocks until some subscriptions are ready, writes their events, and returns their number. */
+/** Blocks until some subscriptions are ready, writes their events, and returns their number. Returns 0 if the call must fail. */
 export function poll(
   { memory, subscriptionsAt, eventsAt, count }: Poll,
   scheduler: Scheduler,
@@ -41,7 +41,10 @@ export function poll(
   }
   const isReady = ({ dueNs, wantsInput }: Subscription) =>
     dueNs <= scheduler.nowNs || (wantsInput && scheduler.hasInput);
-  while (!all.some(isReady)) scheduler.wait(untilNs);
+  while (!all.some(isReady)) {
+    scheduler.wait(untilNs);
+    if (scheduler.takeFailure()) return 0;
+  }
   const ready = all.filter(isReady);
   ready.forEach(({ userdata, type, error, wantsInput }, i) => {
     const at = eventsAt + i * EVENT.bytes;

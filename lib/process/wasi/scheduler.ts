@@ -30,6 +30,13 @@ export class Scheduler {
     return stdin.length > 0 || values[Value.inputEnds] === 1;
   }
 
+  /** Whether the present call must fail, so that the program prints its stacks. Only one call does. */
+  takeFailure(): boolean {
+    const fails = this.channel.values[Value.failsCall] === 1;
+    this.channel.values[Value.failsCall] = 0;
+    return fails;
+  }
+
   /** Reads the monotonic clock, which moves it. */
   readClock(): number {
     return this.channel.values[Value.nowNs]! += READING_NS;

@@ -1,7 +1,9 @@
 /** Runs a program with WASI's system calls: those of the library, except for time, input and random bytes. */
 import { Buffer } from "node:buffer";
+import { HOLD_IMPORT } from "../../runtimes/runtime.ts";
 import { Random } from "../../util/random.ts";
 import { Unsupported } from "../guest.ts";
+import { HOLD_AT_LOCK_ONE_IN, Holds } from "../holds.ts";
 import { type Launch, Value } from "./channel.ts";
 import type { Disk } from "./disk.ts";
 import { poll } from "./poll.ts";
@@ -27,10 +29,11 @@ const OK = wasi.ERRNO_SUCCESS;
  * @throws {Unsupported | Killed} Any other error is a trap.
  */
 export function runProgram(
-  { module, args, seed }: Launch,
+  launch: Launch,
   scheduler: Scheduler,
   disk: Disk,
 ): number {
+  const { module, args, seed } = launch;
   const { stdout, stderr } = scheduler.channel;
   const system = new WASI([PROGRAM_NAME, ...args], ENVIRONMENT, [
     new Input(scheduler),
@@ -44,14 +47,27 @@ export function runProgram(
     ...descriptorCalls(system, disk),
     ...processCalls(system, new Random(seed, "bytes")),
   };
-  for (const { name } of WebAssembly.Module.imports(module)) {
-    if (Object.hasOwn(calls, name)) continue;
+  for (const { module: from, name } of WebAssembly.Module.imports(module)) {
+    if (from === HOLD_IMPORT.module || Object.hasOwn(calls, name)) continue;
     throw new Unsupported(`imports ${name}, which WASI preview 1 doesn't have`);
   }
   const instance = new WebAssembly.Instance(module, {
     wasi_snapshot_preview1: metered(calls, system, scheduler),
+    [HOLD_IMPORT.module]: { [HOLD_IMPORT.name]: holdCall(launch, scheduler) },
   });
   return system.start(instance as unknown as Parameters<WASI["start"]>[0]);
+}
+
+/** It doesn't count as a system call, so an endless loop around a lock is still noticed. */
+function holdCall({ seed, pace }: Launch, scheduler: Scheduler): () => number {
+  if (!pace?.interleaves) return () => 0;
+  const random = new Random(seed, "holds");
+  const holds = new Holds(random, pace.busyMs, HOLD_AT_LOCK_ONE_IN);
+  return () => {
+    const ns = holds.draw(scheduler.nowNs) ?? 0;
+    if (ns > 0) scheduler.channel.values[Value.wasHeld] = 1;
+    return ns;
+  };
 }
 
 /** Makes each call count itself, and measure the program's memory and open files. */
@@ -86,6 +102,7 @@ function clockCalls(system: WASI, scheduler: Scheduler): Calls {
       return OK;
     },
     clock_time_get(id: number, _precision: bigint, resultAt: number): number {
+      if (scheduler.takeFailure()) return wasi.ERRNO_IO;
       let ns = BigInt(scheduler.readClock());
       if (id === wasi.CLOCKID_REALTIME) ns += scheduler.wallOffsetNs;
       memoryOf(system).setBigUint64(resultAt, ns, true);
@@ -100,8 +117,9 @@ function clockCalls(system: WASI, scheduler: Scheduler): Calls {
       if (count <= 0) return wasi.ERRNO_INVAL;
       const memory = memoryOf(system);
       const request = { memory, subscriptionsAt, eventsAt, count };
-      memory.setUint32(resultAt, poll(request, scheduler, system.fds), true);
-      return OK;
+      const events = poll(request, scheduler, system.fds);
+      memory.setUint32(resultAt, events, true);
+      return events > 0 ? OK : wasi.ERRNO_IO;
     },
   };
 }

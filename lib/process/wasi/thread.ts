@@ -103,11 +103,16 @@ export class Thread {
     return channel.turn;
   }
 
+  /** Whether a program has started, and can go on. */
+  get isRunning(): boolean {
+    const { turn } = this.channel;
+    return !this.#isEnded && turn !== Turn.starting && turn !== Turn.idle;
+  }
+
   /** Ends the program, if one runs. */
   kill(): void {
     const { channel } = this;
-    const { turn } = channel;
-    if (this.#isEnded || turn === Turn.starting || turn === Turn.idle) return;
+    if (!this.isRunning) return;
     channel.values[Value.killed] = 1;
     channel.pass(Turn.program);
     if (!channel.waitWhile(Turn.program, MAX_COMPUTE_MS)) this.#end();

@@ -1,6 +1,7 @@
 /** A WebAssembly program, as its test sees it. */
 import process from "node:process";
 import type { Coverage, Runtime } from "../../runtimes/runtime.ts";
+import { END_OF_STACKS } from "../../runtimes/shared/stacks.ts";
 import { type Guest, type GuestHost, Unsupported } from "../guest.ts";
 import type { ProcessExit, Usage } from "../machine.ts";
 import { type Launch, TRAPPED, Turn, Value } from "./channel.ts";
@@ -19,6 +20,8 @@ export class WasiGuest implements Guest {
   /** The input that is not in the pipe yet. */
   readonly #input: Uint8Array[] = [];
   #inputEnds = false;
+  #wasHeld = false;
+  #printsStacks = false;
   /** The times at the last call of `cpuMs`, and its result, in ms. */
   #measured: { cpu: number; real: number; sum: number } | undefined;
 
@@ -56,6 +59,7 @@ export class WasiGuest implements Guest {
       turn === Turn.full || (turn === Turn.waiting && needsRefill())
     );
     clock.ns = values[Value.nowNs]!;
+    this.#wasHeld = values[Value.wasHeld] === 1;
     if (turn === Turn.idle) this.#reportEnd();
     return turn === Turn.busy ? undefined : values[Value.untilNs];
   }
@@ -80,13 +84,21 @@ export class WasiGuest implements Guest {
     this.#thread.channel.values[Value.reports]!++;
   }
 
+  askForStacks(): boolean {
+    if (!this.#runtime?.stacks?.followsFailedCall || !this.#thread.isRunning) {
+      return false;
+    }
+    this.#thread.channel.values[Value.failsCall] = 1;
+    return this.#printsStacks = true;
+  }
+
   coverage(): Coverage {
     return {
       runtime: this.#runtime?.name,
       machine: "wasm",
       detectsRaces: false,
       hasThreads: false,
-      locks: "none-found",
+      locks: this.#wasHeld ? "stopped" : "not-reached",
     };
   }
 
@@ -120,6 +132,9 @@ export class WasiGuest implements Guest {
     const { unsupported, values } = this.#thread.channel;
     const action = new TextDecoder().decode(unsupported.read().slice());
     if (action !== "") throw new Unsupported(action, WITHOUT_WASI);
+    if (this.#printsStacks && !values[Value.failsCall]) {
+      this.#host.log(new TextEncoder().encode(`${END_OF_STACKS}\n`));
+    }
     const code = values[Value.exitCode]!;
     this.#host.exited(code === TRAPPED ? ABORTED : { code, signal: null });
   }

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { programFile, runtimeOf } from "../../runtimes/runtimes.ts";
 import type { Guests } from "../guest.ts";
+import type { Pace } from "../machine.ts";
 import { loadModule } from "./load_module.ts";
 import { Thread } from "./thread.ts";
 import { WasiGuest } from "./wasi_guest.ts";
@@ -14,7 +15,10 @@ const SEEDS = 2 ** 32;
  * @param path The WebAssembly file that all of them run.
  * @throws {MachineError} The file is no program for WASI preview 1.
  */
-export async function openWasiGuests(path: string): Promise<Guests> {
+export async function openWasiGuests(
+  path: string,
+  pace?: Pace,
+): Promise<Guests> {
   const module = loadModule(path);
   const runtime = runtimeOf(programFile(path, () => readFileSync(path)));
   await Thread.prepare();
@@ -26,7 +30,7 @@ export async function openWasiGuests(path: string): Promise<Guests> {
       const thread = threads.get(key) ?? Thread.take();
       threads.set(key, thread);
       const seed = host.random("bytes").int(SEEDS);
-      return new WasiGuest(thread, { module, args, seed }, host, runtime);
+      return new WasiGuest(thread, { module, args, seed, pace }, host, runtime);
     },
     close() {
       for (const thread of threads.values()) thread.release();

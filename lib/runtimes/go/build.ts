@@ -5,6 +5,7 @@ import type { Compiler, Source, Target } from "../runtime.ts";
 import { BuildFailure, onlyProgram, runTool } from "../shared/toolchain.ts";
 import { withOverlay } from "./overlay.ts";
 import { PROBE } from "./probe.ts";
+import { filesWithSwitches } from "./switches.ts";
 
 const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
 const WASM_COMMAND = "GOOS=wasip1 GOARCH=wasm go build";
@@ -20,28 +21,33 @@ export const compiler: Compiler = {
   build,
 };
 
-/** The target "race" falls back to "plain". */
+/** The target "race" falls back to "plain", and "wasm-with-switches" to "wasm". */
 function build(
   source: Source,
   target: Target,
   output: string,
   isProbed: boolean,
 ): string {
-  const env = target === "wasm" ? WASM : thisSystem(source);
+  const isWasm = target.startsWith("wasm");
+  const env = isWasm ? WASM : thisSystem(source);
   const choices = inputsOf(source, env);
-  const compile = (...flags: string[]) =>
+  const compile = (kind?: Target) =>
     withFirstThatBuilds(choices, (inputs) => {
       const isList = inputs[0]!.endsWith(".go");
       const folder = isList ? dirname(inputs[0]!) : inputs[0]!;
       const probe = `${folder}/gyre_probe.go`;
-      const files = new Map(
-        isProbed ? [[resolve(source.folder, probe), PROBE]] : [],
-      );
+      const files = kind === "wasm-with-switches"
+        ? filesWithSwitches(source, inputs, {
+          host: thisSystem(source),
+          target: env,
+        })
+        : new Map<string, string>();
+      if (isProbed) files.set(resolve(source.folder, probe), PROBE);
       withOverlay(files, (overlay) =>
         runTool(source, [
           "go",
           "build",
-          ...flags,
+          ...kind === "race" ? ["-race"] : [],
           ...overlay,
           // The probe tells libraries by their paths.
           ...isProbed ? ["-trimpath=false"] : [],
@@ -50,18 +56,21 @@ function build(
           ...isProbed && isList ? [probe] : [],
         ], env));
     });
-  if (target !== "race") {
+  const command = isWasm ? WASM_COMMAND : "go build";
+  if (target === "plain" || target === "wasm") {
     compile();
-    return target === "wasm" ? WASM_COMMAND : "go build";
+    return command;
   }
   try {
-    compile("-race");
-    return "go build -race";
+    compile(target);
+    return `${command} ${isWasm ? "and switches at locks" : "-race"}`;
   } catch (error) {
     if (!(error instanceof BuildFailure)) throw error;
     compile();
     const reason = error.output.split("\n").find((line) => line[0] !== "#");
-    return `go build, as -race failed (${reason})`;
+    return isWasm
+      ? `${command} but without switches at locks (adding them failed: ${reason})`
+      : `${command}, as -race failed (${reason})`;
   }
 }
 

@@ -1,9 +1,11 @@
 /** Reads the stacks that Go prints: in panics, on SIGQUIT, and in reports of races. */
 import type { Frame, RaceFormat, StackFormat, Wait } from "../runtime.ts";
-import { borderOf } from "../shared/stacks.ts";
+import { borderOf, END_OF_STACKS } from "../shared/stacks.ts";
 
 /** The package of Maelstrom's Go library. */
 export const MAELSTROM = /^\S*\/maelstrom\/demo\/go\./;
+/** The file name of the code that Gyre adds for switches at locks. */
+export const ADDED_FILE = "gyre_switches.go";
 const PACKAGES =
   "archive|bufio|bytes|cmp|compress|container|context|crypto|database|encoding|errors|flag|fmt|hash|html|internal|io|iter|log|maps|math|net|os|path|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|text|time|unicode|unique|weak";
 /** The standard library may be anywhere, and a user's module may have one of its names. Both together tell. */
@@ -28,11 +30,15 @@ export interface GoFrame extends Frame {
 
 export const stacks: StackFormat = {
   signal: "SIGQUIT",
+  followsFailedCall: true,
   unit: "goroutine",
   heading: GOROUTINE,
   framesOf,
   waitOf,
-  isPartial: (dump) => !dump.some((one) => one === DEADLOCK || END.test(one)),
+  isPartial: (dump) =>
+    !dump.some((one) =>
+      one === DEADLOCK || one === END_OF_STACKS || END.test(one)
+    ),
   deadlock: DEADLOCK,
 };
 
@@ -59,7 +65,8 @@ export function framesOf(lines: readonly string[]): GoFrame[] {
 export function frameOf(generic: string, file: string, line: number): GoFrame {
   const symbol = generic.replace(/\[.*\]/, "");
   const isStandard = STANDARD_NAME.test(symbol) && STANDARD_FILE.test(file);
-  const isOwn = !isStandard && !MAELSTROM.test(symbol) && !OTHERS.test(file);
+  const isOwn = !isStandard && !MAELSTROM.test(symbol) && !OTHERS.test(file) &&
+    !file.endsWith(ADDED_FILE);
   // The file says which package it is in.
   const name = symbol.replace(/^(.*\/)?[^.]*\./, "");
   return { name, symbol, file, line, isOwn };

@@ -1,7 +1,7 @@
 /** Builds a program of a Cargo project, or a single file of Rust. */
 import { copyFileSync, existsSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
-import { cargoFolder } from "../shared/cache.ts";
+import { workFolder } from "../shared/cache.ts";
 import type { Compiler, Source, Target } from "../runtime.ts";
 import { onlyProgram, runTool } from "../shared/toolchain.ts";
 
@@ -80,7 +80,7 @@ function build(
     `--${kind}=${name}`,
     `--manifest-path=${manifest}`,
     `--target-dir=${
-      cargoFolder(metadata.workspace_root + (isProbed ? " probed" : ""))
+      workFolder("cargo", metadata.workspace_root + (isProbed ? " probed" : ""))
     }`,
     "--message-format=json-render-diagnostics",
   ], isProbed ? WITH_LINES : {});

@@ -9,7 +9,7 @@ import {
 import { join } from "node:path";
 import process from "node:process";
 import type { Probe, Source } from "../runtime.ts";
-import { cargoFolder } from "../shared/cache.ts";
+import { workFolder } from "../shared/cache.ts";
 import { PROBE_MARK, PROBE_POLL_MS, PROBE_VARIABLE } from "../shared/probe.ts";
 import { BuildFailure, runTool } from "../shared/toolchain.ts";
 import { compiler } from "./build.ts";
@@ -140,7 +140,7 @@ export const probe: Probe = {
 
 /** Builds the library once, and links to it from a path without spaces. A system without glibc gets none. */
 function libraryFor(source: Source, folder: string): string | undefined {
-  const cached = join(cargoFolder(SOURCE), "probe.so");
+  const cached = join(workFolder("cargo", SOURCE), "probe.so");
   const [file, link] = [join(folder, "probe.rs"), join(folder, "probe.so")];
   if (!existsSync(cached)) {
     const draft = `${cached}.${process.pid}`;

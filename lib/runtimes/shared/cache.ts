@@ -18,7 +18,7 @@ import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
 
-/** Cargo's intermediate files are removed after this long without a build, in ms. */
+/** A compiler's intermediate files are removed after this long without a build, in ms. */
 const MAX_UNUSED_MS = 14 * 24 * 3600_000;
 const PROGRAM = process.platform === "win32" ? "node.exe" : "node";
 
@@ -56,10 +56,10 @@ export function keepProgram(write: (path: string) => void): string {
   }
 }
 
-/** Returns the folder for the intermediate files of a Cargo workspace. */
-export function cargoFolder(workspace: string): string {
-  const all = cacheFolder("cargo");
-  const folder = join(all, hashOf(workspace));
+/** Returns the folder for a tool's intermediate files. Each key, such as a workspace, has its own. */
+export function workFolder(tool: string, key: string): string {
+  const all = cacheFolder(tool);
+  const folder = join(all, hashOf(key));
   mkdirSync(folder, { recursive: true });
   utimesSync(folder, new Date(), new Date());
   removeFrom(

@@ -1,6 +1,9 @@
 /** Helpers for the stacks and exceptions that runtimes print. */
 import type { Crash, Frame } from "../runtime.ts";
 
+/** Gyre adds this line to the log of a WebAssembly program, after the last of its stacks. */
+export const END_OF_STACKS =
+  "gyre: made a system call fail on purpose, to get the stacks above";
 /** The first line of an exception, in most languages. */
 const EXCEPTION = /^(\S.*)?\b\w*(Error|Exception)\b/;
 

@@ -128,9 +128,15 @@ export function programOf(
   };
 }
 
+/** Returns the folder with a language's source. */
+export function folderOf(language: Language): string {
+  return fileURLToPath(
+    new URL(language.replace("-debug", ""), import.meta.url),
+  );
+}
+
 function build(language: Language): string {
-  const folder = language.replace("-debug", "");
-  const cwd = fileURLToPath(new URL(folder, import.meta.url));
+  const cwd = folderOf(language);
   if (language === "python") return join(cwd, "main.py");
   const bin = join(tmpdir(), `gyre-bugs-${language}-${hashOfFolder(cwd)}`);
   if (existsSync(bin)) return bin;
