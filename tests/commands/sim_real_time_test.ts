@@ -98,7 +98,10 @@ for (
       if (++looks === 20) controller.abort();
       return load;
     };
-    const open = () => (starts++, endless());
+    const open = () => {
+      if (++starts > expected) controller.abort();
+      return endless();
+    };
     const runs = new Runs({ processes, load: look }, open, controller.signal);
     await Promise.all(
       Array.from(
