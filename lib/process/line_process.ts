@@ -17,8 +17,8 @@ export interface LineProcessOptions extends ProcessOptions {
    * @default that of this process
    */
   cwd?: string;
-  /** The mean time for which its input is held back, in ms, as if it were busy. */
-  busyMs?: number;
+  /** Returns the time for which new input is held back, in ms, as if it were busy. */
+  holdMs?: (() => number) | undefined;
 }
 
 /** How long a process may take to end after SIGTERM and the end of its input, in ms. */
@@ -39,7 +39,7 @@ export class LineProcess implements NodeProcess {
   readonly #child: ChildProcess;
   readonly #stdin: Streams["stdin"];
   readonly #output: ProcessOutput;
-  readonly #busyMs: number;
+  readonly #holdMs: LineProcessOptions["holdMs"];
   /** Lines to write at the end of this turn of the event loop. */
   #unsent = "";
   #isOver = false;
@@ -50,7 +50,7 @@ export class LineProcess implements NodeProcess {
     options: LineProcessOptions,
   ) {
     this.#child = child;
-    this.#busyMs = options.busyMs ?? 0;
+    this.#holdMs = options.holdMs;
     guard(this.pid);
     const output = this.#output = new ProcessOutput(options);
     stdout.on("data", (bytes: Uint8Array) => output.stdout(bytes));
@@ -138,7 +138,7 @@ export class LineProcess implements NodeProcess {
    */
   send(line: string): void {
     if (this.#unsent === "") {
-      const ms = Math.round(-Math.log(1 - Math.random()) * this.#busyMs);
+      const ms = Math.round(this.#holdMs?.() ?? 0);
       if (ms > 0) setTimeout(() => this.#write(), ms);
       else queueMicrotask(() => this.#write());
     }

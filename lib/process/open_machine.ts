@@ -58,13 +58,13 @@ async function guestsFor(
   return pace && await openNative(pace, core);
 }
 
-/** @param busyMs As in {@linkcode Pace}. */
-export function realMachine(busyMs = 0): Machine {
+/** @param holdMs Returns the time for which a process's new input is held back. */
+export function realMachine(holdMs?: () => number): Machine {
   return {
     time: new RealTime(),
     // Maelstrom starts programs in this directory, too.
     start: (options) =>
-      LineProcess.start({ ...options, busyMs, cwd: tmpdir() }),
+      LineProcess.start({ ...options, holdMs, cwd: tmpdir() }),
     close() {},
   };
 }

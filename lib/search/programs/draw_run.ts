@@ -29,6 +29,8 @@ export interface RunSpace {
 /** The options of a test that plays a script. */
 export interface ScriptedRun extends TestOptions {
   script: Script;
+  /** The longest stall, if its nodes may stall, in ms. */
+  maxStallMs?: number;
 }
 
 /** A kind of run. The seed picks one value of each list. */
@@ -138,6 +140,8 @@ export function drawRun(space: RunSpace, seed: number): ScriptedRun {
   }
   return {
     ...options,
+    ...!measuresTime && style.stallShare > 0 &&
+      { maxStallMs: STALL_LENGTH * MAX_BUSY_MS },
     script: { requests, faults: drawn.sort((a, b) => a.at - b.at) },
   };
 }

@@ -2,17 +2,23 @@
 import type { Capacity } from "../../process/capacity.ts";
 import type { Machine } from "../../process/machine.ts";
 import { deferred } from "../../util/deferred.ts";
+import { Random } from "../../util/random.ts";
 import { Dropped, type IsWanted } from "../engine.ts";
 import type { Demands } from "../judge.ts";
 import type { ScriptedRun } from "../programs/draw_run.ts";
 import { type PlayedRun, playRun } from "../programs/play_run.ts";
+
+/** The share of inputs that wait for up to a stall's length in a crowded run. A scripted stall rarely meets a real node's short steps. */
+const STALL_CHANCE = 0.05;
+
+type Open = (holdMs: () => number) => Machine;
 
 /** Starts cost the most CPU time, so runs start one after the other. */
 export class Runs {
   /** The largest number of nodes at once. A single run may have more. */
   maxNodes: number;
   readonly #capacity: Capacity;
-  readonly #open: (busyMs: number) => Machine;
+  readonly #open: Open;
   readonly #signal: AbortSignal;
   #nodes = 0;
   /** Resolves when the latest run has been set up. */
@@ -23,7 +29,7 @@ export class Runs {
   /** @param signal Ends all runs. */
   constructor(
     capacity: Capacity,
-    open: (busyMs: number) => Machine,
+    open: Open,
     signal: AbortSignal,
   ) {
     this.maxNodes = capacity.processes;
@@ -61,7 +67,7 @@ export class Runs {
       const played = await playRun(
         run,
         demands,
-        this.#open(run.pace!.busyMs),
+        this.#open(holdsOf(run)),
         (test) => {
           if (test.progress.nowMs > 0) setUp.resolve();
           isDropped ||= !goesOn(true);
@@ -81,4 +87,12 @@ export class Runs {
     return this.#nodes + nodes <= this.maxNodes && load !== "full" &&
       (load === "free" || performance.now() >= this.#restsUntilMs);
   }
+}
+
+function holdsOf({ seed, pace, maxStallMs }: ScriptedRun): () => number {
+  const random = new Random(seed, "holds");
+  return () =>
+    maxStallMs && random.chance(STALL_CHANCE)
+      ? random.fraction() * maxStallMs
+      : random.exponential() * pace!.busyMs;
 }

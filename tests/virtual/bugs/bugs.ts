@@ -80,6 +80,7 @@ const OF_ONE_LANGUAGE: readonly Bug[] = [{
   language: "rust",
   description: "locks each operation instead of the transaction",
   options: ["6a", "--consistency-models", "read-committed"],
+  isAtLocks: true,
 }, {
   name: "retry-counts-twice",
   language: "python",
