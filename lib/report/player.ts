@@ -69,7 +69,7 @@ export function playerPart(
 export function playerTypes({ messages }: TestResult, focus: Focus): string[] {
   const part = partOf(messages, startMsOf(messages, focus) * 1000);
   const types = eventsOf(part, []).flatMap(({ body, src, dest }) =>
-    !body || isSetUpClient(src!) || isSetUpClient(dest!) ? [] : body.type
+    !body || isSetUpClient(src!) || isSetUpClient(dest!) ? [] : body.type ?? []
   );
   return inColourOrder(types.map(baseType).filter((type) => type !== "error"));
 }

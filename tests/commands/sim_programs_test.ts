@@ -302,3 +302,18 @@ Deno.test("sim --bin: a worker's error is one line", async () => {
   assertMatch(stderr, /^gyre sim: .*node\.wasm.*\n$/);
   assertEquals(code, 3);
 });
+
+Deno.test("sim --bin: a failure is stored even if messages between nodes have no type", async () => {
+  const { code, files } = await sim(
+    "3b --node-count 2 --bin BIN --seed 1",
+    (node) => ({ type, message }) => {
+      if (type === "broadcast") node.send(node.peers[0]!, { message });
+      return type === "read"
+        ? { messages: [] }
+        : type
+        ? {}
+        : new Promise(() => {});
+    },
+  );
+  assertEquals([code, files.length], [1, 4]);
+});
