@@ -15,8 +15,10 @@ export interface Demands {
   onlyRaces?: boolean;
 }
 
-/** The failures that no delay excuses. */
-const NEVER_DELAY: readonly FindingKind[] = [
+/** The kinds of failures that no delay excuses, and the check for polls that skip a message. */
+const NEVER_DELAY: readonly (FindingKind | "skipped")[] = [
+  "skipped",
+  "wrong-order",
   "data-race",
   "duplicate",
   "unsent-value",
@@ -84,8 +86,9 @@ export function hasOnlyRaces({ findings }: TestResult): boolean {
 
 /** Whether a judged run did not pass, and slow nodes could be the reason. */
 export function mayBeDelay(result: TestResult): boolean {
-  const kind = failureKind(result)?.split("/").at(-1);
-  return result.outcome !== "valid" && !NEVER_DELAY.some((one) => one === kind);
+  const names = failureKind(result)?.split("/");
+  return result.outcome !== "valid" &&
+    !NEVER_DELAY.some((one) => names?.includes(one));
 }
 
 /** Returns the first data race as a finding. */
