@@ -101,9 +101,9 @@ export function ownRun(workload: string): LinkedRun {
 /** The library's nodes as the page runs them: without disturbances, and Raft with disks, as in its paper. */
 export const TEXTBOOK = { isCalm: true, hasDisks: true } as const;
 
-/** The run of the first visit: five nodes that elect a leader and serve a client. */
-export const OPENING: LinkedRun = {
-  ...runOf("lin-kv", {
+/** The run of the first visit: five nodes that elect a leader and serve a client. The annotations keep it out of the worker. */
+export const OPENING: LinkedRun = /* @__PURE__ */ Object.assign(
+  /* @__PURE__ */ runOf("lin-kv", {
     seed: 1,
     clients: 1,
     meanMs: 30,
@@ -111,8 +111,8 @@ export const OPENING: LinkedRun = {
     durationMs: 40_000,
     clientTimeoutMs: 1500, // so that a lost request doesn't seem to be a lasting fault
   }),
-  ...TEXTBOOK,
-};
+  TEXTBOOK,
+);
 
 /** Returns the time until which clients send requests, in ms. Interventions are possible until then. */
 export function activeUntil({ durationMs = 10_000 }: LinkedOptions): number {

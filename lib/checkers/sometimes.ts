@@ -25,8 +25,20 @@ export type Sometimes = keyof typeof SOMETIMES;
 /** The number of times that each rare event has happened. */
 export type SometimesCounts = Record<Sometimes, number>;
 
-/** Returns counts of 0. */
+/** Returns counts of 0. It repeats the names, so that bundles can leave out the descriptions. */
 export function nothingHappened(): SometimesCounts {
-  const names = Object.keys(SOMETIMES) as Sometimes[];
-  return Object.fromEntries(names.map((name) => [name, 0])) as SometimesCounts;
+  return {
+    "reply on the deadline": 0,
+    "reply past the deadline": 0,
+    "late reply": 0,
+    "duplicate reply": 0,
+    "stray reply": 0,
+    "unknown reply": 0,
+    "reap cut by its slice": 0,
+    "pause across a deadline": 0,
+    "crash with RPCs pending": 0,
+    "full table": 0,
+    "callback throws": 0,
+    "request before init": 0,
+  };
 }

@@ -90,6 +90,15 @@ const THEME = EditorView.theme({
     color: "var(--ink)",
     border: "1px solid var(--edge)",
   },
+  ".api-help": { maxWidth: "340px", padding: "6px 8px", fontSize: "13px" },
+  ".api-help > :first-child": { display: "block", fontWeight: "650" },
+  ".api-help button": {
+    border: "0",
+    padding: "0",
+    background: "none",
+    color: "var(--accent)",
+    textDecoration: "underline",
+  },
 });
 
 /** The functions that an editor calls. */

@@ -29,7 +29,7 @@ export async function build(): Promise<Playground> {
       bundle("playground/style.css"),
       bundle("playground/main.tsx").then(shortened),
       bundle("playground/worker/worker.ts").then(shortened),
-      bundle("playground/painter.ts"),
+      bundle("playground/painter.ts").then(shortened),
       bundle("playground/editor/editor.ts"),
       readApi(),
     ],
@@ -46,7 +46,7 @@ export async function build(): Promise<Playground> {
     "painter-code": painter,
     "editor-code": editor,
   };
-  let html = template.replace("HASH-OF-MAIN", hash);
+  let html = template.replace("HASH-OF-MAIN", hash).replace(/^ +/gm, "");
   for (const [id, text] of Object.entries(parts)) html = fill(html, id, text);
   return {
     html,
@@ -57,5 +57,18 @@ export async function build(): Promise<Playground> {
 
 /** Minifies a script again. After gzip, Terser saves 6 kB more than the bundler. */
 async function shortened(script: string): Promise<string> {
-  return escaped((await minify(script, { ecma: 2020 })).code!);
+  return escaped(
+    (await minify(script, {
+      ecma: 2020,
+      compress: { passes: 3 },
+      mangle: { nth_identifier: { get: nameOf } },
+    })).code!,
+  );
+}
+
+/** Returns the nth short name. Frequent lower-case letters compress better than Terser's 54 characters. */
+function nameOf(n: number): string {
+  const letters = "tesinroalcdupmhfgybvwkx";
+  const rest = Math.floor(n / letters.length);
+  return letters[n % letters.length] + (rest > 0 ? nameOf(rest - 1) : "");
 }
