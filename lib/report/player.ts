@@ -4,7 +4,7 @@ import { isSetUpClient } from "../maelstrom/clients.ts";
 import { readAsset } from "../process/assets.ts";
 import type { SentMessage } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
-import { eventsOf, traceOf } from "../runner/trace.ts";
+import { eventsOf, labelOf, traceOf } from "../runner/trace.ts";
 import { baseType, inColourOrder } from "./colours.ts";
 import type { Focus } from "./focus.ts";
 
@@ -69,7 +69,7 @@ export function playerPart(
 export function playerTypes({ messages }: TestResult, focus: Focus): string[] {
   const part = partOf(messages, startMsOf(messages, focus) * 1000);
   const types = eventsOf(part, []).flatMap(({ body, src, dest }) =>
-    !body || isSetUpClient(src!) || isSetUpClient(dest!) ? [] : body.type ?? []
+    !body || isSetUpClient(src!) || isSetUpClient(dest!) ? [] : labelOf(body)
   );
   return inColourOrder(types.map(baseType).filter((type) => type !== "error"));
 }

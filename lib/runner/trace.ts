@@ -45,5 +45,16 @@ export function traceOf(
   messages: readonly SentMessage[],
   faults: readonly CausedFault[],
 ): string[] {
-  return eventsOf(messages, faults).map(stringifyExact);
+  return eventsOf(messages, faults).map((event) =>
+    stringifyExact(
+      event.body
+        ? { ...event, body: { ...event.body, type: labelOf(event.body) } }
+        : event,
+    )
+  );
+}
+
+/** Returns a message's type. Between nodes, it may have none. */
+export function labelOf({ type }: { type?: unknown }): string {
+  return typeof type === "string" ? type : "(no type)";
 }

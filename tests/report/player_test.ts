@@ -47,6 +47,22 @@ const session = new RecordedSession({
   startMs: 0,
 });
 
+Deno.test("player: a message without a type can be drawn", async () => {
+  const line = '{"src":"n0","dest":"n1","body":{"Type":"tell"}}';
+  const trace = traceOf([{ ...messages[1]!, line }], []);
+  const session = new RecordedSession({
+    nodes: ["n0", "n1"],
+    trace,
+    startMs: 0,
+  });
+  await session.seek({ atMs: 600 });
+  const drawing = { most: 100, width: 500, clients: false };
+  assertStringIncludes(
+    (await session.panels({ drawing })).diagram!,
+    "(no type)",
+  );
+});
+
 Deno.test("player: a client is beside the node that it asks", async () => {
   const trace = traceOf([
     message(1, "c7", "n2", {}),
