@@ -9,12 +9,12 @@ const OFF = { GYRE_NATIVE: "off" };
 
 Deno.test("real time: a script runs without virtual time, with few open files", async () => {
   using project = new Project({ "node.py": echoInPython("", "") });
-  const search = "sim 1 --nodes 4 --seeds 9 --time-limit 2 --bin node.py";
+  const search = "sim 1 --nodes 8 --seeds 6 --time-limit 2 --bin node.py";
   const { code, stdout, stderr } = await project.run(
     [
       "/bin/sh",
       "-c",
-      'ulimit -n 96; exec "$@"',
+      'ulimit -n 72; exec "$@"',
       "sh",
       ...GYRE,
       ...search.split(" "),
@@ -22,7 +22,7 @@ Deno.test("real time: a script runs without virtual time, with few open files", 
     OFF,
   );
   match(stderr, /\ngyre sim: running in real time, as GYRE_NATIVE=off .*\n$/);
-  match(stdout, /^All 9 seeds passed.*\nNot checked: rare timings .* n \+= 1/);
+  match(stdout, /^All 6 seeds passed.*\nNot checked: rare timings .* n \+= 1/);
   doesNotMatch(stdout, /only at system calls/);
   assertEquals(code, 0);
 });
