@@ -28,7 +28,6 @@ const NEVER_DELAY: readonly (FindingKind | "skipped")[] = [
   "not-linearizable",
   "malformed-result",
   "malformed-reply",
-  "invalid-output",
 ];
 
 /**
