@@ -27,7 +27,11 @@ export async function findLeaks(
   const few = hasFixedSize ? nodeIds : nodeIds.slice(0, FEW_NODES);
   let result = await byLine(few);
   // A program may expect the nodes of its challenge.
-  if (reasonOf(result) === "failed" && few.length < nodeIds.length) {
+  const { verdict } = result;
+  if (
+    "failure" in verdict && !verdict.needsRealTime &&
+    few.length < nodeIds.length
+  ) {
     result = await byLine(nodeIds);
   }
   if (reasonOf(result) !== "no-probe" || pace === undefined) return result;

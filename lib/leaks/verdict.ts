@@ -56,8 +56,12 @@ export type NoVerdict =
         | "out-of-time"
         | "interrupted";
     }
-    | { reason: "failed"; failure: string }
+    | { reason: "failed"; failure: string; needsRealTime?: boolean }
   );
+
+export function failureOf(failure: string): NoVerdict & { reason: "failed" } {
+  return { verdict: "unknown", reason: "failed", failure };
+}
 
 export type Verdict = Leak | NoLeak | NoVerdict;
 

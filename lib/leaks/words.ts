@@ -26,7 +26,10 @@ export function verdictLines(
     const reason = "failure" in verdict
       ? verdict.failure
       : REASONS[verdict.reason];
-    return [`No verdict: ${reason}.`, ...lines];
+    const step = "needsRealTime" in verdict
+      ? ["To look for leaks in real time, add --real-time."]
+      : [];
+    return [`No verdict: ${reason}.`, ...lines, ...step];
   }
   if (library === undefined) return lines;
   const [call] =

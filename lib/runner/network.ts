@@ -55,6 +55,8 @@ export interface TestNetworkOptions {
   services: Readonly<Record<string, Service>>;
   /** Returns the extra delay of each copy of a message between nodes and services, in µs. */
   delaysUs?: ((src: string, dest: string) => number[]) | undefined;
+  /** Whether clients stay, so that a late reply is no fault. */
+  keepsClients?: boolean;
   /** A message was sent. */
   onSend(message: SentMessage): void;
   /** A message has arrived. */
@@ -125,6 +127,7 @@ export class TestNetwork {
 
   /** Removes a client. A message to it is a fault from now on. */
   disconnect(id: string, reason: string): void {
+    if (this.#options.keepsClients) return;
     this.#clients.delete(id);
     this.#goneClients.set(id, reason);
   }

@@ -96,7 +96,7 @@ export function probedLanguages(): string {
       )
         .map(({ name }) => name),
     );
-  return `name the source with --bin: that works for ${names(true)}. ${
+  return `name the source with --bin. That works for ${names(true)}; ${
     names(false)
-  } need only an interpreter that takes Gyre's variables`;
+  } need no change`;
 }

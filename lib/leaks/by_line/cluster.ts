@@ -10,6 +10,7 @@ import { askOnce } from "../../runner/set_up.ts";
 import { PROBE_POLL_MS } from "../../runtimes/shared/probe.ts";
 import { Random } from "../../util/random.ts";
 import { asksForReply, type LeakOptions, noCounts } from "../sample.ts";
+import { failureOf, type NoVerdict } from "../verdict.ts";
 import { Probes } from "./probes.ts";
 import type { LineSample } from "./rule.ts";
 
@@ -27,7 +28,10 @@ export interface Round {
 
 export type Measurement = Omit<LineSample, "question" | "rounds" | "isQuiet">;
 
-export const HALF_MS = 3000;
+/** The length of half a round. In real time, the rounds must also outlast deadlines. */
+const HALF_MS = { virtual: 2000, real: 3000 };
+/** A round ends the run if each node sends more messages than this. */
+const STORM = 10_000;
 /** The new data of a round, and the time between its requests. */
 const WRITES = 12;
 const WRITE_GAP_MS = 20;
@@ -49,17 +53,24 @@ export class Cluster {
   readonly #allIds: readonly string[];
   readonly #clients = new Map<string, string>();
   readonly #counts = { ...noCounts(), delivered: 0 };
+  readonly #halfMs: number;
+  readonly #ended: (verdict: NoVerdict) => void;
+  /** The number of messages in this round. */
+  #sent = 0;
   #loses = false;
   #written = 0;
   #pausedMs = 0;
   #release: (() => void) | undefined;
 
-  /** @param failed Called if a node crashes, prints a wrong line, or can't be simulated. */
+  /** @param ended Called if a node crashes, prints a wrong line, or can't be simulated. */
   constructor(
     options: LeakOptions,
     machine: Machine,
-    failed: (text: string) => void,
+    ended: (verdict: NoVerdict) => void,
   ) {
+    const failed = (failure: string) => ended(failureOf(failure));
+    this.#ended = ended;
+    this.#halfMs = HALF_MS[options.pace ? "virtual" : "real"];
     const { nodeIds, load: { peer }, seed, latency, bin, source } = options;
     const program = { bin, source };
     const services = maelstromServices(new Random(seed, "services"));
@@ -73,6 +84,7 @@ export class Cluster {
       latency,
       services,
       onSend: (message) => this.#count(message, message.dest in services),
+      keepsClients: true,
       onArrive() {},
       onFault: ({ kind, text }) => kind === "invalid-output" && failed(text),
     });
@@ -83,7 +95,8 @@ export class Cluster {
       machine,
       network,
       failed,
-      unsupported: failed,
+      unsupported: (failure) =>
+        ended({ ...failureOf(failure), needsRealTime: true }),
       probeOf: (node) => this.#probes.of(node),
     });
   }
@@ -137,9 +150,10 @@ export class Cluster {
       { length: writes ? WRITES : 0 },
       () => leakLoad.first(this.#written++),
     );
+    this.#sent = 0;
     this.#setLoss(loses[0]);
     await Promise.all([
-      time.sleep(HALF_MS),
+      time.sleep(this.#halfMs),
       this.#write(news),
       this.#read(reads),
     ]);
@@ -149,7 +163,7 @@ export class Cluster {
     for (const operation of leakLoad.isIdempotent ? news : []) {
       for (const node of nodeIds) this.#ask(node, operation);
     }
-    await time.sleep(HALF_MS);
+    await time.sleep(this.#halfMs);
   }
 
   /** Returns `undefined` if a node has no probe, or that doesn't answer. */
@@ -210,7 +224,7 @@ export class Cluster {
 
   async #read(count: number): Promise<void> {
     const { nodeIds, load: { leakLoad: { repeated } } } = this.#options;
-    const gapMs = HALF_MS / (1 + Math.ceil(count / READS_AT_ONCE));
+    const gapMs = this.#halfMs / (1 + Math.ceil(count / READS_AT_ONCE));
     for (let i = 0; i < count; i++) {
       if (i % READS_AT_ONCE === 0) await this.#machine.time.sleep(gapMs);
       for (const node of nodeIds) {
@@ -252,6 +266,15 @@ export class Cluster {
 
   #count({ src, dest, line }: SentMessage, isToService: boolean): void {
     const counts = this.#counts;
+    if (++this.#sent === STORM * this.#options.nodeIds.length) {
+      this.#ended(
+        failureOf(
+          `the nodes sent ${this.#sent} messages within ${
+            2 * this.#halfMs / 1000
+          } s, too many to measure. Look for a retry without a pause`,
+        ),
+      );
+    }
     if (isToService) counts.serviceCalls++;
     if (src === dest || ![src, dest].every((id) => this.#allIds.includes(id))) {
       return;

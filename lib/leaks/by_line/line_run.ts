@@ -3,7 +3,7 @@ import { openMachine } from "../../process/open_machine.ts";
 import { SetUpFailure } from "../../runner/set_up.ts";
 import { type Deferred, deferred } from "../../util/deferred.ts";
 import { isTooLarge, type LeakOptions } from "../sample.ts";
-import type { LeakResult, NoVerdict } from "../verdict.ts";
+import { failureOf, type LeakResult, type NoVerdict } from "../verdict.ts";
 import { Cluster, type Round } from "./cluster.ts";
 import { type Answer, resultOf } from "./conclusion.ts";
 import {
@@ -14,7 +14,7 @@ import {
   QUICK_SAMPLES,
 } from "./rule.ts";
 
-const READS = 32;
+const READS = 16;
 const ROUNDS: Readonly<Record<Question, Omit<Round, "pauseMs">>> = {
   lost: { loses: [true, false], writes: true, reads: 1 },
   healthy: { loses: [false, false], writes: false, reads: READS },
@@ -24,7 +24,7 @@ const HEALED = [false, false] as const;
 /** The longest deadline that is no leak. In real time, that is what the rounds up to a conviction allow. */
 const DEADLINE_MS = { virtual: 120_000, real: 60_000 };
 /** A table with a limit gets this many events in each node to reach it, unless a limit of the run comes first. */
-const ENOUGH = { events: 1500, messages: 8000, handles: 1000, rounds: 64 };
+const ENOUGH = { events: 1500, messages: 8000, handles: 1000, rounds: 128 };
 /** A backlog gets this many rounds to drain. */
 const DRAIN_ROUNDS = 4;
 
@@ -92,11 +92,9 @@ export class LineRun {
       judgement: judge([], false),
     };
     const clusters: Cluster[] = [];
-    const failed = (failure: string) =>
-      this.#ended.resolve({ verdict: "unknown", reason: "failed", failure });
     const open = async () => {
       const machine = await openMachine(this.#options);
-      clusters.push(new Cluster(this.#options, machine, failed));
+      clusters.push(new Cluster(this.#options, machine, this.#ended.resolve));
       await clusters.at(-1)!.use((one) => one.start());
       return clusters.at(-1)!;
     };
@@ -105,7 +103,7 @@ export class LineRun {
       await Promise.race([this.#ended.promise, this.#play(answer, open)]);
     } catch (error) {
       if (!(error instanceof SetUpFailure)) throw error;
-      failed(error.message);
+      this.#ended.resolve(failureOf(error.message));
     } finally {
       this.#log = clusters[0]?.log ?? [];
       for (const cluster of clusters.reverse()) await cluster.close();
@@ -149,11 +147,7 @@ export class LineRun {
       if (!measured || control && !other) {
         const failure =
           "a node's probe has stopped answering, as if the node were stuck";
-        return this.#ended.resolve({
-          verdict: "unknown",
-          reason: "failed",
-          failure,
-        });
+        return this.#ended.resolve(failureOf(failure));
       }
       rounds += count;
       const sample = {

@@ -45,7 +45,7 @@ export const QUICK_SAMPLES = 3;
 const FLOOR = { least: 128, most: 1024 };
 /** Between those, it ignores this much for each lost message, such as a log entry for each election. */
 const BYTES_PER_LOST = 8;
-/** A site must grow by this many times the square root of its size, as some probes only sample. */
+/** A site must grow by this many times the square root of its size, if its probe only samples, and so counts no objects. */
 const NOISE = 32;
 /** Growth that is not in proportion gets this many rounds to become so. */
 const UNEVEN_ROUNDS = 32;
@@ -61,7 +61,7 @@ export function judge(
   const [a, b, c] = samples.slice(-3) as [LineSample, LineSample, LineSample];
   // The pauses of later rounds cause elections, so a leak must show without them, too.
   const candidates = Object.keys(c.live)
-    .filter((site) => gain(site, first, quick) >= floorOf(first, quick))
+    .filter((site) => grows(site, first, quick))
     .sort((x, y) => gain(y, b, c) - gain(x, b, c));
   const open = (sites: string[]): Judgement => (
     { state: sites.length > 0 ? "open" : "clear", sites }
@@ -72,18 +72,33 @@ export function judge(
     return open(candidates.filter((site) => isChanging(site, b, c)));
   }
   const growing = candidates
-    .filter((site) => gain(site, b, c) > 0 && isChanging(site, b, c));
+    .filter((site) => grows(site, b, c));
   const sites = growing.filter((site) => {
     // Tables grow in jumps, so the bounds around 2 are wide.
     const ratio = gain(site, b, c) / gain(site, a, b);
     return ratio >= 1.2 && ratio <= 8;
   });
-  // Data that arrives in another way is allocated at another site, but is no more.
-  const all = Object.keys({ ...b.live, ...b.control, ...c.live, ...c.control });
-  if (sites.length > 0 && total(all, b, c) >= total(sites, b, c) / 2) {
+  if (sites.length > 0 && !isMoved(sites, b, c)) {
     return { state: isLongEnough ? "convicted" : "open", sites };
   }
   return open(c.rounds < UNEVEN_ROUNDS ? growing : []);
+}
+
+/** Data that arrives in another way is allocated at another site, but is no more. A far larger jump elsewhere has another cause. */
+function isMoved(
+  sites: readonly string[],
+  from: LineSample,
+  to: LineSample,
+): boolean {
+  const grown = total(sites, from, to);
+  const all = Object.keys({
+    ...from.live,
+    ...from.control,
+    ...to.live,
+    ...to.control,
+  })
+    .filter((site) => Math.abs(gain(site, from, to)) <= 4 * grown);
+  return total(all, from, to) < grown / 2;
 }
 
 /** Rounds without requests show whether a backlog drains, and what the growth follows. */
@@ -112,8 +127,13 @@ export function floorOf(from: LineSample, to: LineSample): number {
   );
 }
 
+function grows(site: string, from: LineSample, to: LineSample): boolean {
+  return gain(site, from, to) > 0 && isChanging(site, from, to);
+}
+
 function isChanging(site: string, from: LineSample, to: LineSample): boolean {
-  const noise = NOISE * Math.sqrt(to.live[site]?.[1] ?? 0);
+  const [objects, bytes] = to.live[site] ?? [0, 0];
+  const noise = objects === 0 ? NOISE * Math.sqrt(bytes) : 0;
   return Math.abs(gain(site, from, to)) >= Math.max(floorOf(from, to), noise);
 }
 

@@ -135,7 +135,7 @@ function followsText(
     : per === undefined
     ? "The run doesn't show whether it follows requests or time."
     : per === "request"
-    ? "It follows the requests, although they only read: it stops without them."
+    ? "It follows the requests, although they add no data: it stops without them."
     : question === "outage"
     ? "It follows the length of the outage, also without requests."
     : `It follows time, also without requests${
@@ -189,7 +189,9 @@ function siteLines(
 }
 
 export function placeOf({ file, line, name }: Site): string {
-  return file ? `${basename(file)}:${line}` : name ?? "the process";
+  return file
+    ? [basename(file), line ?? []].flat().join(":")
+    : name ?? "the process";
 }
 
 /** Returns the text of a site's line, or the function that starts there. */

@@ -9,7 +9,13 @@ import type { Deferred } from "../../util/deferred.ts";
 import { isTooLarge, type LeakOptions, type Sample } from "../sample.ts";
 import { Experiment } from "./experiment.ts";
 import { type Growth, lastingGrowth, plateauOf } from "./growth.ts";
-import type { Leak, LeakResult, NoLeak, NoVerdict } from "../verdict.ts";
+import {
+  failureOf,
+  type Leak,
+  type LeakResult,
+  type NoLeak,
+  type NoVerdict,
+} from "../verdict.ts";
 
 /** "No leak" needs a run that would have shown a leak of this many bytes for each message. */
 const MAX_HIDDEN = 64;
@@ -89,8 +95,7 @@ export class SizeRun {
   /** Starts a node for a function, and ends it afterwards, or when the run can't go on. */
   async #play<T>(repeats: boolean, use: (node: Experiment) => Promise<T>) {
     const { promise, resolve } = this.#abandoned;
-    const failed = (failure: string) =>
-      resolve({ verdict: "unknown", reason: "failed", failure });
+    const failed = (failure: string) => resolve(failureOf(failure));
     const machine = await openMachine(this.#options);
     const node = new Experiment(this.#options, machine, failed);
     try {

@@ -26,6 +26,7 @@ function start() {
   if (!process.versions.deno) require("node:v8").setFlagsFromString("${
   V8_FLAGS.join(" ")
 }");
+  require("node:net"); // nodes may load it late
   const print = (...fields) => fs.writeSync(2, "${PROBE_MARK}" + fields.join("\\t") + "\\n");
   const report = (_, { profile }) => {
     const live = new Map();
@@ -34,23 +35,30 @@ function start() {
       const isLibrary = /node_modules|^https?:|[/\\\\]deno[/\\\\]npm[/\\\\]/.test(url);
       if (/^(file:|https?:|\\/|\\w:\\\\)/.test(url) && !(isLibrary && isOwn)) {
         const path = url.startsWith("file:") ? require("node:url").fileURLToPath(url) : url;
-        [site, isOwn] = [[path, lineNumber + 1, functionName || "(anonymous)"].join("\\t"), !isLibrary];
+        // Removing types moves the lines.
+        const line = /tsx?$/.test(path) ? "" : lineNumber + 1;
+        [site, isOwn] = [[path, line, functionName || "(anonymous)"].join("\\t"), !isLibrary];
       }
       if (site && selfSize) live.set(site, (live.get(site) ?? 0) + selfSize);
       for (const child of children) visit(child, site, isOwn);
     };
     visit(profile.head);
     for (const [site, bytes] of live) print(0, bytes, site);
-    print(0, process.memoryUsage().external, "", "", "buffers and typed arrays");
     print("end", "JavaScript");
   };
-  const collect = (then) => session.post("HeapProfiler.collectGarbage", then);
+  require("node:v8").setFlagsFromString("--expose-gc");
+  const collect = globalThis.gc ?? require("node:vm").runInNewContext("gc");
   let done;
   const timer = setInterval(() => {
     const { size } = fs.fstatSync(file);
     // Loading modules is slow to profile, and leaks nothing.
-    if (done === undefined) session.post("HeapProfiler.startSampling", { samplingInterval: 64 });
-    if (size > (done ?? 0)) collect(() => collect(() => session.post("HeapProfiler.getSamplingProfile", report)));
+    if (done === undefined) session.post("HeapProfiler.startSampling", { samplingInterval: 256 });
+    if (size > (done ?? 0)) {
+      // V8 keeps the last 1,000 calls of the console for debuggers.
+      session.post("Runtime.discardConsoleEntries");
+      collect();
+      session.post("HeapProfiler.getSamplingProfile", report);
+    }
     done = size;
   }, ${PROBE_POLL_MS});
   process.versions.deno && typeof timer === "number" ? Deno["unrefTimer"](timer) : timer.unref();

@@ -25,7 +25,8 @@ export function probeLineOf(text: string): ProbeLine | undefined {
     .slice(at + PROBE_MARK.length).split("\t");
   if (objects === "end") return { end: bytes };
   const site = {
-    ...file && { file, line: Number(line) },
+    ...file && { file },
+    ...line && { line: Number(line) },
     ...name && { name },
     ...calls && { calls },
     ...unit && { unit },

@@ -6,18 +6,18 @@ import { findProgram } from "../../../lib/process/program_file.ts";
 import { GYRE } from "../native/gyre.ts";
 import { PYTHON } from "../native/transcript.ts";
 
-/** A node, and the acceptable verdicts in the words of {@linkcode verdictOf}. */
+/** A node, and its verdict in the words of {@linkcode isRight}. */
 export interface LeakCase {
   name: string;
   /** Returns the arguments of `gyre leaks`. Builds the program if necessary. */
   args(): string[];
-  expected: readonly string[];
+  env?: Record<string, string>;
+  expected: string;
 }
 
 const NONE = "no-leak";
 const CALLBACKS = "bytes per message";
 const GO_LIBRARY = `${CALLBACKS} in the Go library`;
-const THREADS = "threads per message";
 
 const source = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const directory = Deno.makeTempDirSync({ prefix: "gyre-leaks-" });
@@ -38,9 +38,9 @@ function compile(name: string, folder: string, command: string): string {
 
 const GO = "go build -buildvcs=false -o";
 const PROGRAMS = {
-  go: () => [compile("go", "go", GO)],
-  wasm: () => [compile("go.wasm", "go", `GOOS=wasip1 GOARCH=wasm ${GO}`)],
-  rust: () => [compile("rust", "rust", "rustc --edition=2021 -O main.rs -o")],
+  go: () => [source("go")],
+  wasm: () => [source("go")],
+  rust: () => [source("rust/main.rs")],
   python: () => [PYTHON, source("python/main.py")],
   node: () => [findProgram("node")!, source("node/main.mjs")],
   deno: () => [Deno.execPath(), "run", source("node/main.mjs")],
@@ -48,35 +48,81 @@ const PROGRAMS = {
     findProgram("java")!,
     ...["-cp", compile("java", "java", "javac Main.java -d"), "Main"],
   ],
+  // These have no probe.
+  "go-binary": () => [compile("go", "go", GO)],
+  "wasm-binary":
+    () => [compile("go.wasm", "go", `GOOS=wasip1 GOARCH=wasm ${GO}`)],
+  "rust-binary":
+    () => [compile("rust", "rust", "rustc --edition=2021 -O main.rs -o")],
+  "python-isolated": () => [PYTHON, "-I", source("python/main.py")],
 };
 
+/** The verdict of each variant. With a probe, a leak also has its question, and a part of its place. */
 const VARIANTS: Record<keyof typeof PROGRAMS, Record<string, string>> = {
   go: {
-    table: GO_LIBRARY,
-    waits: GO_LIBRARY,
-    small: "bytes per hour",
-    stuck: "bytes per request",
+    table: `lost: ${GO_LIBRARY} at n.RPC(`,
+    waits: `lost: ${GO_LIBRARY} at <-replied`,
+    small: `lost: ${CALLBACKS} at &record{}`,
+    stuck: "outage: bytes per request at sending.Lock()",
     fixed: NONE,
   },
-  wasm: { table: GO_LIBRARY, waits: GO_LIBRARY, fixed: NONE },
-  rust: { table: CALLBACKS, waits: THREADS, fixed: NONE },
+  wasm: {
+    table: `lost: ${GO_LIBRARY} at n.RPC(`,
+    waits: `lost: ${GO_LIBRARY} at <-replied`,
+    fixed: NONE,
+  },
+  rust: {
+    table: `lost: ${CALLBACKS} at .insert(id, callback)`,
+    waits: "lost: threads per message at thread::spawn",
+    fixed: NONE,
+  },
   python: {
-    table: CALLBACKS,
-    small: CALLBACKS,
-    waits: THREADS,
-    files: "files per message",
-    reads: "bytes per request",
-    ticks: "bytes per hour",
-    once: "too-few",
+    table: `lost: ${CALLBACKS} at def callback`,
+    small: `lost: ${CALLBACKS} at sent.extend`,
+    waits: "lost: threads per message at threading.Thread",
+    files: "lost: files per message at open(os.devnull)",
+    once: `lost: ${CALLBACKS} at def callback`,
+    reads: "healthy: bytes per request at json.loads",
+    ticks: "healthy: bytes per hour at records.append",
+    answered: "healthy: bytes per hour at def callback",
     fixed: NONE,
     patient: NONE,
     threaded: NONE,
     closes: NONE,
     alone: NONE,
+    limited: NONE,
+    recent: NONE,
   },
-  node: { table: CALLBACKS, small: CALLBACKS, fixed: NONE, patient: NONE },
-  deno: { table: CALLBACKS, patient: NONE },
-  java: { table: CALLBACKS, fixed: NONE, patient: NONE },
+  node: {
+    table: `lost: ${CALLBACKS} at function call`,
+    small: `lost: ${CALLBACKS} at main.mjs`,
+    recursive: `outage: ${CALLBACKS} at function deliverAgain`,
+    fixed: NONE,
+    patient: NONE,
+  },
+  deno: { table: `lost: ${CALLBACKS} at function call`, patient: NONE },
+  java: {
+    table: `lost: ${CALLBACKS} at CompletableFuture`,
+    fixed: NONE,
+    patient: NONE,
+  },
+  "go-binary": {
+    table: GO_LIBRARY,
+    small: "bytes per hour",
+    stuck: "bytes per request",
+    fixed: "too-few", // its messages have no msg_id
+  },
+  "wasm-binary": { waits: GO_LIBRARY },
+  "rust-binary": {
+    table: CALLBACKS,
+    waits: "threads per message",
+    fixed: NONE,
+  },
+  "python-isolated": {
+    files: "files per message",
+    once: "too-few",
+    threaded: NONE,
+  },
 };
 
 /** Gyre's own nodes: the workload, and the node's options. */
@@ -96,19 +142,34 @@ export const CASES: readonly LeakCase[] = [
       .map(([variant, verdict]) => ({
         name: `${language}/${variant}`,
         args: () => ["3c", ...program([...build(), variant])],
-        expected: language === "java" ? [verdict, "out-of-time"] : [verdict],
+        env: language === "wasm" ? { GYRE_NATIVE: "off" } : {},
+        expected: verdict,
       }))
   ),
   ...OWN.map((line) => line.split(" ")).map((words) => ({
     name: `gyre/${words.join("").replace(/--\w+=/, "-")}`,
     args: () => ["-w", words[0]!, ...program([...GYRE, ...words])],
-    expected: [NONE],
+    expected: NONE,
   })),
+  {
+    name: "gyre/callbacks-for-a-day",
+    args: () => [
+      "-w",
+      "callbacks",
+      ...program([...GYRE, "callbacks", "--rpc-timeout=86400000"]),
+    ],
+    expected: `lost: ${CALLBACKS} at function register`,
+  },
 ];
 
-/** Sums up the output of `gyre leaks --json`. */
-export function verdictOf(json: string): string {
-  const { verdict, reason, resource, per, usesGoLibrary } = JSON.parse(json);
-  if (verdict !== "leak") return reason ?? verdict;
-  return `${resource} per ${per}${usesGoLibrary ? " in the Go library" : ""}`;
+/** Compares the output of `gyre leaks --json` with an expected verdict. */
+export function isRight(json: string, expected: string): boolean {
+  const { verdict, reason, question, resource, per, usesGoLibrary, text } = JSON
+    .parse(json);
+  if (verdict !== "leak") return expected === (reason ?? verdict);
+  const [kind, place = ""] = expected.split(" at ");
+  const library = usesGoLibrary ? " in the Go library" : "";
+  return text.join("\n").includes(place) &&
+    kind ===
+      `${question ? `${question}: ` : ""}${resource} per ${per}${library}`;
 }

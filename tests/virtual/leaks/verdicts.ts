@@ -3,12 +3,14 @@ import { listOf, numberIn, oneOf } from "../../../lib/util/command_line.ts";
 import { readTask } from "../../../scripts/options.ts";
 import { outcome } from "../../command.ts";
 import { GYRE } from "../native/gyre.ts";
-import { CASES, verdictOf } from "./nodes.ts";
+import { record } from "../../leaks/recordings.ts";
+import { CASES, isRight } from "./nodes.ts";
 
 /** Each kind of verdict, each kind of machine, and the fix in the docs. */
 const SAMPLE = [
-  ...["go/table", "go/stuck", "go/fixed", "wasm/waits", "rust/waits"],
-  ...["python/files", "python/ticks", "node/patient"],
+  ...["go/table", "go/stuck", "wasm/fixed", "rust/table", "python/ticks"],
+  ...["node/recursive", "deno/patient", "java/fixed", "gyre/callbacks"],
+  ...["go-binary/table", "python-isolated/files"],
 ];
 const NAMES = CASES.map(({ name }) => name);
 
@@ -24,6 +26,10 @@ const { values } = readTask({
       parse: listOf(oneOf(NAMES)),
     },
     sample: { help: `only ${SAMPLE.join(", ")}, with one seed` },
+    record: {
+      help:
+        "store the samples of runs with probes for tests/leaks/rule_test.ts",
+    },
     seeds: {
       value: "N",
       help: "seeds for each node (default 10)",
@@ -44,20 +50,25 @@ const cwd = Deno.makeTempDirSync({ prefix: "gyre-leaks-" });
 let [passed, failed] = [0, 0];
 for (let seed = 1; seed <= seeds; seed++) {
   for (const name of names) {
-    const { args, expected } = CASES.find((one) => one.name === name)!;
+    const { args, env = {}, expected } = CASES.find((one) =>
+      one.name === name
+    )!;
     const words = args();
     const flags = [`--seed=${seed}`, `--max-seconds=${values["max-seconds"]}`];
     const startMs = performance.now();
     const { stdout, stderr } = await outcome(
       [...GYRE, "leaks", ...flags, "--json", ...words],
-      { cwd },
+      { cwd, env },
     );
     const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-    const isRight = stdout !== "" && expected.includes(verdictOf(stdout));
-    const text = stdout === "" ? stderr : JSON.parse(stdout).text[0];
-    const word = isRight ? "ok" : `FAILED, expected ${expected.join(" or ")}`;
+    const passes = stdout !== "" && isRight(stdout, expected);
+    const text = stdout === ""
+      ? stderr
+      : JSON.parse(stdout).text.slice(0, passes ? 1 : undefined).join("\n");
+    const word = passes ? "ok" : `FAILED, expected ${expected}`;
     console.log(`${name}, seed ${seed}, ${seconds} s: ${word}: ${text}`);
-    isRight ? passed++ : failed++;
+    if (passes && values.record) record(name, `${cwd}/store/latest`);
+    passes ? passed++ : failed++;
   }
 }
 Deno.removeSync(cwd, { recursive: true });

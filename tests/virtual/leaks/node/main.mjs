@@ -1,10 +1,11 @@
 // A broadcast node that sends each value to each peer until it is acknowledged.
-// Usage: node main.mjs table|small|fixed|patient
+// Usage: node main.mjs table|small|recursive|fixed|patient
 import process from "node:process";
 import { createInterface } from "node:readline";
 
 const variant = process.argv[2];
-const deadline = { small: 500, fixed: 500, patient: 60_000 }[variant];
+const deadline =
+  { small: 500, recursive: 500, fixed: 500, patient: 60_000 }[variant];
 const callbacks = new Map();
 const values = new Set();
 let me, peers, records;
@@ -32,6 +33,11 @@ async function deliver(peer, message) {
   while (!await call(peer, { type: "gossip", message }));
 }
 
+async function deliverAgain(peer, message) {
+  return await call(peer, { type: "gossip", message }) ??
+    await deliverAgain(peer, message);
+}
+
 createInterface({ input: process.stdin }).on("line", (line) => {
   const { src, dest, body } = JSON.parse(line);
   if ("in_reply_to" in body) {
@@ -44,7 +50,8 @@ createInterface({ input: process.stdin }).on("line", (line) => {
   if (body.type === "init") peers = body.node_ids.filter((id) => id !== me);
   if (body.type === "read") reply.messages = [...values];
   if (body.type === "broadcast") {
-    for (const peer of peers) deliver(peer, body.message);
+    const tell = variant === "recursive" ? deliverAgain : deliver;
+    for (const peer of peers) tell(peer, body.message);
   }
   send(src, reply);
 });

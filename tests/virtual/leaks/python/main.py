@@ -13,6 +13,9 @@ Usage: main.py VARIANT
   closes    has a file and a buffer for each message, and frees them after 40 s
   once      keeps callbacks, but never sends a message again
   alone     sends nothing
+  answered  pings its peers, and keeps the callback of each answered message
+  limited   keeps the callbacks of the last 500 lost messages
+  recent    keeps the last 1,000 requests
 """
 import itertools
 import json
@@ -22,7 +25,7 @@ import threading
 import time
 
 VARIANT = sys.argv[1]
-DEADLINE = {"fixed": 1, "small": 1, "reads": 1, "patient": 60, "threaded": 15, "closes": 40}.get(VARIANT)
+DEADLINE = {"fixed": 1, "small": 1, "reads": 1, "patient": 60, "threaded": 15, "closes": 40, "answered": 1, "recent": 1}.get(VARIANT)
 lock = threading.Lock()
 ids = itertools.count(1)
 values, unacknowledged, callbacks, records = set(), set(), {}, []
@@ -64,6 +67,11 @@ def tick():
             if DEADLINE:
                 for msg_id in list(itertools.takewhile(lambda i: callbacks[i][0] + DEADLINE < now, callbacks)):
                     del callbacks[msg_id]
+            if VARIANT == "limited":
+                for msg_id in list(callbacks)[:-500]:
+                    del callbacks[msg_id]
+            if VARIANT == "answered" and values:
+                unacknowledged.update((peer, 0) for peer in peers)
             if VARIANT == "ticks":
                 records.append([now] * 1000)
             for pair in sorted(unacknowledged):
@@ -79,7 +87,10 @@ for line in sys.stdin:
     with lock:
         if "in_reply_to" in body:
             if body["in_reply_to"] in callbacks:
-                callbacks.pop(body["in_reply_to"])[1]()
+                _, callback = callbacks.pop(body["in_reply_to"])
+                callback()
+                if VARIANT == "answered":
+                    records.append(callback)
             continue
         reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
         if "message" in body:
@@ -90,6 +101,8 @@ for line in sys.stdin:
             unacknowledged.update((peer, body["message"]) for peer in peers)
         elif body["type"] == "read":
             reply["messages"] = sorted(values)
-        if VARIANT == "reads":
+        if VARIANT in ("reads", "recent"):
             records.append((message, reply))
+        if VARIANT == "recent":
+            del records[:-1000]
         send(message["src"], reply)
