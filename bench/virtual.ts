@@ -21,6 +21,8 @@ const gyre = binary === undefined
 const maelstrom = Deno.env.get("MAELSTROM");
 const base = Deno.env.get("BASE") ?? "2b1b3ab";
 const root = fileURLToPath(new URL("..", import.meta.url));
+const LEAKS_BASE = "7954fbe";
+const CORRECT = /^\w+\/(fixed|patient|threaded|closes|alone)$/;
 const SEEDS = 400;
 
 const VIRTUAL = [...gyre, "test", "--virtual-time", "--seed", "1"];
@@ -38,11 +40,11 @@ function nodeArguments(): string[] {
   return ["--bin", bin, "--", ...args];
 }
 
-/** Returns the wall time of a command that must end with an exit code, in s. */
+/** Returns the wall time of a command that must end with one of some exit codes, in s. */
 async function secondsOf(
   [file, ...words]: string[],
   node: string[] = nodeArguments(),
-  expected = 0,
+  expected: readonly number[] = [0],
 ): Promise<number> {
   const cwd = Deno.makeTempDirSync({ prefix: "bench-virtual-" });
   const args = [...words, ...node];
@@ -51,7 +53,9 @@ async function secondsOf(
     .output();
   const seconds = (performance.now() - start) / 1000;
   Deno.removeSync(cwd, { recursive: true });
-  if (code !== expected) throw new Error(new TextDecoder().decode(stdout));
+  if (!expected.includes(code)) {
+    throw new Error(new TextDecoder().decode(stdout));
+  }
   return seconds;
 }
 
@@ -77,8 +81,8 @@ function tickerArguments(): string[] {
   return ["--bin", bin];
 }
 
-/** Returns `main.ts` of the base commit. */
-function mainOfBase(): string {
+/** Returns `main.ts` of a commit. */
+function mainOf(base: string): string {
   const folder = `${root}dist/base-${base}`;
   const unpack =
     'mkdir -p "$0" && git archive "$1" | tar -x -C "$0" && cp -r vendor "$0"';
@@ -94,7 +98,7 @@ function search(name: string, node: () => string[], seeds: number): Benchmark {
     variants: [base, "this checkout"],
     base,
     async run(variant) {
-      const file = variant === base ? mainOfBase() : main;
+      const file = variant === base ? mainOf(base) : main;
       const sim = [Deno.execPath(), "run", "-A", file, "sim", "3c"];
       const seconds = await secondsOf([...sim, "--seeds", `${seeds}`], node());
       return { "seeds a second": seeds / seconds };
@@ -134,14 +138,25 @@ export default {
     },
     leaks: {
       title:
-        "The wall time of `gyre leaks 3c` with a node in Go. The target is 15 s.",
-      variants: ["go/fixed", "go/table", "go/small"],
-      base: "go/fixed",
+        "The wall time of `gyre leaks 3c` for all correct nodes of `deno task verify leaks` together.",
+      variants: [LEAKS_BASE, "this checkout"],
+      base: LEAKS_BASE,
       async run(variant) {
-        const { args } = CASES.find(({ name }) => name === variant)!;
-        const leaks = [...gyre, "leaks", "--seed", "1"];
-        const code = variant === "go/fixed" ? 0 : 1;
-        return { "time, s": await secondsOf(leaks, args(), code) };
+        const file = variant === LEAKS_BASE ? mainOf(LEAKS_BASE) : main;
+        const deno = [Deno.execPath(), "run", "-A", file];
+        let seconds = 0;
+        for (const { name, args, env = {} } of CASES) {
+          if (!CORRECT.test(name)) continue;
+          const variables = Object.entries(env).map((pair) => pair.join("="));
+          const leaks = ["env", ...variables, ...deno, "leaks", "--seed", "1"];
+          // The base runs out of time for some nodes.
+          seconds += await secondsOf(
+            leaks,
+            args(),
+            variant === LEAKS_BASE ? [0, 3] : [0],
+          );
+        }
+        return { "time, s": seconds };
       },
     },
     growth: {

@@ -145,7 +145,7 @@ function problemWithInterpreter(
   if (!line.startsWith("#!")) {
     // Maelstrom gives such a script to the shell, which helps only if it is a shell script.
     return isText(line) && (OTHER_FILE.test(path) || OTHER_LINE.test(line))
-      ? `${path} has no interpreter: start it with a line such as #!/usr/bin/env python3`
+      ? `${path} has no interpreter: start it with the line #!/usr/bin/env, followed by the name of that`
       : undefined;
   }
   if (line.endsWith("\r")) {

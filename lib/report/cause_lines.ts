@@ -1,4 +1,5 @@
 /** Causes in the terminal: a sentence, a timeline of the evidence, and a fix. */
+import { allAdvice } from "../runtimes/runtimes.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
 import type { Cause } from "../explain/cause.ts";
 import type { ProgramCause } from "../explain/programs.ts";
@@ -105,7 +106,9 @@ function fixOf(
   usesLibrary = false,
 ): string | undefined {
   if (kind === "slow" && first!.body.type === "init") {
-    return "the program starts too slowly: build it before the test, instead of using a command such as cargo run";
+    return `the program starts too slowly: build it before the test, instead of using a command such as ${
+      allAdvice("launcher").join(" or ")
+    }`;
   }
   const isOfStore = kind === "overwrite" || kind === "stale-read";
   if (isOfStore && first!.dest === "lww-kv") return LOSSY;
@@ -140,7 +143,9 @@ function programSentence(
     case "reused-id":
       return `${node} gave different requests to ${request.dest} the same 'msg_id', ${request.body.msg_id}`;
     case "rounded-id":
-      return `Numbers above ${Number.MAX_SAFE_INTEGER} may be rounded, for example by Reply in Maelstrom's Go library`;
+      return `Numbers above ${Number.MAX_SAFE_INTEGER} may be rounded, for example by ${
+        allAdvice("rounding").join(" or ")
+      }`;
     case "unsynced-read":
       return `${node}'s final read was correct, but it only read ${
         shown(request.body["key"])

@@ -157,7 +157,7 @@ export class Cluster {
       this.#write(news),
       this.#read(reads),
     ]);
-    await this.#pause(pauseMs);
+    await this.pause(pauseMs);
     this.#setLoss(loses[1]);
     // With all data on all nodes, a run with loss differs from one without only in its leaks.
     for (const operation of leakLoad.isIdempotent ? news : []) {
@@ -233,7 +233,8 @@ export class Cluster {
     }
   }
 
-  async #pause(ms: number): Promise<void> {
+  /** Stops the nodes while time passes. */
+  async pause(ms: number): Promise<void> {
     if (ms === 0) return;
     const { nodeIds } = this.#options;
     for (const node of nodeIds) this.#processes.signal(node, "SIGSTOP");

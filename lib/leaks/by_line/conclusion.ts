@@ -8,7 +8,7 @@ import type {
   NoLeak,
   NoVerdict,
 } from "../verdict.ts";
-import { LEAKY } from "./probes.ts";
+import { leakyLibraryOf } from "./probes.ts";
 import {
   floorOf,
   type Judgement,
@@ -54,12 +54,9 @@ export function resultOf(
   if (!leaking) {
     return { verdict: ended ?? passOf(answers), samples, log, byLine };
   }
-  const library = LEAKY.find((
-    { calls },
-  ) =>
-    leaking.question === "lost" &&
-    sites.some((site) => calls.test(site.calls ?? ""))
-  );
+  const library = leaking.question === "lost"
+    ? sites.map(leakyLibraryOf).find(Boolean)
+    : undefined;
   const verdict = {
     ...leakOf(leaking, sites),
     usesGoLibrary: library !== undefined,

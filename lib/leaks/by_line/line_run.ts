@@ -6,6 +6,7 @@ import { isTooLarge, type LeakOptions } from "../sample.ts";
 import { failureOf, type LeakResult, type NoVerdict } from "../verdict.ts";
 import { Cluster, type Round } from "./cluster.ts";
 import { type Answer, resultOf } from "./conclusion.ts";
+import { leakyLibraryOf } from "./probes.ts";
 import {
   judge,
   type LineSample,
@@ -21,12 +22,12 @@ const ROUNDS: Readonly<Record<Question, Omit<Round, "pauseMs">>> = {
   outage: { loses: [true, true], writes: false, reads: READS },
 };
 const HEALED = [false, false] as const;
-/** The longest deadline that is no leak. In real time, that is what the rounds up to a conviction allow. */
+/** The longest deadline that is no leak. */
 const DEADLINE_MS = { virtual: 120_000, real: 60_000 };
 /** A table with a limit gets this many events in each node to reach it, unless a limit of the run comes first. */
 const ENOUGH = { events: 1500, messages: 8000, handles: 1000, rounds: 128 };
-/** A backlog gets this many rounds to drain. */
-const DRAIN_ROUNDS = 4;
+/** In real time, only this many rounds outlast such a deadline. */
+const REAL_ROUNDS = 16;
 
 export class LineRun {
   readonly #options: LeakOptions;
@@ -128,7 +129,7 @@ export class LineRun {
       ["open", "convicted"].includes(answer.judgement.state);
     ) {
       const isQuiet = answer.judgement.state === "convicted";
-      const count = isQuiet && control ? DRAIN_ROUNDS : Math.max(1, rounds);
+      const count = isQuiet && control ? rounds / 4 : Math.max(1, rounds);
       const pauses = this.#options.pace && samples.length >= QUICK_SAMPLES;
       const round: Round = {
         ...usual,
@@ -137,6 +138,8 @@ export class LineRun {
           { writes: false, reads: 0, ...control && { loses: HEALED } },
       };
       const measure = (round: Round) => async (one: Cluster) => {
+        // Otherwise a table would reach a new peak before its entries expire.
+        if (samples.length === QUICK_SAMPLES) await one.pause(round.pauseMs);
         for (let i = 0; i < count; i++) await one.play(round);
         return await one.measure();
       };
@@ -158,7 +161,11 @@ export class LineRun {
         ...other && { control: other.live },
       };
       samples.push(sample);
-      answer.judgement = judge(samples, this.#isLongEnough(sample));
+      // The table of a leaky library is known to have no limit and no deadlines.
+      const isKnown = judge(samples, true).sites.some((site) =>
+        leakyLibraryOf(JSON.parse(site))
+      );
+      answer.judgement = judge(samples, isKnown || this.#isLongEnough(sample));
       this.#onSample(sample);
       if (isTooLarge(sample)) {
         return this.#ended.resolve({ verdict: "unknown", reason: "too-large" });
@@ -169,7 +176,8 @@ export class LineRun {
   #isLongEnough(sample: LineSample): boolean {
     const { question, rounds, unanswered, delivered, requests } = sample;
     const events = question === "lost" ? unanswered : requests;
-    return !this.#options.pace || rounds >= ENOUGH.rounds ||
+    if (!this.#options.pace) return rounds >= REAL_ROUNDS;
+    return rounds >= ENOUGH.rounds ||
       events / this.#options.nodeIds.length >= ENOUGH.events ||
       unanswered + delivered + requests + sample.serviceCalls >=
         ENOUGH.messages ||

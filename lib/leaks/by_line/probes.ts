@@ -16,8 +16,12 @@ import {
   probeLineOf,
 } from "../../runtimes/shared/probe.ts";
 
-export const LEAKY: readonly LeakyLibrary[] = all("probe")
-  .flatMap((probe) => probe.leakyLibrary ?? []);
+const LEAKY = all("probe").flatMap((probe) => probe.leakyLibrary ?? []);
+
+/** Returns the library whose leaking function a site has called, if any. */
+export function leakyLibraryOf({ calls = "" }: Site): LeakyLibrary | undefined {
+  return LEAKY.find((library) => library.calls.test(calls));
+}
 
 export class Probes {
   /** The sums of the reports since the last request, by the JSON of their site. */
@@ -66,11 +70,13 @@ export class Probes {
     appendFileSync(this.#requests, ".");
   }
 
-  add({ calls, ...site }: Site, objects: number, bytes: number): void {
+  add(site: Site, objects: number, bytes: number): void {
     if (!(bytes > 0)) return;
     // Only a leaky library's share of a line is worth a site of its own.
-    const isLeaky = LEAKY.some((library) => library.calls.test(calls ?? ""));
-    const key = JSON.stringify({ ...site, ...isLeaky && { calls } });
+    const key = JSON.stringify({
+      ...site,
+      calls: leakyLibraryOf(site) && site.calls,
+    });
     const sum = this.live[key] ??= [0, 0];
     sum[0] += objects;
     sum[1] += bytes;

@@ -33,7 +33,7 @@ export type Judgement =
     | { state: "clear" }
     /** The next sample must come after twice as many rounds. */
     | { state: "open" }
-    /** The next sample must come after as many quiet rounds again. */
+    /** The next sample must come after quiet rounds: as many again, or a quarter for "lost". */
     | { state: "convicted" }
     /** `follows` is missing if the quiet rounds don't tell. */
     | { state: "leak"; follows: "requests" | "time" | undefined }
@@ -67,10 +67,6 @@ export function judge(
     { state: sites.length > 0 ? "open" : "clear", sites }
   );
   if (c === quick) return open(candidates);
-  // Callbacks that have just expired may hide a leak in the same site.
-  if (b === quick) {
-    return open(candidates.filter((site) => isChanging(site, b, c)));
-  }
   const growing = candidates
     .filter((site) => grows(site, b, c));
   const sites = growing.filter((site) => {
@@ -80,6 +76,10 @@ export function judge(
   });
   if (sites.length > 0 && !isMoved(sites, b, c)) {
     return { state: isLongEnough ? "convicted" : "open", sites };
+  }
+  // Callbacks that have just expired may hide a leak in the same site.
+  if (b === quick) {
+    return open(candidates.filter((site) => isChanging(site, b, c)));
   }
   return open(c.rounds < UNEVEN_ROUNDS ? growing : []);
 }
@@ -110,7 +110,7 @@ function afterQuiet(samples: readonly LineSample[]): Judgement {
     LineSample,
   ];
   const share = total(sites, c, quiet) / total(sites, b, c);
-  if (quiet.question === "lost" && share < -1 / 4) {
+  if (quiet.question === "lost" && share < -1 / 8) {
     return { state: "clear", sites: [] };
   }
   const follows = share >= 1 ? "time" : share <= 1 / 4 ? "requests" : undefined;

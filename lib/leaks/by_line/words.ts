@@ -23,6 +23,8 @@ export const TOPICS: Readonly<Record<Question, string>> = {
 };
 export const MAX_SITES = 5;
 const MAX_SOURCE = 60;
+/** Larger objects are tables, whose number says little. */
+const MAX_OBJECT_BYTES = 1000;
 
 /** Returns the verdict and its evidence. Without a verdict, it returns only the evidence. */
 export function lineWords(result: LeakResult, byLine: ByLine): string[] {
@@ -178,7 +180,7 @@ function siteLines(
       [...lines.values()].slice(0, MAX_SITES).map((site, i) => [
         placeOf(site),
         codeOf(site),
-        (site.objects > 0
+        (site.unit || site.bytes < site.objects * MAX_OBJECT_BYTES
           ? counted(site.objects, site.unit ?? "object")
           : amount("bytes", site.bytes)) +
         (i === 0 ? ` after ${after}` : ""),

@@ -78,7 +78,7 @@ function leakLines(
         ? `grows by ${kept} an hour`
         : `has more and more ${NOUNS[resource]}s`,
       per
-        ? "It grows without requests, too: look for a thread, a goroutine or a table entry that its timers or retries leave behind."
+        ? "It grows without requests, too: look for a thread or a table entry that its timers or retries leave behind."
         : "The run ended before it had found the cause. For a longer run, raise --max-seconds.",
     ],
   }[per ?? "hour"];

@@ -5,7 +5,6 @@ import { fileURLToPath } from "node:url";
 import { runsPage } from "../../../lib/report/runs_page.ts";
 import { readResults, storedRuns } from "../../../lib/report/store.ts";
 import { outcome } from "../../command.ts";
-import { root } from "../../process.ts";
 import { Project } from "../../project.ts";
 import { echoInPython, GYRE } from "../native/gyre.ts";
 import { PYTHON } from "../native/transcript.ts";
@@ -27,16 +26,17 @@ Deno.test("leaks: a leak has its evidence, a chart, and a row among the stored r
   const { code, stdout } = await leaks(
     project,
     ...flags,
-    ...argsOf("python/table"),
+    ...argsOf("python/once"),
     "<b>",
   );
   match(
     stdout,
-    /^Leak: n0 keeps \d+ bytes for each message that gets no reply\.\nIts peers were silent for \d+ virtual minutes\..*\nsent [\d,]+ messages, and grew from [\d.]+ MB to \d+ MB: \d+ MB an hour\.\nLikely cause: a callback stays.*\n {2}Fix: .*\nDetails: store\/latest\/index.html {4}Repeat: add --seed 7 --date 2024-05-06\n$/,
+    /^Leak: each RPC that gets no reply leaves \d+ bytes behind, even after .*\n( {2}main\.py:\d+ .* (objects|kB).*\n)+It follows the lost messages.*\nDetails: store\/latest\/index.html {4}Repeat: add --seed 7 --date 2024-05-06\n$/,
   );
   assertEquals(code, 1);
   const report = project.read("store/latest/index.html");
-  assertStringIncludes(report, "Memory in MB against unanswered messages");
+  match(report, /growing lines in kB[^]*<polyline.*>main\.py:\d+/);
+  assert(!project.read("store/latest/node-logs/n0.log").includes("probe"));
   assert(report.includes("&lt;b>") && !/<b>|NaN/.test(report), report);
   const store = `${project.dir}/store`;
   const runs = storedRuns(store).map((run) => ({
@@ -66,22 +66,22 @@ Deno.test("leaks: --json prints results.json, and no leak has exit code 0", asyn
 Deno.test("leaks: a crash, a wrong line, silence and the time limit give no verdict", async () => {
   await using project = new Project();
   const late = (action: string) =>
-    echoInPython("", `if body["msg_id"] == 99: ${action}`);
+    echoInPython("", `if body["msg_id"] in (20, 21, 22): ${action}`);
   for (
     const [flag, code, reason] of [
-      [PATIENT, late("1 / 0"), /n1 crashed: .*ZeroDivisionError/],
-      [PATIENT, late("print('hello')"), /n1 printed text to stdout/],
+      [PATIENT, late("1 / 0"), /n\d crashed: .*ZeroDivisionError/],
+      [PATIENT, late("print('hello')"), /n\d printed text to stdout/],
       [
         PATIENT,
         late("import time; time.sleep(1e9)"),
-        /n1 sent too little to tell: .* It answered 98 of/,
+        /sent too little to tell\.\nA healthy cluster answered only \d+ of/,
       ],
-      [PATIENT, "input(); input()", /n1 has not replied to "init"/],
-      ["--max-seconds=0.001", late("pass"), /time ran out .*--max-seconds/],
+      [PATIENT, "input(); input()", /n\d has not replied to "init"/],
+      ["--max-seconds=0.001", late("pass"), /time ran out\. .*--max-seconds/],
     ] as const
   ) {
     const ended = await leaks(project, flag, ...python(code));
-    match(ended.stdout, /^No verdict: .*\nDetails: .*\n$/);
+    match(ended.stdout, /^No verdict: /);
     match(ended.stdout, reason);
     assertEquals(ended.code, 3);
   }
@@ -135,10 +135,80 @@ Deno.test("leaks: wrong arguments have exit code 2", async () => {
   }
 });
 
-Deno.test("leaks: the fix in the docs is the code of go/fixed, which passes gyre sim with its race detector", async () => {
+Deno.test("leaks: the user's own PYTHONPATH and NODE_OPTIONS keep working", async () => {
   await using project = new Project();
-  const docs = Deno.readTextFileSync(new URL("docs/leaks.md", root));
-  const [, fix] = /^```go\n([^`]+)```/m.exec(docs)!;
+  const write = (name: string, text: string) =>
+    Deno.writeTextFileSync(`${project.dir}/${name}`, text);
+  write("sitecustomize.py", "import builtins; builtins.mine = 1");
+  write("mine.cjs", "globalThis.mine = 1");
+  const env = {
+    PYTHONPATH: project.dir,
+    NODE_OPTIONS: `--require ${project.dir}/mine.cjs`,
+  };
+  const echo =
+    `mine; require("readline").createInterface({ input: process.stdin }).on("line", (line) => {
+    const { src, dest, body } = JSON.parse(line);
+    console.log(JSON.stringify({ src: dest, dest: src, body: { type: body.type + "_ok", in_reply_to: body.msg_id } }));
+  })`;
+  write("echo.js", echo);
+  write("echo.py", echoInPython("mine", ""));
+  for (const bin of ["echo.py", "echo.js"]) {
+    const { stdout } = await outcome([...GYRE, "leaks", "1", "--bin", bin], {
+      cwd: project.dir,
+      env,
+    });
+    match(
+      stdout,
+      /^No leak: nothing kept growing in 1 node .*\nNot checked: lost messages/,
+    );
+  }
+});
+
+Deno.test("leaks: without a probe, a verdict says what it did not check, and no verdict says whether memory grew", async () => {
+  await using project = new Project();
+  const passed = await leaks(
+    project,
+    PATIENT,
+    "1",
+    "--bin",
+    PYTHON,
+    "--",
+    "-Ic",
+    echoInPython("", ""),
+  );
+  match(
+    passed.stdout,
+    /^No leak: .*\n.*\nNot checked: the other nodes.*\n.*name the source/,
+  );
+  const open = await leaks(project, PATIENT, ...argsOf("python-isolated/once"));
+  match(
+    open.stdout,
+    /^No verdict: .*\n.*\n.*was not growing.*\n.*name the source/,
+  );
+});
+
+Deno.test("leaks: without virtual time, a probe runs in real time", async () => {
+  await using project = new Project();
+  const { stdout, stderr } = await outcome([
+    ...GYRE,
+    "leaks",
+    ...argsOf("python/alone"),
+  ], {
+    cwd: project.dir,
+    env: { GYRE_NATIVE: "off" },
+  });
+  match(
+    stderr,
+    /running in real time, as GYRE_NATIVE=off[^]*lost messages: \d rounds?/,
+  );
+  match(stdout, /^No leak: [^]*in real time, and waited 60 s for deadlines/);
+});
+
+Deno.test("leaks: the stored fix is the code of go/fixed, which passes gyre sim with its race detector", async () => {
+  await using project = new Project();
+  const found = await leaks(project, PATIENT, ...argsOf("go-binary/table"));
+  const [, path] = /\nFix: .* The code is in (.*)\.\n/.exec(found.stdout)!;
+  const [, fix] = /^```go\n([^`]+)```/m.exec(project.read(path!))!;
   assertStringIncludes(
     Deno.readTextFileSync(new URL("go/call.go", import.meta.url)),
     fix!,
