@@ -19,7 +19,9 @@ async function loadProbe(): Promise<void> {
   const requests = Deno.build.standalone && Deno.env.get("GYRE_PROBE");
   if (!requests) return;
   const { createRequire } = await import("node:module");
-  createRequire(requests)("./gyre_probe.cjs");
+  const path = requests.replace(/\w+$/, "gyre_probe.cjs");
+  const code = Deno.readTextFileSync(path);
+  new Function("require", code)(createRequire(requests));
 }
 
 function self(): Omit<Self, "version"> {

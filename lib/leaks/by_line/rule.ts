@@ -77,6 +77,8 @@ export function judge(
   if (sites.length > 0 && !isMoved(sites, b, c)) {
     return { state: isLongEnough ? "convicted" : "open", sites };
   }
+  // A jump elsewhere offsets the growth only once.
+  if (sites.length > 0 && !isMoved(sites, a, b)) return open(sites);
   // Callbacks that have just expired may hide a leak in the same site.
   if (b === quick) {
     return open(candidates.filter((site) => isChanging(site, b, c)));

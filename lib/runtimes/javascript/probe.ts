@@ -31,7 +31,7 @@ function start() {
   const report = (_, { profile }) => {
     const live = new Map();
     const visit = ({ callFrame: { url, lineNumber, functionName }, selfSize, children }, site, isOwn) => {
-      if (url === __filename || url.endsWith("/gyre_probe.cjs")) return;
+      if (url.endsWith("/gyre_probe.cjs")) return;
       const isLibrary = /node_modules|^https?:|[/\\\\]deno[/\\\\]npm[/\\\\]/.test(url);
       if (/^(file:|https?:|\\/|\\w:\\\\)/.test(url) && !(isLibrary && isOwn)) {
         const path = url.startsWith("file:") ? require("node:url").fileURLToPath(url) : url;
@@ -39,6 +39,8 @@ function start() {
         const line = /tsx?$/.test(path) ? "" : lineNumber + 1;
         [site, isOwn] = [[path, line, functionName || "(anonymous)"].join("\\t"), !isLibrary];
       }
+      // The tables for input and output are the runtime's own.
+      if (/^ext:core\\/|^node:(net|internal\\/(streams|console|process))/.test(url)) [site, isOwn] = [];
       if (site && selfSize) live.set(site, (live.get(site) ?? 0) + selfSize);
       for (const child of children) visit(child, site, isOwn);
     };
@@ -48,18 +50,17 @@ function start() {
   };
   require("node:v8").setFlagsFromString("--expose-gc");
   const collect = globalThis.gc ?? require("node:vm").runInNewContext("gc");
-  let done;
+  let isSampling = false;
   const timer = setInterval(() => {
-    const { size } = fs.fstatSync(file);
     // Loading modules is slow to profile, and leaks nothing.
-    if (done === undefined) session.post("HeapProfiler.startSampling", { samplingInterval: 256 });
-    if (size > (done ?? 0)) {
+    if (!isSampling) session.post("HeapProfiler.startSampling", { samplingInterval: 256 });
+    isSampling = true;
+    if (fs.readSync(file, new Uint8Array(64), 0, 64, null) > 0) {
       // V8 keeps the last 1,000 calls of the console for debuggers.
       session.post("Runtime.discardConsoleEntries");
       collect();
       session.post("HeapProfiler.getSamplingProfile", report);
     }
-    done = size;
   }, ${PROBE_POLL_MS});
   process.versions.deno && typeof timer === "number" ? Deno["unrefTimer"](timer) : timer.unref();
 }

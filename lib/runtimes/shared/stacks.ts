@@ -5,7 +5,7 @@ import type { Crash, Frame } from "../runtime.ts";
 export const END_OF_STACKS =
   "gyre: made a system call fail on purpose, to get the stacks above";
 /** The first line of an exception, in most languages. */
-const EXCEPTION = /^(\S.*)?\b\w*(Error|Exception)\b/;
+const EXCEPTION = /^(\S.*)?\b(\w*(Error|Exception)|Uncaught)\b/;
 
 /** Returns the user's innermost frame, and the frame that it has called. */
 export function borderOf<T extends Frame>(
