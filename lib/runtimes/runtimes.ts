@@ -98,5 +98,5 @@ export function probedLanguages(): string {
     );
   return `name the source with --bin. That works for ${names(true)}; ${
     names(false)
-  } need no change`;
+  } get a probe unless their variables are ignored or replaced`;
 }

@@ -15,7 +15,7 @@ import {
   QUICK_SAMPLES,
 } from "./rule.ts";
 
-const READS = 16;
+const READS = 48;
 const ROUNDS: Readonly<Record<Question, Omit<Round, "pauseMs">>> = {
   lost: { loses: [true, false], writes: true, reads: 1 },
   healthy: { loses: [false, false], writes: false, reads: READS },
@@ -25,7 +25,7 @@ const HEALED = [false, false] as const;
 /** The longest deadline that is no leak. */
 const DEADLINE_MS = { virtual: 120_000, real: 60_000 };
 /** A table with a limit gets this many events in each node to reach it, unless a limit of the run comes first. */
-const ENOUGH = { events: 1500, messages: 8000, handles: 1000, rounds: 128 };
+const ENOUGH = { events: 1500, messages: 30_000, handles: 1000, rounds: 128 };
 /** In real time, only this many rounds outlast such a deadline. */
 const REAL_ROUNDS = 16;
 

@@ -47,6 +47,8 @@ const FLOOR = { least: 128, most: 1024 };
 const BYTES_PER_LOST = 8;
 /** A site must grow by this many times the square root of its size, if its probe only samples, and so counts no objects. */
 const NOISE = 32;
+/** Such a probe also counts the code of functions that run for the first time, up to this many bytes. */
+const SAMPLED_FLOOR = 5000;
 /** Growth that is not in proportion gets this many rounds to become so. */
 const UNEVEN_ROUNDS = 32;
 
@@ -123,9 +125,11 @@ function afterQuiet(samples: readonly LineSample[]): Judgement {
 export function floorOf(from: LineSample, to: LineSample): number {
   const rounds = to.rounds - from.rounds;
   const lost = to.question === "lost" ? to.unanswered - from.unanswered : 0;
-  return Math.min(
-    Math.max(BYTES_PER_LOST * lost, FLOOR.least * rounds),
-    FLOOR.most * rounds,
+  const isSampled = Object.values(to.live).some(([objects]) => objects === 0);
+  return Math.max(
+    FLOOR.least * rounds,
+    Math.min(BYTES_PER_LOST * lost, FLOOR.most * rounds),
+    isSampled ? SAMPLED_FLOOR : 0,
   );
 }
 
