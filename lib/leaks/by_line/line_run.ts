@@ -93,11 +93,17 @@ export class LineRun {
       judgement: judge([], false),
     };
     const clusters: Cluster[] = [];
+    let opening: Promise<Cluster> | undefined;
     const open = async () => {
-      const machine = await openMachine(this.#options);
-      clusters.push(new Cluster(this.#options, machine, this.#ended.resolve));
-      await clusters.at(-1)!.use((one) => one.start());
-      return clusters.at(-1)!;
+      const cluster =
+        await (opening = openMachine(this.#options).then((machine) => {
+          clusters.push(
+            new Cluster(this.#options, machine, this.#ended.resolve),
+          );
+          return clusters.at(-1)!;
+        }));
+      await cluster.use((one) => one.start());
+      return cluster;
     };
     this.#answers.push(answer);
     try {
@@ -106,6 +112,7 @@ export class LineRun {
       if (!(error instanceof SetUpFailure)) throw error;
       this.#ended.resolve(failureOf(error.message));
     } finally {
+      await opening?.catch(() => {}); // the race has reported that
       this.#log = clusters[0]?.log ?? [];
       for (const cluster of clusters.reverse()) await cluster.close();
     }
