@@ -68,6 +68,10 @@ const SHAPES: Record<string, [Shape, string]> = {
     (n) => [{ a: 1600 * n }, { b: n >= 64 ? 1e6 : 0 }],
     "leak",
   ],
+  "a table that once has room for a doubling": [
+    (n) => [{ a: 6000 * (n >= 8 ? n / 2 : n) }],
+    "leak",
+  ],
   "a jump": [(n) => [{ a: n > 2 ? 1e6 : 0 }], "clear"],
   "two jumps": [(n) => [{ a: n > 8 ? 2e6 : n > 2 ? 1e6 : 0 }], "clear"],
   "a table with a limit": [(n) => [{ a: 5000 * Math.min(n, 40) }], "clear"],

@@ -54,9 +54,9 @@ export function resultOf(
   if (!leaking) {
     return { verdict: ended ?? passOf(answers), samples, log, byLine };
   }
-  const library = leaking.question === "lost"
-    ? sites.map(leakyLibraryOf).find(Boolean)
-    : undefined;
+  // Without loss, a library's few callbacks may be beside the point.
+  const library = sites.slice(0, leaking.question === "lost" ? undefined : 1)
+    .map(leakyLibraryOf).find(Boolean);
   const verdict = {
     ...leakOf(leaking, sites),
     usesGoLibrary: library !== undefined,
@@ -114,7 +114,7 @@ function passOf(answers: readonly Answer[]): NoLeak | NoVerdict {
   if (healthy.replies < healthy.requests / 2) {
     return { verdict: "unknown", reason: "too-few" };
   }
-  const { samples } = answers[0]!;
+  const { samples } = answers[1] ?? answers[0]!; // with loss, if there are peers
   const [from, quick, to] = [
     samples[0]!,
     samples[QUICK_SAMPLES - 1]!,

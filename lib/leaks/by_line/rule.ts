@@ -5,8 +5,8 @@
  */
 import type { Sample } from "../sample.ts";
 
-/** Does something remain for each lost message, grow in a healthy cluster, or grow in an outage? */
-export const QUESTIONS = ["lost", "healthy", "outage"] as const;
+/** Does something grow in a healthy cluster, remain for each lost message, or grow in an outage? */
+export const QUESTIONS = ["healthy", "lost", "outage"] as const;
 export type Question = typeof QUESTIONS[number];
 
 /** The live memory of all nodes, by the JSON of its site. */
@@ -81,9 +81,13 @@ export function judge(
   }
   // A jump elsewhere offsets the growth only once.
   if (sites.length > 0 && !isMoved(sites, a, b)) return open(sites);
-  // Callbacks that have just expired may hide a leak in the same site.
+  // Callbacks that have just expired may hide a leak in the same site, and a table may have had room for this once.
   if (b === quick) {
-    return open(candidates.filter((site) => isChanging(site, b, c)));
+    return open(
+      candidates.filter((site) =>
+        isChanging(site, b, c) || grows(site, first, a) && grows(site, a, b)
+      ),
+    );
   }
   return open(c.rounds < UNEVEN_ROUNDS ? growing : []);
 }
