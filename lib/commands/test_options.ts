@@ -495,7 +495,7 @@ type Program = Pick<TestOptions, "bin" | "args"> & { warning?: string };
 function programOf(bin: string | undefined, args: readonly string[]): Program {
   if (bin === undefined || bin === "") {
     throw new UsageError(
-      "--bin is missing: name the program that runs a node, such as --bin ./node",
+      "--bin is missing: name the program that runs a node, or its source, such as --bin .",
     );
   }
   // Maelstrom resolves links, so a wrapper finds the files beside it.

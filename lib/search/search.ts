@@ -191,7 +191,7 @@ export class Search {
     if (passed >= ENOUGH_SEEDS || this.#plan.maxMs === Infinity) return [];
     const minutes = Math.ceil(this.#elapsedMs() / passed * ENOUGH_SEEDS / 60e3);
     return [
-      `That is little: many bugs need up to ${ENOUGH_SEEDS} seeds. For that many, add --minutes ${minutes}.`,
+      `That is little for rare bugs, which can need ${ENOUGH_SEEDS} seeds or more. For ${ENOUGH_SEEDS}, add --minutes ${minutes}.`,
     ];
   }
 

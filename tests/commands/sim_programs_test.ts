@@ -220,7 +220,7 @@ Deno.test("sim --bin: a search that time has ended after few seeds says so", asy
     "4 --bin BIN --minutes 0.01 --ops 3000",
     counter("cas"),
   );
-  assertMatch(text, /passed.*\nThat is little: .* add --minutes \d+\./);
+  assertMatch(text, /passed.*\nThat is little .* add --minutes \d+\./);
   assertEquals(code, 0);
 });
 

@@ -72,6 +72,10 @@ const SHAPES: Record<string, [Shape, string]> = {
     (n) => [{ a: 6000 * (n >= 8 ? n / 2 : n) }],
     "leak",
   ],
+  "small changes after callbacks have expired": [
+    (n) => [{ a: n <= 4 ? 1e6 * n : 1e5 + 1000 * n }],
+    "clear",
+  ],
   "a jump": [(n) => [{ a: n > 2 ? 1e6 : 0 }], "clear"],
   "two jumps": [(n) => [{ a: n > 8 ? 2e6 : n > 2 ? 1e6 : 0 }], "clear"],
   "a table with a limit": [(n) => [{ a: 5000 * Math.min(n, 40) }], "clear"],

@@ -107,7 +107,7 @@ const OWN_FLAGS = {
   seeds: {
     value: "N",
     help:
-      `number of seeds (default: 1 with --seed, else ${DEFAULT_SEEDS}, for at most ${
+      `number of seeds (default: 1 with --seed, else ${DEFAULT_SEEDS}, of which none starts after ${
         DEFAULT_MS / 1000
       } s)`,
     parse: numberIn({ min: 1, max: 1e9 }),

@@ -74,7 +74,8 @@ export function judge(
   const sites = growing.filter((site) => {
     // Tables grow in jumps, so the bounds around 2 are wide.
     const ratio = gain(site, b, c) / gain(site, a, b);
-    return ratio >= 1.2 && ratio <= 8;
+    // Below its first level, a site only varies with the moment of the measurement.
+    return ratio >= 1.2 && ratio <= 8 && grows(site, first, c);
   });
   if (sites.length > 0 && !isMoved(sites, b, c)) {
     return { state: isLongEnough ? "convicted" : "open", sites };

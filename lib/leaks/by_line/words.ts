@@ -32,13 +32,16 @@ export function lineWords(result: LeakResult, byLine: ByLine): string[] {
   const { question, sites, cleared, deadlineMs, isRealTime } = byLine;
   const samplesOf = (wanted?: Question) =>
     (result.samples as LineSample[]).filter((one) => one.question === wanted);
-  const waited = isRealTime
-    ? [
-      `It ran in real time, and waited ${
-        deadlineMs / 1000
-      } s for deadlines: a longer one can look like a leak.`,
-    ]
-    : [];
+  const longest = Math.max(0, ...result.samples.map(({ ms }) => ms));
+  const waited = !isRealTime ? [] : [
+    verdict.verdict === "leak"
+      ? `It ran in real time, and waited ${
+        Math.round(Math.min(deadlineMs, longest) / 1000)
+      } s for deadlines: a longer one can look like a leak.`
+      : `It ran in real time, and waited ${
+        Math.round(longest / 1000)
+      } s for deadlines, as nothing was left after that.`,
+  ];
   if (verdict.verdict === "no-leak") {
     return [...passLines(verdict, byLine, samplesOf), ...waited];
   }

@@ -201,7 +201,7 @@ Deno.test("leaks: without virtual time, a probe runs in real time", async () => 
     stderr,
     /running in real time, as GYRE_NATIVE=off[^]*lost messages: \d rounds?/,
   );
-  match(stdout, /^No leak: [^]*in real time, and waited 60 s for deadlines/);
+  match(stdout, /^No leak: [^]*in real time, and waited \d+ s for deadlines/);
 });
 
 Deno.test("leaks: the stored fix is the code of go/fixed, which passes gyre sim with its race detector", async () => {
