@@ -46,10 +46,10 @@ export async function forProgram(
     lack,
   );
   const { test } = space;
-  for (const line of warnings) console.error(`gyre sim: ${line}`);
   if (source) {
     test.bin = await build(source, isRealTime ? "real-time-search" : "search");
   }
+  for (const line of warnings) console.error(`gyre sim: ${line}`);
   if (isRealTime) {
     const workers = { size: MAX_RUNS, end() {} };
     return { plan, workers, start: (signal) => inRealTime(space, signal) };

@@ -69,13 +69,13 @@ export function judge(
     { state: sites.length > 0 ? "open" : "clear", sites }
   );
   if (c === quick) return open(candidates);
+  // Below its first level, a site only varies with the moment of the measurement.
   const growing = candidates
-    .filter((site) => grows(site, b, c));
+    .filter((site) => grows(site, b, c) && grows(site, first, c));
   const sites = growing.filter((site) => {
     // Tables grow in jumps, so the bounds around 2 are wide.
     const ratio = gain(site, b, c) / gain(site, a, b);
-    // Below its first level, a site only varies with the moment of the measurement.
-    return ratio >= 1.2 && ratio <= 8 && grows(site, first, c);
+    return ratio >= 1.2 && ratio <= 8;
   });
   if (sites.length > 0 && !isMoved(sites, b, c)) {
     return { state: isLongEnough ? "convicted" : "open", sites };
