@@ -71,11 +71,11 @@ export function judge(
   if (c === quick) return open(candidates);
   // Below its first level, a site only varies with the moment of the measurement.
   const growing = candidates
-    .filter((site) => grows(site, b, c) && grows(site, first, c));
+    .filter((site) => grows(site, b, c) && gain(site, first, c) > 0);
   const sites = growing.filter((site) => {
     // Tables grow in jumps, so the bounds around 2 are wide.
     const ratio = gain(site, b, c) / gain(site, a, b);
-    return ratio >= 1.2 && ratio <= 8;
+    return ratio >= 1.2 && ratio <= 8 && grows(site, first, c);
   });
   if (sites.length > 0 && !isMoved(sites, b, c)) {
     return { state: isLongEnough ? "convicted" : "open", sites };
