@@ -96,7 +96,7 @@ export function interpreted(path: string): InterpretedScript | undefined {
   const [interpreter, ...args] = scripts.interpreter;
   const chmod = `chmod +x ${quoted(path)}`;
   // The script's own choice counts, unless that is the usual one or missing.
-  if (existsSync(named[0] ?? "") && !named.includes(interpreter)) {
+  if (named[0] && existsSync(named[0]) && !named.includes(interpreter)) {
     const [bin, ...rest] = named as [string];
     return {
       interpreter: named.join(" "),

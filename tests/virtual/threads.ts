@@ -145,8 +145,10 @@ Deno.test("threads: the advice for data races in WebAssembly finds one", async (
     "GOOS=wasip1 GOARCH=wasm go build -o node.wasm *.go && go build -race -o node *.go",
   ]);
   const { stdout } = await project.gyre(search);
-  const [, flags] = /-race, and use gyre test (.*?)\)/.exec(stdout)!;
-  const test = await project.gyre(`test 2 --bin node --time-limit 1 ${flags}`);
+  const [, flag] = /go build -race, and add (.*?)\)/.exec(stdout)!;
+  const test = await project.gyre(
+    `sim 2 --bin node --seeds 3 --time-limit 1 --shrink-seconds 0 ${flag}`,
+  );
   match(test.stdout, /are a data race/);
 });
 

@@ -199,7 +199,7 @@ Deno.test("leaks: without virtual time, a probe runs in real time", async () => 
   });
   match(
     stderr,
-    /running in real time, as GYRE_NATIVE=off[^]*lost messages: \d rounds?/,
+    /running in real time, as GYRE_NATIVE=off[^]*: \d rounds?, /,
   );
   match(stdout, /^No leak: [^]*in real time, and waited \d+ s for deadlines/);
 });

@@ -236,7 +236,7 @@ const UNSUPPORTED: [string, RegExp][] = [
   ["while True: pass", /^computes for 5 s .* make it wait/],
   [
     `import fcntl; files = [open("f", "w") for _ in "ab"]\nfor f in files: fcntl.flock(f, fcntl.LOCK_EX)`,
-    /^waits for something outside the node.* 73\. .* cargo run .* name the built program/,
+    /^waits for something outside the node.* 73\. .* cargo run.* name the built program/,
   ],
 ];
 
