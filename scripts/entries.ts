@@ -5,6 +5,7 @@ import { EXPORTS } from "../lib/util/installation.ts";
 /** The modules that the commands load by computed names, as paths in `lib/` without extension. */
 export const ENTRIES: readonly string[] = [
   ...Object.keys(COMMANDS).map((name) => `commands/${name}`),
+  "commands/challenges/worker",
   "search/programs/worker",
   "search/nodes/translate",
   "search/nodes/worker",

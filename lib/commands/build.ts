@@ -1,10 +1,13 @@
 /** Builds the source that `--bin` names, once, before a command's tests. */
 import { lackOfNative } from "../process/native/open.ts";
+import { type Display, StatusLine } from "../report/status_line.ts";
 import type { Source } from "../runtimes/runtime.ts";
 import { keepProgram } from "../runtimes/shared/cache.ts";
-import { BuildFailure } from "../runtimes/shared/toolchain.ts";
-import { StatusLine } from "../search/status_line.ts";
-import { UsageError } from "../util/command_line.ts";
+import {
+  BuildFailure,
+  ProgramError,
+  UnbuiltProgram,
+} from "../runtimes/shared/toolchain.ts";
 
 /** The use of a program. Only a search wants the race detector or switches at locks, which cost time and memory. */
 export type Purpose =
@@ -17,11 +20,34 @@ export type Purpose =
  * Builds a program, and says so on stderr.
  *
  * @returns Its absolute path.
- * @throws {UsageError} It can't be built. The compiler's errors have been printed.
+ * @throws {ProgramError} It can't be built.
  */
+export type Build = (
+  source: Source,
+  purpose: Purpose,
+  isProbed?: boolean,
+) => Promise<string>;
+
+/** Returns a function that builds each program only once, for all challenges of a command. */
+export function builder(): Build {
+  const builds = new Map<string, Promise<string>>();
+  return (source, purpose, isProbed = false) => {
+    const key = JSON.stringify([source.typed, purpose, isProbed]);
+    if (!builds.has(key)) {
+      // A log gets the progress at once, because no timer can fire during a build.
+      const status = new StatusLine(0);
+      const built = build(source, purpose, status, isProbed);
+      builds.set(key, built.finally(() => status.end()));
+    }
+    return builds.get(key)!;
+  };
+}
+
+/** Builds a program as {@linkcode Build} does, and says so on a display. */
 export async function build(
   source: Source,
   purpose: Purpose,
+  display: Display,
   isProbed = false,
 ): Promise<string> {
   const { compiler } = source;
@@ -34,37 +60,32 @@ export async function build(
     : needsWasm
     ? "wasm"
     : "plain";
-  const status = new StatusLine();
-  status.show(`Building ${source.typed}`);
+  display.progress(`Building ${source.typed}`);
   let command = "";
   try {
     const path = keepProgram((output) => {
       command = compiler.build(source, target, output, isProbed);
     });
-    status.end();
     const reason = lack
       ? `, as ${lack.reason}. A native build shows more: ${lack.step}`
       : "";
-    console.error(`Built ${source.typed} with ${command}${reason}.`);
+    display.note(`Built ${source.typed} with ${command}${reason}.`);
     return path;
   } catch (error) {
-    status.end();
     throw explained(error as Error, source, needsWasm);
   }
 }
 
 function explained(error: Error, { typed }: Source, needsWasm: boolean): Error {
   if (error instanceof BuildFailure) {
-    console.error(error.output);
     const how = needsWasm
       ? "for WebAssembly, which virtual time needs here. If it builds for this system, use gyre test in real time, or add --real-time"
       : `with ${error.message}`;
-    const message = `--bin: ${typed} can't be built ${how}`;
-    return Object.assign(new UsageError(message), { cause: error });
+    return new UnbuiltProgram(`${typed} can't be built ${how}`, error.output);
   }
   return "code" in error
-    ? new UsageError(
-      `--bin: the build of ${typed} can't be stored: ${error.message}. Set XDG_CACHE_HOME to a folder that you can write to`,
+    ? new ProgramError(
+      `the build of ${typed} can't be stored: ${error.message}. Set XDG_CACHE_HOME to a folder that you can write to`,
     )
     : error;
 }

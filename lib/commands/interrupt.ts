@@ -3,21 +3,26 @@ import process from "node:process";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-let hasSignal = false;
-
 /** Calls a function when the user interrupts, in place of ending the process. Returns a function that undoes this. */
 export function onInterrupt(listener: () => void): () => void {
-  const interrupt = () => {
-    hasSignal = true;
-    listener();
-  };
-  for (const signal of SIGNALS) process.once(signal, interrupt);
+  for (const signal of SIGNALS) process.once(signal, listener);
   return () => {
-    for (const signal of SIGNALS) process.off(signal, interrupt);
+    for (const signal of SIGNALS) process.off(signal, listener);
   };
 }
 
-/** Whether any listener has been called. */
-export function wasInterrupted(): boolean {
-  return hasSignal;
+/** Runs a function whose `signal` aborts when the user interrupts. */
+export function interruptibly<T>(
+  run: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const controller = new AbortController();
+  const stopListening = onInterrupt(() => controller.abort());
+  return run(controller.signal).finally(stopListening);
+}
+
+/** Calls a function when a signal aborts, or at once if it has. Returns a function that undoes this. */
+export function onAbort(signal: AbortSignal, listener: () => void): () => void {
+  if (signal.aborted) listener();
+  signal.addEventListener("abort", listener);
+  return () => signal.removeEventListener("abort", listener);
 }

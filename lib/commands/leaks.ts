@@ -1,20 +1,19 @@
 /** `gyre leaks`: finds leaked callbacks in any program. */
-import { join } from "node:path";
 import type { LeakOptions } from "../leaks/sample.ts";
 import { findLeaks } from "../leaks/leak_run.ts";
 import { saveLeaks } from "../leaks/report.ts";
 import type { LeakResult, NoVerdict } from "../leaks/verdict.ts";
 import { progressText, verdictLines } from "../leaks/words.ts";
-import { CHALLENGES } from "../maelstrom/challenges.ts";
+import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
 import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
-import { MachineError } from "../process/machine.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { isWebAssembly } from "../process/program_file.ts";
-import { createStore, LEAK_GRADES, StoreError } from "../report/store.ts";
-import { coloured } from "../report/terminal.ts";
-import { StatusLine } from "../search/status_line.ts";
+import { withStore } from "../report/command_result.ts";
+import { createStore, LEAK_GRADES } from "../report/store.ts";
+import type { ChosenChallenge } from "../report/summary.ts";
+import type { TestOptions } from "../runner/options.ts";
+import { sourceAt } from "../runtimes/source.ts";
 import {
-  type Arguments,
   type CommandLine,
   type Flags,
   givenValues,
@@ -23,18 +22,18 @@ import {
 } from "../util/command_line.ts";
 import { deferred } from "../util/deferred.ts";
 import { quoted } from "../util/shell.ts";
+import type {
+  ChallengeCommand,
+  Request,
+  RunContext,
+  Task,
+  TaskResult,
+  Workshop,
+} from "./challenges/command.ts";
 import { COMMANDS } from "./commands.ts";
-import { eachChallenge, type Output } from "./each_challenge.ts";
-import { onInterrupt } from "./interrupt.ts";
-import { build } from "./build.ts";
-import {
-  randomSeed,
-  TEST,
-  testCommandOf,
-  withLateChallenge,
-} from "./test_options.ts";
-
-const EXIT_CODES = { "no-leak": 0, leak: 1, unknown: 3, interrupted: 130 };
+import { eachChallenge } from "./each_challenge.ts";
+import { onAbort } from "./interrupt.ts";
+import { NO_WORDS, randomSeed, TEST, testCommandOf } from "./test_options.ts";
 
 /** The interval of progress lines in real time, if stderr is no terminal. */
 const LOG_MS = 20_000;
@@ -42,8 +41,8 @@ const MAX_SECONDS = { virtual: 60, real: 240 };
 
 /** The workloads with requests that give a node nothing to remember. */
 const CHECKABLE = WORKLOAD_NAMES.filter((workload) => {
-  const line = { flags: { workload }, positionals: [], rest: [] };
-  const { options } = testCommandOf(line, [], { bin: "", args: [] });
+  const program = { bin: "", args: [] };
+  const { options } = testCommandOf({ workload }, NO_WORDS, program);
   return createWorkload(workload, { ...options, seed: 0 }).leakLoad;
 });
 
@@ -70,6 +69,7 @@ const FLAGS = {
   seed: { ...TEST.flags.seed, help: "repeat an earlier run" },
   date,
   json: TEST.flags.json,
+  jobs: TEST.flags.jobs,
 } as const satisfies Flags;
 
 const LEAKS: CommandLine<typeof FLAGS> = {
@@ -87,83 +87,55 @@ const LEAKS: CommandLine<typeof FLAGS> = {
   repeats: true,
 };
 
-/** Runs `gyre leaks`, and returns its exit code. */
-export function main(args: readonly string[]): Promise<number> {
-  const codes = [EXIT_CODES["no-leak"], EXIT_CODES.unknown, EXIT_CODES.leak];
-  const ids = [...CHALLENGES].flatMap(([id, { options }]) =>
-    CHECKABLE.includes(options.split(" ")[1]!) ? id : []
-  );
-  return eachChallenge({ line: LEAKS, codes, ids, run: check }, args);
+/** An experiment whose program is built. */
+interface Experiment {
+  test: TestOptions;
+  /** The path of the program's source, as the user has typed it. */
+  source: string | undefined;
+  /** Whether the user has chosen the number of nodes. */
+  hasFixedSize: boolean;
+  maxMs: number;
+  challenge: ChosenChallenge | undefined;
+  args: readonly string[];
 }
 
-async function check(
-  parsed: Arguments<typeof FLAGS>,
-  args: readonly string[],
-  { print }: Output,
-): Promise<number> {
-  const { options, challenge } = await planOf(parsed, args);
-  const { json } = parsed.values;
-  try {
-    const result = await watch(options, parsed);
-    const { directory, shown } = createStore(options.workload);
-    const { verdict, samples, byLine } = result;
-    const { workload, seed, date, nodeIds: [node] } = options;
-    const stored = {
-      kind: "leaks" as const,
-      ...verdict,
-      ...byLine,
-      workload,
-      challenge,
-      seed,
-      date: date!,
-      command: ["gyre", "leaks", ...args].map(quoted).join(" "),
-      text: verdictLines(result, node!, shown),
-      last: samples.at(-1) &&
-        { ...samples.at(-1), live: undefined, control: undefined },
-    };
-    const [headline, ...details] = stored.text;
-    const first = coloured(headline!, LEAK_GRADES[verdict.verdict]);
-    print(
-      json ? JSON.stringify(stored) : [first, ...details].join("\n"),
-    );
-    saveLeaks(directory, stored, result, node!);
-    const report = join(shown, "index.html");
-    (json ? console.error : print)(
-      `Details: ${report}    Repeat: add --seed ${seed}${
-        options.pace ? ` --date ${date}` : ""
-      }`,
-    );
-    const isInterrupted = "reason" in verdict &&
-      verdict.reason === "interrupted";
-    return EXIT_CODES[isInterrupted ? "interrupted" : verdict.verdict];
-  } catch (error) {
-    const isKnown = error instanceof StoreError ||
-      error instanceof MachineError;
-    console.error("gyre leaks:", isKnown ? error.message : error);
-    return EXIT_CODES.unknown;
-  }
+export const LEAKS_COMMAND: ChallengeCommand<typeof FLAGS, Experiment> = {
+  line: LEAKS,
+  exitCodes: {
+    valid: 0,
+    invalid: 1,
+    failed: 1,
+    refused: 2,
+    unknown: 3,
+    interrupted: 130,
+  },
+  ids: [...CHALLENGES.keys()]
+    .filter((id) => CHECKABLE.includes(workloadOf(id)!)),
+  prepare,
+  run,
+};
+
+/** Runs `gyre leaks`, and returns its exit code. */
+export function main(args: readonly string[]): Promise<number> {
+  return eachChallenge(LEAKS_COMMAND, args);
 }
 
 /** Reads the flags as `gyre test --virtual-time` does, and builds a source. */
-async function planOf(
-  parsed: Arguments<typeof FLAGS>,
-  args: readonly string[],
-) {
+async function prepare(
+  request: Request<typeof FLAGS>,
+  { warn, build }: Workshop,
+): Promise<Task<Experiment>> {
+  const { parsed, args } = request;
   const flags = { ...givenValues(parsed), "virtual-time": true };
   const { source, challenge, hasDefaultWorkload, options, warnings } =
-    testCommandOf({ ...parsed, flags }, withLateChallenge(parsed, args));
-  for (const line of warnings) console.error(`gyre leaks: ${line}`);
+    testCommandOf(flags, request);
+  for (const line of warnings) warn(line);
   if (hasDefaultWorkload) {
     throw new UsageError(
       "name a challenge or a workload: gyre leaks 3c --bin …, or gyre leaks -w broadcast --bin …",
     );
   }
-  const seed = options.seed ?? randomSeed();
-  const { leakLoad, ...load } = createWorkload(options.workload, {
-    ...options,
-    seed,
-  });
-  if (leakLoad === undefined) {
+  if (!CHECKABLE.includes(options.workload)) {
     throw new UsageError(
       `every request of ${options.workload} may give a node something to remember, so growth would prove no leak: choose another workload`,
     );
@@ -173,45 +145,87 @@ async function planOf(
     ? await build(source, isAsked ? "real-time" : "virtual-time", true)
     : options.bin;
   const lack = isAsked || isWebAssembly(bin) ? undefined : await lackOfNative();
-  if (lack) {
-    console.error(`gyre leaks: running in real time, as ${lack.reason}.`);
-  }
+  if (lack) warn(`running in real time, as ${lack.reason}.`);
+  const pace = isAsked || lack ? undefined : options.pace;
+  const seconds = parsed.values["max-seconds"] ??
+    MAX_SECONDS[pace ? "virtual" : "real"];
   return {
-    challenge,
     options: {
-      ...options,
-      bin,
-      source,
-      seed,
-      pace: isAsked || lack ? undefined : options.pace,
-      load: { ...load, leakLoad },
+      test: { ...options, bin, pace, seed: options.seed ?? randomSeed() },
+      source: source?.typed,
+      hasFixedSize: parsed.given.includes("node-count"),
+      maxMs: seconds * 1000,
+      challenge,
+      args,
     },
+    needs: pace ? "core" : "machine",
+    errorGrade: "unknown",
+    logMs: pace ? undefined : LOG_MS,
   };
+}
+
+async function run(
+  experiment: Experiment,
+  context: RunContext,
+): Promise<TaskResult<Experiment>> {
+  const { test, challenge, args } = experiment;
+  const { workload, seed, date, pace, nodeIds: [node] } = test;
+  const result = await watch(experiment, context);
+  const store = createStore(workload);
+  const shown = context.isRow ? store.directory : store.shown;
+  const { verdict, samples, byLine } = result;
+  const stored = {
+    kind: "leaks" as const,
+    ...verdict,
+    ...byLine,
+    workload,
+    challenge,
+    seed,
+    date: date!,
+    command: ["gyre", "leaks", ...args].map(quoted).join(" "),
+    text: verdictLines(result, node!, shown),
+    last: samples.at(-1) &&
+      { ...samples.at(-1), live: undefined, control: undefined },
+  };
+  const reason = "reason" in verdict && verdict.reason;
+  const outcome = withStore({
+    grade: reason === "interrupted" ? reason : LEAK_GRADES[verdict.verdict],
+    summary: stored.text[0]!,
+    lines: stored.text,
+    json: stored,
+    repeat: `add --seed ${seed}${pace ? ` --date ${date}` : ""}`,
+  }, () => {
+    saveLeaks(store.directory, stored, result, node!);
+    return shown;
+  });
+  return { ...outcome, ...reason === "out-of-time" && { retry: experiment } };
 }
 
 /** Runs the node and shows its progress, until there is a verdict, a signal, or no more time. */
 async function watch(
-  options: LeakOptions,
-  { values, given }: Arguments<typeof FLAGS>,
+  { test, source, hasFixedSize, maxMs }: Experiment,
+  { signal, progress, core }: RunContext,
 ): Promise<LeakResult> {
-  const seconds = values["max-seconds"] ??
-    MAX_SECONDS[options.pace ? "virtual" : "real"];
-  const status = new StatusLine(options.pace ? undefined : LOG_MS);
+  const options: LeakOptions = {
+    ...test,
+    core,
+    source: source === undefined ? undefined : sourceAt(source),
+    load: createWorkload(test.workload, test) as LeakOptions["load"],
+  };
   const abandoned = deferred<NoVerdict>();
   const abandon = (reason: "out-of-time" | "interrupted") => () =>
     abandoned.resolve({ verdict: "unknown", reason });
-  const timer = setTimeout(abandon("out-of-time"), seconds * 1000);
-  const stopListening = onInterrupt(abandon("interrupted"));
-  status.show("Starting the nodes");
+  const timer = setTimeout(abandon("out-of-time"), maxMs);
+  const stopListening = onAbort(signal, abandon("interrupted"));
+  progress("Starting the nodes");
   try {
     return await findLeaks(
       options,
-      given.includes("node-count"),
-      (sample) => status.show(progressText(sample)),
+      hasFixedSize,
+      (sample) => progress(progressText(sample)),
       abandoned,
     );
   } finally {
-    status.end();
     clearTimeout(timer);
     stopListening();
   }

@@ -1,28 +1,39 @@
 /** `gyre sim`: searches many short runs for a failure. */
 import process from "node:process";
-import { StoreError } from "../report/store.ts";
+import type { CommandResult, Grade } from "../report/command_result.ts";
 import { NodeEngine } from "../search/nodes/engine.ts";
-import { errorText } from "../search/nodes/load.ts";
 import { prepareNode } from "../search/nodes/prepare.ts";
 import type { Task as NodeTask } from "../search/nodes/tasks.ts";
 import { realTimeLine, Search } from "../search/search.ts";
 import { WorkerError } from "../search/watched_worker.ts";
 import { Workers } from "../search/workers.ts";
 import { UsageError, withTrait } from "../util/command_line.ts";
+import type { RunContext } from "./challenges/command.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
-import { onInterrupt } from "./interrupt.ts";
-import { argumentsWith, type Parsed, SIM } from "./sim/flags.ts";
+import { onAbort } from "./interrupt.ts";
+import { argumentsWith, SIM, type SimRequest } from "./sim/flags.ts";
 import { nodeSearchOf } from "./sim/node_options.ts";
 import { forProgram, type Prepared } from "./sim/program_search.ts";
 import { typedCommand } from "./typed.ts";
 
-/** The exit codes of a pass, of no verdict, and of a failure. */
-const CODES = [0, 3, 1];
+export const EXIT_CODES: Readonly<Record<Grade, number>> = {
+  valid: 0,
+  invalid: 1,
+  failed: 1,
+  refused: 2,
+  unknown: 3,
+  interrupted: 130,
+};
 /** The flags that the command for a single run leaves out. */
 const NOT_REPEATED = Object.fromEntries(
   withTrait(SIM.flags, "not-repeated").map((name) => [name, undefined]),
 );
+
+/** A search, and the command line that asked for it. */
+interface SimOptions extends Prepared {
+  args: readonly string[];
+}
 
 /** Runs `gyre sim`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
@@ -39,23 +50,26 @@ export function sim(
   typed: readonly string[],
 ): Promise<number> {
   const isHelp = args.join(" ") === "--bin --help";
-  return eachChallenge({
+  return eachChallenge<typeof SIM.flags, SimOptions>({
     line: SIM,
-    codes: CODES,
-    async run(parsed, args, { print }) {
-      const prepare = parsed.given.includes("bin") ? forProgram : forNodes;
-      const prepared = await prepare(parsed, args);
-      return await search(prepared, args, typedCommand(typed), print);
+    exitCodes: EXIT_CODES,
+    async prepare(request, workshop) {
+      const prepared = request.parsed.given.includes("bin")
+        ? await forProgram(request, workshop)
+        : await forNodes(request);
+      return {
+        options: { ...prepared, args: request.args },
+        needs: "machine",
+        errorGrade: prepared.plan.noVerdictGrade,
+      };
     },
+    run: (options, context) => search(options, typedCommand(typed), context),
   }, isHelp ? ["--help"] : args);
 }
 
-async function forNodes(
-  parsed: Parsed,
-  args: readonly string[],
-): Promise<Prepared> {
-  const { plan, settings } = await nodeSearchOf(parsed, args);
-  const stallSeconds = parsed.values["stall-seconds"];
+async function forNodes(request: SimRequest): Promise<Prepared> {
+  const { plan, settings } = await nodeSearchOf(request);
+  const stallSeconds = request.parsed.values["stall-seconds"];
   const workers = new Workers<NodeTask>("search/nodes/worker", stallSeconds);
   const start = async (_: AbortSignal, cleanUps: (() => void)[]) => {
     const first = { ...settings.choices, seed: plan.firstSeed };
@@ -63,33 +77,29 @@ async function forNodes(
       const choices = await prepareNode(first, workers, cleanUps);
       return new NodeEngine({ ...settings, choices }, workers);
     } catch (error) {
-      console.error(`gyre sim: --node: ${(error as Error).message}`);
-      return 2;
+      return { refusal: `--node: ${(error as Error).message}` };
     }
   };
   return { plan, workers, start };
 }
 
 async function search(
-  { plan, workers, start, forRaces }: Prepared,
-  args: readonly string[],
+  { plan, workers, start, forRaces, args }: SimOptions,
   program: string,
-  print: (text: string) => void,
-): Promise<number> {
-  const controller = new AbortController();
-  const interrupt = () => {
-    controller.abort();
-    workers.end();
-  };
-  const cleanUps = [() => workers.end(), onInterrupt(interrupt)];
-  const { signal } = controller;
+  context: RunContext,
+): Promise<CommandResult> {
+  const { signal, progress, isRow } = context;
+  const cleanUps = [() => workers.end(), onAbort(signal, () => workers.end())];
   const commandWith = (flags: Record<string, string | undefined>) =>
     `${program} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
   try {
     const engine = await start(signal, cleanUps);
-    if (typeof engine === "number") return engine;
+    if ("refusal" in engine) {
+      const { refusal: error } = engine;
+      return { grade: "refused", summary: "can't start", lines: [], error };
+    }
     if (plan.playsAll && plan.seeds > 1 && !plan.json) {
-      // The first seed is random, so say how to get the same ones again.
+      // The first seed is random, so say at once how to get the same ones again.
       const seed = String(plan.firstSeed);
       const seeds = plan.maxMs === Infinity && { seeds: String(plan.seeds) };
       const again = argumentsWith(args, { seed, ...seeds });
@@ -98,24 +108,20 @@ async function search(
     return await new Search(plan, {
       engine,
       width: workers.size,
-      forRaces,
+      forRaces: forRaces && (() => forRaces(context)),
       commandWith,
       signal,
-      print,
+      progress,
+      isRow,
       directory: process.cwd(),
     }).run();
   } catch (error) {
-    if (error instanceof UsageError) throw error;
-    const { kind, message } = error as WorkerError;
-    if (kind === "usage") throw new UsageError(message);
-    const isKnown = error instanceof WorkerError ||
-      error instanceof StoreError ||
-      (error as Error).name === "NotCapable"; // Deno's message names the missing permission
-    console.error(`gyre sim: ${isKnown ? message : errorText(error)}`);
-    if (kind === "stalled" && plan.offersRealTime) {
-      console.error(realTimeLine({ commandWith }));
+    if (!(error instanceof WorkerError)) throw error;
+    if (error.kind === "usage") throw new UsageError(error.message);
+    if (error.kind === "stalled" && plan.offersRealTime) {
+      error.message += `\n${realTimeLine({ commandWith })}`;
     }
-    return plan.noVerdictCode;
+    throw error;
   } finally {
     for (const cleanUp of cleanUps) cleanUp();
   }

@@ -2,23 +2,35 @@
 import { join } from "node:path";
 import process from "node:process";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
-import { type Machine, MachineError } from "../process/machine.ts";
+import type { Machine } from "../process/machine.ts";
 import { openMachine } from "../process/open_machine.ts";
-import { showProgress } from "../report/progress.ts";
+import { withStore } from "../report/command_result.ts";
+import { progressText } from "../report/progress.ts";
 import { saveTest } from "../report/save.ts";
-import { createStore, lastLimits, StoreError } from "../report/store.ts";
-import { gradeOf, type Summary, summaryOf } from "../report/summary.ts";
-import { coloured } from "../report/terminal.ts";
+import { createStore, lastLimits } from "../report/store.ts";
+import {
+  gradeOf,
+  type Grading,
+  limitsOf,
+  summaryOf,
+} from "../report/summary.ts";
 import { shortVerdict, verdictLines } from "../report/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
+import { mayBeDelay } from "../search/judge.ts";
 import { givenValues, UsageError } from "../util/command_line.ts";
-import { stringifyExact } from "../util/exact_json.ts";
 import { quoted } from "../util/shell.ts";
-import { eachChallenge, type Output } from "./each_challenge.ts";
-import { onInterrupt } from "./interrupt.ts";
-import { build } from "./build.ts";
+import type {
+  ChallengeCommand,
+  Request,
+  RunContext,
+  Task,
+  TaskResult,
+  Workshop,
+} from "./challenges/command.ts";
+import { eachChallenge } from "./each_challenge.ts";
+import { onAbort } from "./interrupt.ts";
 import {
   randomSeed,
   TEST,
@@ -26,64 +38,71 @@ import {
   testCommandOf,
 } from "./test_options.ts";
 
-/** Exit codes, as in Maelstrom. */
-const EXIT_CODES: Readonly<Record<TestResult["outcome"], number>> = {
-  valid: 0,
-  invalid: 1,
-  unknown: 2,
-  failed: 255,
-};
-/** Runs `gyre test`, and returns its exit code. */
-export function main(args: readonly string[]): Promise<number> {
-  const { valid, unknown, invalid, failed } = EXIT_CODES;
-  return eachChallenge({
-    line: TEST,
-    codes: [valid, unknown, invalid, failed],
-    run(parsed, args, output) {
-      const { date, "virtual-time": isVirtual } = parsed.values;
-      if (date !== undefined && !isVirtual) {
-        throw new UsageError("--date needs --virtual-time");
-      }
-      const line = { ...parsed, flags: givenValues(parsed) };
-      return test(testCommandOf(line, args), args, output);
-    },
-  }, args);
+/** The interval between two descriptions of a test's progress, in ms. */
+const PROGRESS_MS = 200;
+
+/** A test whose program is built. */
+interface GradedTest {
+  test: TestCommand["options"];
+  grading: Grading;
 }
 
-async function test(
-  command: TestCommand,
-  args: readonly string[],
-  output: Output,
-): Promise<number> {
-  for (const line of command.warnings) console.error(`gyre test: ${line}`);
-  const [first, second] = command.options.nodeIds;
-  if (second === undefined && /^\d+$/.test(first!)) {
-    console.error(
-      `gyre test: there is one node, with the id "${first}", as in Maelstrom. For a number of nodes, use --node-count ${first}`,
-    );
+export const TEST_COMMAND: ChallengeCommand<typeof TEST.flags, GradedTest> = {
+  line: TEST,
+  // As in Maelstrom.
+  exitCodes: {
+    valid: 0,
+    invalid: 1,
+    unknown: 2,
+    interrupted: 2,
+    refused: 254,
+    failed: 255,
+  },
+  passesNumbersOn: true,
+  prepare,
+  run,
+};
+
+/** Runs `gyre test`, and returns its exit code. */
+export function main(args: readonly string[]): Promise<number> {
+  return eachChallenge(TEST_COMMAND, args);
+}
+
+async function prepare(
+  request: Request<typeof TEST.flags>,
+  { warn, build }: Workshop,
+): Promise<Task<GradedTest>> {
+  const { parsed, args } = request;
+  if (parsed.values.date !== undefined && !parsed.values["virtual-time"]) {
+    throw new UsageError("--date needs --virtual-time");
   }
-  if (command.hasDefaultWorkload) {
-    console.error(`gyre test: ${defaultWorkloadText(command, args)}`);
-  }
-  const { source, options } = command;
+  const command = testCommandOf(givenValues(parsed), request);
+  const { source, options: test, challenge, strict } = command;
+  for (const text of warningsOf(command, args)) warn(text);
   if (source) {
-    options.bin = await build(
-      source,
-      options.pace ? "virtual-time" : "real-time",
-    );
+    test.bin = await build(source, test.pace ? "virtual-time" : "real-time");
   }
-  try {
-    for (let i = 0; i < command.testCount; i++) {
-      const outcome = gradeOf(await testOnce(command, args, output));
-      if (outcome !== "valid") return EXIT_CODES[outcome];
-    }
-    return EXIT_CODES.valid;
-  } catch (error) {
-    const isKnown = error instanceof StoreError ||
-      error instanceof MachineError;
-    console.error("gyre test:", isKnown ? error.message : error);
-    return EXIT_CODES.failed;
-  }
+  const hasLimits = limitsOf(challenge, test) !== undefined;
+  return {
+    options: { test, grading: { args, challenge, strict } },
+    needs: test.pace ? "core" : hasLimits ? "machine" : "cpu-time",
+    processes: test.nodeIds.length,
+    count: command.testCount,
+    errorGrade: "failed",
+  };
+}
+
+function warningsOf(command: TestCommand, args: readonly string[]): string[] {
+  const [first, second] = command.options.nodeIds;
+  return [
+    ...command.warnings,
+    ...second === undefined && /^\d+$/.test(first!)
+      ? [
+        `there is one node, with the id "${first}", as in Maelstrom. For a number of nodes, use --node-count ${first}`,
+      ]
+      : [],
+    ...command.hasDefaultWorkload ? [defaultWorkloadText(command, args)] : [],
+  ];
 }
 
 /** Warns of the default workload, which is rarely meant. */
@@ -100,64 +119,61 @@ function defaultWorkloadText(
   return `as in Maelstrom, ${id} is an argument for the program, and the workload is ${options.workload}. For challenge ${id}, run: gyre test ${meant}`;
 }
 
-async function testOnce(
-  { options: { seed, ...chosen }, challenge, strict, json }: TestCommand,
-  args: readonly string[],
-  { print, summarize }: Output,
-): Promise<Summary> {
+async function run(
+  { test, grading }: GradedTest,
+  context: RunContext,
+): Promise<TaskResult<GradedTest>> {
   const start = performance.now();
-  const options = {
-    ...chosen,
-    seed: seed ?? randomSeed(),
-  };
-  const machine = await openMachine(options);
+  const options = { ...test, seed: test.seed ?? randomSeed() };
+  const machine = await openMachine({ ...options, core: context.core });
   const { directory, shown } = createStore(options.workload);
-  const result = await runTest(options, machine, directory);
-  const grading = { args, challenge, strict };
-  const summary = summaryOf(
-    result,
-    options,
-    grading,
-    performance.now() - start,
-  );
-  const verdict = verdictLines(result, options, summary, lastLimits(summary));
-  const stored = { ...summary, text: verdict };
-  const [headline, ...details] = verdict;
-  summarize?.(shortVerdict(result, summary));
-  print(
-    json
-      ? stringifyExact(stored)
-      : [coloured(headline!, gradeOf(summary)), ...details].join("\n"),
-  );
-  saveTest(directory, stored, result, options.nodeIds);
+  const result = await play(options, machine, directory, context);
+  const ms = performance.now() - start;
+  const summary = summaryOf(result, options, grading, ms);
+  const lines = verdictLines(result, options, summary, lastLimits(summary));
+  const stored = { ...summary, text: lines };
   const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
-  (json ? console.error : print)(
-    `Details: ${
-      join(shown, "index.html")
-    }    Repeat: add --seed ${options.seed}${date}`,
-  );
-  return summary;
+  const grade = context.signal.aborted ? "interrupted" : gradeOf(summary);
+  const verdict = withStore({
+    grade,
+    summary: shortVerdict(result, summary),
+    lines,
+    json: stored,
+    repeat: `add --seed ${options.seed}${date}`,
+  }, () => {
+    saveTest(directory, stored, result, options.nodeIds);
+    return context.isRow ? directory : shown;
+  });
+  // A run that Maelstrom accepts may still fail because of a hint, such as on a late reply.
+  const isDoubtful = !summary.passed && !options.pace &&
+    grade !== "interrupted" &&
+    (result.outcome === "valid" || mayBeDelay(result));
+  return { ...verdict, ...isDoubtful && { retry: { test: options, grading } } };
 }
 
-/** Runs a test and shows its progress. A signal ends it. */
-async function runTest(
+/** Plays a test and shows its progress. A signal ends it. */
+async function play(
   options: TestOptions,
   machine: Machine,
   directory: string,
+  { note, progress, started, signal }: RunContext,
 ): Promise<TestResult> {
-  const run = new TestRun(options, machine, {
+  const test = new TestRun(options, machine, {
     logDirectory: join(process.cwd(), directory, "node-logs"),
-    print: (line) => console.error(line),
+    print: note,
     onLog: options.logStderr
-      ? (node, line) => console.error(`${node}: ${line}`)
+      ? (node, line) => note(`${node}: ${line}`)
       : undefined,
   });
-  const removeProgress = showProgress(options.timeLimitMs, () => run.progress);
-  const stopListening = onInterrupt(() => run.abandon("interrupted"));
+  const timer = setInterval(() => {
+    if (test.progress.nowMs > 0) started();
+    progress(progressText(test.progress, options.timeLimitMs));
+  }, PROGRESS_MS);
+  const stopListening = onAbort(signal, () => test.abandon("interrupted"));
   try {
-    return await run.run();
+    return await test.run();
   } finally {
-    removeProgress();
+    clearInterval(timer);
     stopListening();
   }
 }

@@ -10,7 +10,7 @@ import {
   problemWithProgram,
 } from "../process/program_file.ts";
 import { MODEL_NAMES, modelsNamed } from "../maelstrom/consistency_names.ts";
-import { CHALLENGES } from "../maelstrom/challenges.ts";
+import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
 import { DISTRIBUTIONS } from "../maelstrom/latency.ts";
 import { TOPOLOGY_SHAPES } from "../maelstrom/topology.ts";
 import {
@@ -28,15 +28,16 @@ import {
   withTrait,
 } from "../util/command_line.ts";
 import type { ChosenChallenge } from "../report/summary.ts";
+import type { Request } from "./challenges/command.ts";
+import { requestOf, unknownChallenge } from "./challenges/words.ts";
 import { COMMANDS } from "./commands.ts";
 import type { Source } from "../runtimes/runtime.ts";
 import { compiledLanguages } from "../runtimes/runtimes.ts";
+import { ProgramError } from "../runtimes/shared/toolchain.ts";
 import { sourceAt } from "../runtimes/source.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
 import { WORKLOAD_NAMES, WORKLOADS } from "../maelstrom/workloads.ts";
 
-/** The form of a challenge's number. */
-export const CHALLENGE = /^\d[a-z]?$/i;
 const COUNT = numberIn({ min: 1 });
 const AMOUNT = numberIn({ min: 0, whole: false });
 const SECONDS = numberIn({ min: 0.001, whole: false });
@@ -224,6 +225,13 @@ const FLAGS = {
     help: "print results.json in one line, instead of the verdict",
     traits: ["neutral"],
   },
+  jobs: {
+    value: "N",
+    help:
+      "the most challenges that run at once; 1 runs them in turn (default: as many as the machine can take)",
+    parse: COUNT,
+    traits: ["neutral"],
+  },
   username: { ...IGNORED, value: "NAME" },
   password: { ...IGNORED, value: "TEXT" },
   "strict-host-key-checking": IGNORED,
@@ -235,12 +243,16 @@ const FLAGS = {
 
 type Values = FlagValues<typeof FLAGS>;
 
-/** A command line with only the flags that the user gave. It may have flags of other commands. */
-export interface TestArguments {
-  flags: Partial<Values>;
-  positionals: readonly string[];
-  rest: readonly string[];
-}
+/** The challenge of a command line, and the arguments for its program. */
+export type TestWords = Pick<Request<Flags>, "challenge"> & {
+  parsed: Pick<Arguments<Flags>, "positionals" | "rest">;
+};
+
+/** The words of a command line that has only flags. */
+export const NO_WORDS: TestWords = {
+  challenge: undefined,
+  parsed: { positionals: [], rest: [] },
+};
 
 /** The timing of --virtual-time: that of an idle machine. */
 const USUAL_PACE: Pace = { busyMs: 0.1, interleaves: false };
@@ -277,7 +289,7 @@ export const TEST: CommandLine<typeof FLAGS> = {
   flags: FLAGS,
   notes: [
     challengesHelp(),
-    "Several challenges, or all, run in turn, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
+    "Several challenges, or all, run side by side, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
   ],
   positionals: true,
   repeats: true,
@@ -311,24 +323,24 @@ export function readArguments(args: readonly string[]): TestCommand | "help" {
   const parsed = parseFlags(TEST, args);
   return parsed === "help"
     ? parsed
-    : testCommandOf({ ...parsed, flags: givenValues(parsed) }, args);
+    : testCommandOf(givenValues(parsed), requestOf(parsed, args, true));
 }
 
 /**
  * Checks the flags that depend on each other or on files.
  *
+ * @param flags The flags that the user gave. Those of other commands are ignored.
  * @param program Replaces `--bin` and its arguments.
  * @throws {UsageError} An argument is wrong.
  */
 export function testCommandOf(
-  line: TestArguments,
-  args: readonly string[],
+  flags: Partial<Values>,
+  { challenge: id, parsed: { positionals, rest } }: TestWords,
   program?: Pick<TestOptions, "bin" | "args">,
 ): TestCommand {
-  const { flags } = line;
   const given = Object.keys(flags).filter((name) => name in FLAGS);
-  const id = challengeOf(line, args);
-  const programArgs = [...line.positionals.slice(id ? 1 : 0), ...line.rest];
+  if (id !== undefined) checkChallenge(id, flags.workload);
+  const programArgs = [...positionals, ...rest];
   const defaults = defaultsOf(flags, id);
   const values = withDefaults(flags, defaults);
   checkProgramArguments(flags, programArgs, id);
@@ -381,47 +393,13 @@ export function testCommandOf(
   };
 }
 
-/**
- * Returns the number of the challenge that a command names. Other arguments go to
- * the program, so a bare number counts only at the start.
- */
-function challengeOf(
-  { flags, positionals: [word] }: TestArguments,
-  args: readonly string[],
-): string | undefined {
-  if (word === undefined || !CHALLENGE.test(word)) return undefined;
-  const id = word.toLowerCase();
-  const hasWorkload = flags.workload !== undefined;
-  const isBare = id.length === 1;
-  if (args[0] !== word && (isBare || hasWorkload)) return undefined;
-  const [, workload] = CHALLENGES.get(id)?.options.split(" ") ?? [];
-  if (hasWorkload && workload !== flags.workload) {
-    if (isBare || workload === undefined) return undefined;
-    throw new UsageError(
-      `challenge ${id} has the workload ${workload}: leave out -w ${flags.workload}`,
-    );
-  }
-  if (workload !== undefined) return id;
-  throw unknownChallenge(word);
-}
-
-/** @param known The challenges that the command can run. */
-export function unknownChallenge(
-  word: string,
-  known: readonly string[] = [...CHALLENGES.keys()],
-): UsageError {
-  const problem = CHALLENGES.has(word)
-    ? `challenge ${word} can't be checked in this way`
-    : `there is no challenge '${word}'`;
-  return new UsageError(`${problem}: choose one of ${known.join(", ")}`);
-}
-
-/** Lets a bare number name a challenge after options, too. Only `gyre test` must keep Maelstrom's meaning. */
-export function withLateChallenge(
-  { given, positionals }: Pick<Arguments<Flags>, "given" | "positionals">,
-  args: readonly string[],
-): readonly string[] {
-  return given.includes("workload") ? args : positionals;
+function checkChallenge(id: string, given: string | undefined): void {
+  const workload = workloadOf(id);
+  if (workload === undefined) throw unknownChallenge(id);
+  if (given === undefined || given === workload) return;
+  throw new UsageError(
+    `challenge ${id} has the workload ${workload}: leave out -w ${given}`,
+  );
 }
 
 /** Returns the values of the challenge, or else the workload's own defaults. */
@@ -503,15 +481,15 @@ function programOf(bin: string | undefined, args: readonly string[]): Program {
   const [problem, script] = [problemWithProgram(path), interpreted(path)];
   if (!problem && !script) return commandOf(path, args);
   if (isNodeModule(bin)) {
-    throw new UsageError(
-      `--bin: ${bin} only exports a node: name the script that runs it, such as main.ts, or use gyre sim --node`,
+    throw new ProgramError(
+      `${bin} only exports a node: name the script that runs it, such as main.ts, or use gyre sim --node`,
     );
   }
   if (script) {
     const { interpreter, forMaelstrom } = script;
     if (script.bin === undefined) {
-      throw new UsageError(
-        `--bin: ${bin} needs ${interpreter}, which is not in the PATH`,
+      throw new ProgramError(
+        `${bin} needs ${interpreter}, which is not in the PATH`,
       );
     }
     return {
@@ -524,11 +502,11 @@ function programOf(bin: string | undefined, args: readonly string[]): Program {
   const [, program, file = "SCRIPT"] = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/
     .exec(bin) ?? [];
   if (program !== undefined && findProgram(program) !== undefined) {
-    throw new UsageError(
-      `--bin: ${problem}. To test a script, name it instead of ${program}: --bin ./${file}`,
+    throw new ProgramError(
+      `${problem}. To test a script, name it instead of ${program}: --bin ./${file}`,
     );
   }
-  throw new UsageError(`--bin: ${problem}`);
+  throw new ProgramError(problem!);
 }
 
 /** Whether a file is a module with `setUp`, as `gyre new` writes it. */

@@ -9,6 +9,8 @@ export interface LeakOptions extends TestOptions {
   load: TestWorkload & { leakLoad: LeakLoad };
   /** The source that the program was built from. */
   source: Source | undefined;
+  /** The number of its own core, if other runs have the others. */
+  core?: number | undefined;
 }
 
 /** The counters of the nodes since their start. */

@@ -86,3 +86,8 @@ export const CHALLENGES: ReadonlyMap<string, Challenge> = new Map([
     options: `${transactions(2, "read-committed")} --nemesis partition`,
   }],
 ]);
+
+/** Returns the workload of a challenge; `undefined` if there is no such challenge. */
+export function workloadOf(id: string): string | undefined {
+  return /^-w (\S+)/.exec(CHALLENGES.get(id)?.options ?? "")?.[1];
+}

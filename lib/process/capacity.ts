@@ -13,6 +13,9 @@ const SAMPLE_MS = 50;
 /** A timer that is later than this shows that Gyre itself lacks CPU time, in ms. */
 const MAX_LATE_MS = 15;
 const MIN_IDLE_CORES = 0.4;
+/** A single sample is too short to tell a free machine from a gap in its load. */
+const SAMPLES = 6;
+const MIN_FREE_SAMPLES = 5;
 
 /** "busy": no core is idle, but a process that wakes up gets one soon. */
 export type Load = "free" | "busy" | "full";
@@ -32,6 +35,17 @@ export function capacityOfMachine(): Capacity {
     totalmem() / BYTES_PER_PROCESS,
   );
   return { processes, load };
+}
+
+/** Watches a machine for a third of a second. Returns whether it had CPU time to spare nearly throughout. */
+export async function staysFree(
+  capacity: Pick<Capacity, "load">,
+): Promise<boolean> {
+  let free = 0;
+  for (let i = 0; i < SAMPLES; i++) {
+    if (await capacity.load() === "free") free++;
+  }
+  return free >= MIN_FREE_SAMPLES;
 }
 
 async function load(): Promise<Load> {

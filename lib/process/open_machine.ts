@@ -19,20 +19,20 @@ export interface MachineOptions {
   pace?: Pace | undefined;
   /** The day on which virtual time starts. The default is the first of this month. */
   date?: string | undefined;
+  /** Tells tests that run side by side apart, from 0, so that each gets its own core. */
+  core?: number | undefined;
 }
 
 /**
  * Prepares the machine for one test.
  *
- * @param core Tells tests that run side by side apart, from 0, so that each gets its own core.
  * @throws {MachineError} This system can't run the program in that way.
  */
 export async function openMachine(
   options: MachineOptions,
-  core?: number,
 ): Promise<Machine> {
   const { seed, pace, date = firstOfMonth() } = options;
-  const guests = await guestsFor(options, core);
+  const guests = await guestsFor(options);
   if (guests === undefined) return realMachine();
   const time = pace === undefined ? new RealTime() : new VirtualTime();
   const startMs = pace === undefined ? Date.now() : Date.parse(date);
@@ -48,8 +48,7 @@ export async function openMachine(
 }
 
 async function guestsFor(
-  { bin, pace }: MachineOptions,
-  core: number | undefined,
+  { bin, pace, core }: MachineOptions,
 ): Promise<Guests | undefined> {
   if (isWebAssembly(bin)) {
     const { openWasiGuests } = await import("./wasi/wasi_guests.ts");

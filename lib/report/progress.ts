@@ -1,5 +1,4 @@
-/** Shows on a terminal how far a test is. */
-import process from "node:process";
+/** Describes how far a test is. */
 import type { TestProgress } from "../runner/run.ts";
 import { plural } from "../util/plural.ts";
 
@@ -8,31 +7,6 @@ const FAULTS: Readonly<Record<string, string>> = {
   kill: "nodes killed",
   pause: "nodes paused",
 };
-/** The interval between updates, in ms. */
-const INTERVAL_MS = 200;
-/** Moves to the start of the line, and clears it. */
-const CLEAR = "\r\x1b[K";
-
-/**
- * Shows the progress in one line of stderr, if that is a terminal.
- *
- * @param limitMs The duration of the load.
- * @param progress Returns the progress.
- * @returns Removes the line.
- */
-export function showProgress(
-  limitMs: number,
-  progress: () => TestProgress,
-): () => void {
-  if (!process.stderr.isTTY) return () => {};
-  const timer = setInterval(() => {
-    process.stderr.write(CLEAR + progressText(progress(), limitMs));
-  }, INTERVAL_MS);
-  return () => {
-    clearInterval(timer);
-    process.stderr.write(CLEAR);
-  };
-}
 
 /** Describes the phase of a test, and its active faults. */
 export function progressText(

@@ -7,7 +7,6 @@ import {
   openSync,
   readdirSync,
   readFileSync,
-  readlinkSync,
   readSync,
   symlinkSync,
   unlinkSync,
@@ -72,12 +71,11 @@ export interface Store {
  * @throws {StoreError} It can't be created.
  */
 export function createStore(workload: string, parent = ""): Store {
-  const time = new Date().toISOString().replaceAll(/[-:]/g, "");
   const store = join(parent, "store");
-  const directory = join(store, workload, time);
   const isNew = !existsSync(store);
+  let time: string;
   try {
-    mkdirSync(join(directory, "node-logs"), { recursive: true });
+    time = createRunFolder(join(store, workload));
     if (isNew) writeFileSync(join(store, ".gitignore"), "*\n");
   } catch (error) {
     const { message } = error as Error;
@@ -87,19 +85,26 @@ export function createStore(workload: string, parent = ""): Store {
       }: ${message}. Start the test in a directory that you may write to`,
     );
   }
+  const directory = join(store, workload, time);
   link(join(store, workload, "latest"), time);
   const latest = join(store, "latest");
   const isLinked = link(latest, join(workload, time));
   return { directory, shown: isLinked ? latest : directory };
 }
 
-/** Replaces `store/latest` in a line by its target, which a later run doesn't change. */
-export function withoutLatest(line: string): string {
-  const latest = join("store", "latest");
-  try {
-    return line.replaceAll(latest, join("store", readlinkSync(latest)));
-  } catch {
-    return line; // there is no link
+/** Creates a folder that is named after the present time, and returns its name. Runs may start in the same ms. */
+function createRunFolder(parent: string): string {
+  mkdirSync(parent, { recursive: true });
+  for (let ms = Date.now();; ms++) {
+    const time = new Date(ms).toISOString().replaceAll(/[-:]/g, "");
+    try {
+      mkdirSync(join(parent, time));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "EEXIST") continue;
+      throw error;
+    }
+    mkdirSync(join(parent, time, "node-logs"));
+    return time;
   }
 }
 

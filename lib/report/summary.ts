@@ -73,16 +73,14 @@ export function summaryOf(
   { args, challenge, strict }: Grading,
   durationMs: number,
 ): Summary {
-  const { workload, seed, nemesis } = options;
+  const { workload, seed } = options;
   const { hasStableLatencies = false } = WORKLOADS[workload]?.create(options) ??
     {};
   const figures = figuresOf(result, hasStableLatencies);
   const isValid = result.outcome === "valid";
   const hints = isValid ? hintsOf(result) : [];
-  const official = challenge && CHALLENGES.get(challenge.id)!.limits;
-  const limits = official && isValid && nemesis.length === 0
-    ? checkLimits(figures, official)
-    : [];
+  const official = limitsOf(challenge, options);
+  const limits = official && isValid ? checkLimits(figures, official) : [];
   return {
     command: ["gyre", "test", ...args].map(quoted).join(" "),
     seed,
@@ -102,6 +100,16 @@ export function summaryOf(
     durationMs: Math.round(durationMs),
     virtualMs: options.pace && Math.round(result.elapsedMs),
   };
+}
+
+/** Returns the limits of a challenge, unless a test has faults. */
+export function limitsOf(
+  challenge: ChosenChallenge | undefined,
+  { nemesis }: Pick<TestOptions, "nemesis">,
+): Limits | undefined {
+  return challenge && nemesis.length === 0
+    ? CHALLENGES.get(challenge.id)!.limits
+    : undefined;
 }
 
 function checkLimits(figures: Figures, limits: Limits): CheckedLimit[] {

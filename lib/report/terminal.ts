@@ -1,19 +1,21 @@
 /** The colour of a verdict on a terminal. */
 import process from "node:process";
-import type { TestResult } from "../runner/result.ts";
+import type { Grade } from "./command_result.ts";
 
 /** ANSI codes: green, red and yellow. */
-const CODES: Readonly<Record<TestResult["outcome"], number>> = {
+const CODES: Readonly<Record<Grade, number>> = {
   valid: 32,
   invalid: 31,
   failed: 31,
+  refused: 31,
   unknown: 33,
+  interrupted: 33,
 };
 
 /** Colours a line of stdout, unless that is no terminal or `NO_COLOR` is set. */
 export function coloured(
   line: string,
-  grade: TestResult["outcome"],
+  grade: Grade,
   isTerminal: boolean = process.stdout.isTTY,
   env: Readonly<Record<string, string | undefined>> = process.env,
 ): string {

@@ -2,6 +2,12 @@
 import { writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { blindSpotLine } from "../report/blind_spots.ts";
+import {
+  type CommandResult,
+  detailsLines,
+  type Grade,
+  LateError,
+} from "../report/command_result.ts";
 import { saveTest } from "../report/save.ts";
 import {
   changeLines,
@@ -11,12 +17,14 @@ import {
   runLines,
   sizeOfRun,
 } from "../report/short_run.ts";
-import { createStore, type StoredResults } from "../report/store.ts";
+import {
+  createStore,
+  type Store,
+  type StoredResults,
+} from "../report/store.ts";
 import { summaryOf } from "../report/summary.ts";
-import { coloured } from "../report/terminal.ts";
 import type { TestResult } from "../runner/result.ts";
 import { raceKey } from "../runner/threads/races.ts";
-import { stringifyExact } from "../util/exact_json.ts";
 import { plural } from "../util/plural.ts";
 import { beyondChallenge, type SearchedChallenge } from "./beyond_challenge.ts";
 import type { Engine, Played, Smallest } from "./engine.ts";
@@ -24,12 +32,10 @@ import { failureKind, hasOnlyRaces } from "./judge.ts";
 import { CROWDED } from "./programs/draw_run.ts";
 import { MAX_RUNS } from "./real_time/engine.ts";
 import { type SeedPlan, Seeds } from "./seeds.ts";
-import { StatusLine } from "./status_line.ts";
 
 /** The largest number of lines of a timeline in the terminal, and in the report. */
 const TERMINAL_STEPS = 30;
 const REPORT_STEPS = 300;
-const INTERRUPTED = 130;
 /** A search that passes with fewer seeds says so. */
 const ENOUGH_SEEDS = 100;
 /** The time in which runs with a race detector start, after a search without one. */
@@ -44,8 +50,8 @@ export interface SearchPlan extends SeedPlan {
   forNative?: string | undefined;
   /** Whether `--real-time` is the next step if there is no verdict. */
   offersRealTime?: boolean;
-  /** The exit code if there is no verdict. */
-  noVerdictCode: number;
+  /** The grade if there is no verdict. */
+  noVerdictGrade: Grade;
   /** Whether to print one line of JSON instead of text. */
   json: boolean;
 }
@@ -54,14 +60,17 @@ export interface SearchPlan extends SeedPlan {
 export interface SearchContext {
   engine: Engine;
   /** Returns an engine that detects data races, if `engine` can't. */
-  forRaces?: ((signal: AbortSignal) => Promise<Engine | undefined>) | undefined;
+  forRaces?: (() => Promise<Engine | undefined>) | undefined;
   /** The number of runs that the engine plays at once. */
   width: number;
   /** Returns the user's command with other values for some flags. */
   commandWith(flags: Record<string, string | undefined>): string;
   /** Aborts when the user interrupts. The engine's runs then reject. */
   signal: AbortSignal;
-  print(line: string): void;
+  /** Describes the present step. */
+  progress(text: string): void;
+  /** Whether other runs may replace the link `store/latest`. */
+  isRow: boolean;
   /** The directory that contains `store`. */
   directory: string;
 }
@@ -72,9 +81,12 @@ export class Search {
   #context: SearchContext;
   readonly #seeds: Seeds;
   readonly #startedAt: number = performance.now();
-  /** The lines so far. */
+  /** The lines so far, and the index of the verdict among them. */
   readonly #text: string[] = [];
-  #stored: (StoredResults & { directory: string }) | undefined;
+  #headline = 0;
+  /** Stores the run that the lines show. */
+  #save: (() => StoredResults & Store) | undefined;
+  #repeat: string | undefined;
 
   constructor(plan: SearchPlan, context: SearchContext) {
     this.#plan = plan;
@@ -82,46 +94,67 @@ export class Search {
     this.#seeds = new Seeds(plan, context.engine);
   }
 
-  /** Returns the exit code. */
-  async run(): Promise<number> {
-    const { firstSeed, noVerdictCode, json } = this.#plan;
+  /** @throws {LateError} */
+  async run(): Promise<CommandResult> {
     const verdict = await this.#search();
+    try {
+      return this.#result(verdict, this.#save?.());
+    } catch (error) {
+      throw new LateError(this.#result(verdict), error);
+    }
+  }
+
+  #result(
+    verdict: TestResult["outcome"],
+    stored?: StoredResults & Store,
+  ): CommandResult {
+    const { firstSeed, noVerdictGrade } = this.#plan;
+    const { signal, isRow, directory: parent } = this.#context;
     const { passed, failed } = this.#seeds;
-    const code = this.#context.signal.aborted
-      ? INTERRUPTED
-      : { valid: 0, invalid: 1, failed: 1, unknown: noVerdictCode }[verdict];
-    if (!json) return code;
-    this.#context.print(stringifyExact({
-      verdict,
-      passed: code === 0,
-      seeds: { first: firstSeed, passed, failed },
-      text: this.#text,
-      run: this.#stored,
-    }));
-    return code;
+    const own = verdict === "unknown" ? noVerdictGrade : verdict;
+    const grade = signal.aborted ? "interrupted" : own;
+    const details = {
+      directory: stored &&
+        relative(parent, isRow ? stored.directory : stored.shown),
+      repeat: this.#repeat,
+    };
+    return {
+      grade,
+      summary: this.#text[this.#headline]!,
+      lines: this.#text,
+      headline: this.#headline,
+      ...details,
+      json: {
+        verdict,
+        passed: grade === "valid",
+        seeds: { first: firstSeed, passed, failed },
+        text: [...this.#text, ...detailsLines(details)],
+        run: stored && { ...stored, shown: undefined },
+      },
+    };
   }
 
   async #search(): Promise<TestResult["outcome"]> {
-    const { engine, width, signal } = this.#context;
+    const { engine, width, signal, progress } = this.#context;
     const seeds = this.#seeds;
-    const status = new StatusLine();
     const showProgress = () => {
       const { passed, failed: { length } } = seeds;
       const others = length === 0 ? "" : `, ${length} did not`;
-      status.show(`${passed}${this.#ofTotal()} seeds passed${others}`);
+      progress(`${passed}${this.#ofTotal()} seeds passed${others}`);
     };
-    status.show("Starting the nodes");
-    const first = await this.#unlessInterrupted(seeds.run(width, showProgress))
-      .finally(() => status.end());
+    progress("Starting the nodes");
+    const first = await this.#unlessInterrupted(seeds.run(width, showProgress));
     const found = first?.result.outcome === "valid"
       ? await this.#unlessInterrupted(this.#searchRaces(first))
       : first;
     if (found === undefined || engine.isRealTime && signal.aborted) {
-      this.#say([`Interrupted after ${plural(seeds.passed, "passed seed")}.`]);
+      this.#conclude([
+        `Interrupted after ${plural(seeds.passed, "passed seed")}.`,
+      ]);
       return "unknown";
     }
     const statistics = engine.statistics?.(this.#elapsedMs() / 1000);
-    if (statistics) this.#say(statistics.lines);
+    if (statistics) this.#text.push(...statistics.lines);
     const { outcome } = found.result;
     if (outcome === "valid") {
       if (statistics) return statistics.passes ? "valid" : "invalid";
@@ -130,13 +163,15 @@ export class Search {
     }
     const others = seeds.failed.filter((seed) => seed !== found.seed);
     if (this.#plan.playsAll && others.length > 0) {
-      this.#say([`Other seeds that did not pass: ${others.join(", ")}`]);
+      this.#text.push(`Other seeds that did not pass: ${others.join(", ")}`);
     }
-    if (statistics) this.#say([""]);
+    if (statistics) this.#text.push("");
     if (outcome !== "unknown") await this.#failed(found);
     else {
       this.#noVerdict(found);
-      if (this.#plan.offersRealTime) this.#say([realTimeLine(this.#context)]);
+      if (this.#plan.offersRealTime) {
+        this.#text.push(realTimeLine(this.#context));
+      }
     }
     return outcome;
   }
@@ -144,7 +179,7 @@ export class Search {
   /** Plays crowded runs with a race detector. If one has a race, the search goes on with it and its engine. */
   async #searchRaces(passed: Played): Promise<Played> {
     const { forRaces, signal } = this.#context;
-    const engine = await forRaces?.(signal);
+    const engine = await forRaces?.();
     if (engine === undefined) return passed;
     const demands = { strict: false, onlyRaces: true };
     const limits = { ...CROWDED, seeds: Infinity, maxMs: RACES_MS, demands };
@@ -182,7 +217,7 @@ export class Search {
       ...coverage ? [blindSpotLine(coverage, this.#plan.forNative)] : [],
     ];
     if (this.#plan.seeds === 1) this.#show(last, () => lines);
-    else this.#say(lines, "valid");
+    else this.#conclude(lines);
   }
 
   /** Warns if time has ended the search after few seeds. */
@@ -199,7 +234,7 @@ export class Search {
     const headline = `No verdict for seed ${run.seed}: ${
       problemText(run.result)
     }.`;
-    if (!isWorthShowing(run.result)) return this.#say([headline], "unknown");
+    if (!isWorthShowing(run.result)) return this.#conclude([headline]);
     this.#show(run, (steps) => [
       headline,
       `The run: ${sizeOfRun(run)}`,
@@ -270,30 +305,28 @@ export class Search {
   }
 
   #shrink(found: Played): Promise<Smallest | undefined> {
-    const { engine, signal } = this.#context;
-    const status = new StatusLine();
+    const { engine, signal, progress } = this.#context;
     const shrinking = engine.shrink(found, {
       maxMs: this.#plan.shrinkMs,
       signal,
       onAttempt: (size) =>
-        status.show(`Seed ${found.seed} fails. Shrinking: ${size}`),
+        progress(`Seed ${found.seed} fails. Shrinking: ${size}`),
     });
-    return this.#unlessInterrupted(shrinking).finally(() => status.end());
+    return this.#unlessInterrupted(shrinking);
   }
 
   async #beyondChallenge(run: Played): Promise<string[]> {
-    const { engine, width, signal } = this.#context;
+    const { engine, width, signal, progress } = this.#context;
     const { challenge } = this.#plan;
     if (challenge === undefined || signal.aborted) return [];
-    const status = new StatusLine();
-    status.show(`Seed ${run.seed} fails. Comparing it with the challenge`);
+    progress(`Seed ${run.seed} fails. Comparing it with the challenge`);
     // An error in those runs is no reason to lose the failure.
     return await beyondChallenge(run, challenge, engine, width)
-      .catch(() => []).finally(() => status.end());
+      .catch(() => []);
   }
 
   /**
-   * Prints and stores a run, and says how to repeat it.
+   * Makes a run the result, which will be stored with the command that repeats it.
    *
    * @param linesOf Returns its text, with a timeline of at most so many lines.
    */
@@ -301,7 +334,7 @@ export class Search {
     const { engine, commandWith, directory: parent } = this.#context;
     const { seed, demands, options, result } = run;
     const text = linesOf(TERMINAL_STEPS);
-    this.#say(text, result.outcome);
+    this.#conclude(text);
     const command = commandWith({
       seed: String(seed),
       ...engine.flagsOf(run),
@@ -313,31 +346,20 @@ export class Search {
     const { challenge: chosen } = this.#plan;
     const challenge = chosen && { id: chosen.id, changed: chosen.changed };
     const stored = { ...summary, command, seed, challenge, text };
-    let details = "";
-    try {
-      const { directory, shown } = createStore(options.workload, parent);
-      writeLogs(directory, run);
-      saveTest(
-        directory,
-        stored,
-        result,
-        options.nodeIds,
-        linesOf(REPORT_STEPS),
-      );
-      this.#stored = { ...stored, directory };
-      details = `Details: ${relative(parent, join(shown, "index.html"))}    `;
-    } finally {
-      this.#say([`${details}Repeat: ${command}`]);
-    }
+    this.#repeat = command;
+    this.#save = () => {
+      const store = createStore(options.workload, parent);
+      const report = linesOf(REPORT_STEPS);
+      writeLogs(store.directory, run);
+      saveTest(store.directory, stored, result, options.nodeIds, report);
+      return { ...stored, ...store };
+    };
   }
 
-  /** Prints lines. The first one has the colour of an outcome. */
-  #say(lines: readonly string[], outcome?: TestResult["outcome"]): void {
+  /** Adds lines, of which the first is the verdict. */
+  #conclude(lines: readonly string[]): void {
+    this.#headline = this.#text.length;
     this.#text.push(...lines);
-    if (this.#plan.json) return;
-    const [first = "", ...rest] = lines;
-    const headline = outcome ? coloured(first, outcome) : first;
-    this.#context.print([headline, ...rest].join("\n"));
   }
 
   #unlessInterrupted<T>(promise: Promise<T>): Promise<T | undefined> {

@@ -1,6 +1,8 @@
 /** Runs `gyre sim --bin` with nodes that are functions. */
 import { assert } from "@std/assert";
 import { existsSync } from "node:fs";
+import { requestOf } from "../../lib/commands/challenges/words.ts";
+import { EXIT_CODES } from "../../lib/commands/sim.ts";
 import { argumentsWith, SIM } from "../../lib/commands/sim/flags.ts";
 import { programSearchOf } from "../../lib/commands/sim/program_options.ts";
 import type { Capacity } from "../../lib/process/capacity.ts";
@@ -10,7 +12,9 @@ import { playRun } from "../../lib/search/programs/play_run.ts";
 import { RealTimeEngine } from "../../lib/search/real_time/engine.ts";
 import { Runs } from "../../lib/search/real_time/runs.ts";
 import { Search } from "../../lib/search/search.ts";
+import { detailsLines } from "../../lib/report/command_result.ts";
 import { parseFlags } from "../../lib/util/command_line.ts";
+import { stringifyExact } from "../../lib/util/exact_json.ts";
 import { quoted } from "../../lib/util/shell.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
@@ -39,7 +43,7 @@ export function read(line: string, lack?: Lack) {
   );
   const parsed = parseFlags(SIM, args);
   assert(parsed !== "help");
-  return { args, ...programSearchOf(parsed, args, lack) };
+  return { args, ...programSearchOf(requestOf(parsed, args), lack) };
 }
 
 /** Runs the command. It is interrupted before the run with the number `interruptAt`. */
@@ -68,15 +72,19 @@ export async function sim(
       if (played.result.outcome !== "valid") failed.push(played.result);
       return played;
     });
-  const lines: string[] = [];
   const directory = Deno.makeTempDirSync();
   try {
-    const code = await new Search(plan, {
+    const result = await new Search(plan, {
       ...{ engine, width: 2, signal, directory },
       commandWith: (flags) =>
         `sim ${argumentsWith(args, { seeds: undefined, ...flags })}`,
-      print: (line) => lines.push(line.replace(/\p{Cc}\[\d+m/gu, "")),
+      progress() {},
+      isRow: false,
     }).run();
+    const code = EXIT_CODES[result.grade];
+    const lines = plan.json
+      ? [stringifyExact(result.json)]
+      : [...result.lines, ...detailsLines(result)];
     const files = STORED.map((name) => `${directory}/store/latest/${name}`)
       .filter(existsSync).map((path) => Deno.readTextFileSync(path));
     const text = lines.join("\n").replace(quoted(Deno.execPath()), "BIN");

@@ -529,7 +529,7 @@ Deno.test("sim: an invalid option prints one line that names it and exits with 2
     [["3c", "--node", "x.ts", "-w", "echo"], "has the workload broadcast"],
     [
       ["4", "--node", "x.ts", "-w", "echo"],
-      "use challenge 4 or -w echo, not both",
+      "challenge 4 has the workload g-counter: leave out -w echo",
     ],
     [["--ops", "x"], "--ops must be"],
     [["--faults", "loss,fire"], "not 'fire'"],

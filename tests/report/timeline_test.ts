@@ -112,7 +112,7 @@ Deno.test("timeline: a storm shows the error replies that feed it", async () => 
     text,
     /sent copy to n\d, reply: error \{"code":12,"text":"no list"\} \(\d+ more/,
   );
-  assertMatch(text, /\nCause: .*, and got error 12 \(no list\)\.\nDetails/);
+  assertMatch(text, /\nCause: .*, and got error 12 \(no list\)\.\nTo search/);
 });
 
 Deno.test("timeline: a storm of replies to replies is shown as such, without advice on retries", async () => {
@@ -129,7 +129,7 @@ Deno.test("timeline: a storm of replies to replies is shown as such, without adv
     };
   });
   assertMatch(text, /n\d replied echo to n\d \(\d+ more/);
-  assertMatch(text, /\nCause: .* at least \d{3,} times\.\nDetails/);
+  assertMatch(text, /\nCause: .* at least \d{3,} times\.\nTo search/);
 });
 
 Deno.test("timeline: a node that is ignored is marked, and not called stuck", async () => {

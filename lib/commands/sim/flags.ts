@@ -16,6 +16,7 @@ import {
   withTrait,
 } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
+import type { Request } from "../challenges/command.ts";
 import { COMMANDS } from "../commands.ts";
 import { TEST, type TestTrait } from "../test_options.ts";
 
@@ -253,6 +254,7 @@ const FLAGS = { ...TEST_FLAGS, ...OWN_FLAGS } as const;
 
 type Name = keyof typeof FLAGS;
 export type Parsed = Arguments<typeof FLAGS>;
+export type SimRequest = Request<typeof FLAGS>;
 
 /** The syntax and help of `gyre sim`. */
 export const SIM: CommandLine<typeof FLAGS> = {

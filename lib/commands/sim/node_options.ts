@@ -11,7 +11,8 @@ import {
   UsageError,
   withTrait,
 } from "../../util/command_line.ts";
-import { CHALLENGE } from "../test_options.ts";
+import { CHALLENGE } from "../challenges/words.ts";
+import { NO_WORDS } from "../test_options.ts";
 import {
   listOrNone,
   NODE_COUNT,
@@ -19,6 +20,7 @@ import {
   refuse,
   seedsOf,
   SIM,
+  type SimRequest,
 } from "./flags.ts";
 import { addedFaults, challengeOf, testOf } from "./test_flags.ts";
 
@@ -35,12 +37,18 @@ const FAULTS = [...FAULT_KINDS, "wipe"] as const;
  * @throws {UsageError} An argument is wrong.
  */
 export async function nodeSearchOf(
-  parsed: Parsed,
-  args: readonly string[],
+  { parsed, challenge: first, args }: SimRequest,
 ): Promise<{ plan: SearchPlan; settings: NodeSettings }> {
   const { values, given } = parsed;
   const { replay, "only-faults": onlyFaults, "only-ops": requests } = values;
-  const id = parsed.positionals.find((word) => CHALLENGE.test(word));
+  // These nodes take no arguments, so a challenge may also follow -w.
+  const late = parsed.positionals.find((word) => CHALLENGE.test(word));
+  const id = first ?? late?.toLowerCase();
+  const extra = [...parsed.positionals, ...parsed.rest]
+    .find((word) => word.toLowerCase() !== id);
+  if (extra !== undefined) {
+    throw new UsageError(`Unexpected argument '${extra}'${hintFor(extra)}`);
+  }
   if (id === undefined) parseFlags({ ...SIM, repeats: false }, args);
   const count = values.nodes ?? values["node-count"]?.toString();
   const nodes = count === undefined ? undefined : NODE_COUNT(count, "nodes");
@@ -54,11 +62,9 @@ export async function nodeSearchOf(
     ? undefined
     : oneOf(WORKLOADS)(values.workload, "workload");
   const ofTest = id === undefined ? { ...parsed, given: [] } : parsed;
-  const command = testOf(ofTest, [id ?? ""], { bin: "", args: [] });
+  const words = { ...NO_WORDS, challenge: id };
+  const command = testOf(ofTest, words, { bin: "", args: [] });
   const { options: test } = command;
-  if (id !== undefined && command.challenge === undefined) {
-    throw new UsageError(`use challenge ${id} or -w ${workload}, not both`);
-  }
   const faults = addedFaults(parsed, FAULTS, FAULT_KINDS);
   const challenge = challengeOf(command, faults ?? []);
   const clientsPerNode = given.includes("concurrency")
@@ -74,7 +80,7 @@ export async function nodeSearchOf(
       cut: isCut ? { faults: onlyFaults, requests } : undefined,
       shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
       challenge,
-      noVerdictCode: challenge ? 3 : 1,
+      noVerdictGrade: challenge ? "unknown" : "failed",
       json: values.json,
     },
     settings: {
@@ -129,12 +135,6 @@ function checkCombination(
   nodes: number | undefined,
 ): void {
   const { values: { from, to, needs, node, replay, diagram }, given } = parsed;
-  const extra = [...parsed.positionals, ...parsed.rest].find((one) =>
-    one !== id
-  );
-  if (extra !== undefined) {
-    throw new UsageError(`Unexpected argument '${extra}'${hintFor(extra)}`);
-  }
   if (id !== undefined && node === undefined) {
     throw new UsageError(
       `--bin is missing: name the program that runs a node, such as --bin ./node, or use --node FILE`,

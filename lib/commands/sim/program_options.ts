@@ -11,8 +11,15 @@ import type { SearchPlan } from "../../search/search.ts";
 import { numberIn, UsageError, withTrait } from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
 import type { Source } from "../../runtimes/runtime.ts";
-import { hasNoEffect, withLateChallenge } from "../test_options.ts";
-import { NUMBERS, type Parsed, refuse, seedsOf, SIM } from "./flags.ts";
+import { hasNoEffect } from "../test_options.ts";
+import {
+  NUMBERS,
+  type Parsed,
+  refuse,
+  seedsOf,
+  SIM,
+  type SimRequest,
+} from "./flags.ts";
 import { addedFaults, challengeOf, testOf } from "./test_flags.ts";
 
 const SHRINK_SECONDS = 45;
@@ -35,10 +42,10 @@ export interface ProgramSearch {
  * @throws {UsageError} An argument is wrong.
  */
 export function programSearchOf(
-  parsed: Parsed,
-  args: readonly string[],
+  request: SimRequest,
   lack?: Lack,
 ): ProgramSearch {
+  const { parsed } = request;
   const { values, given } = parsed;
   if (given.includes("node")) {
     throw new UsageError("use --bin or --node, not both");
@@ -50,7 +57,7 @@ export function programSearchOf(
   if (cutBy && (values.seed === undefined || seeds.seeds > 1)) {
     throw new UsageError(`--${cutBy} needs one seed: add --seed N`);
   }
-  const command = testOf(parsed, withLateChallenge(parsed, args));
+  const command = testOf(parsed, request);
   if (command.hasDefaultWorkload) {
     throw new UsageError(
       "name a challenge or a workload: gyre sim 3b --bin …, or gyre sim -w broadcast --bin …",
@@ -89,7 +96,7 @@ export function programSearchOf(
       challenge: challengeOf(command, added),
       forNative: lack?.step,
       offersRealTime: !isRealTime && !isWasmFile,
-      noVerdictCode: 3,
+      noVerdictGrade: "unknown",
       json: values.json,
     },
     space,

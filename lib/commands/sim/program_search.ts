@@ -16,56 +16,61 @@ import { Runs } from "../../search/real_time/runs.ts";
 import type { SearchPlan } from "../../search/search.ts";
 import { Workers } from "../../search/workers.ts";
 import { build } from "../build.ts";
-import type { Parsed } from "./flags.ts";
+import type { RunContext, Workshop } from "../challenges/command.ts";
+import type { SimRequest } from "./flags.ts";
 import { programSearchOf } from "./program_options.ts";
 
 /** The wait before the final requests of a run that only looks for data races, in ms. Timers fire in it. */
 const RACE_RECOVERY_MS = 1000;
 
-/** A search, ready to start. Each `signal` aborts when the user interrupts. */
+/** A search, ready to start. Its `signal` aborts when the user interrupts. */
 export interface Prepared {
   plan: SearchPlan;
   workers: Pick<Workers<unknown>, "size" | "end">;
-  /** Returns the engine, or an exit code. It adds a function for each thing to clean up. */
+  /** Returns the engine, or the reason why the nodes can't be loaded. It adds a function for each thing to clean up. */
   start(
     signal: AbortSignal,
     cleanUps: (() => void)[],
-  ): Promise<Engine | number> | Engine;
+  ): Promise<Engine | { refusal: string }> | Engine;
   /** Returns an engine that detects data races, if the first can't. */
-  forRaces?(signal: AbortSignal): Promise<Engine | undefined>;
+  forRaces?(context: RunContext): Promise<Engine | undefined>;
 }
 
 export async function forProgram(
-  parsed: Parsed,
-  args: readonly string[],
+  request: SimRequest,
+  workshop: Workshop,
 ): Promise<Prepared> {
   const lack = await lackOfNative();
   const { plan, space, source, warnings, isRealTime } = programSearchOf(
-    parsed,
-    args,
+    request,
     lack,
   );
   const { test } = space;
   if (source) {
-    test.bin = await build(source, isRealTime ? "real-time-search" : "search");
+    test.bin = await workshop.build(
+      source,
+      isRealTime ? "real-time-search" : "search",
+    );
   }
-  for (const line of warnings) console.error(`gyre sim: ${line}`);
+  for (const line of warnings) workshop.warn(line);
   if (isRealTime) {
     const workers = { size: MAX_RUNS, end() {} };
     return { plan, workers, start: (signal) => inRealTime(space, signal) };
   }
-  const stallSeconds = parsed.values["stall-seconds"];
+  const stallSeconds = request.parsed.values["stall-seconds"];
   const workers = new Workers<Task>("search/programs/worker", stallSeconds);
-  const forRaces = async (signal: AbortSignal) => {
+  const forRaces = async (context: RunContext) => {
     if (!source || !isWebAssembly(test.bin) || plan.seeds === 1) return;
     // Without this build, the verdict names data races as not checked.
-    const bin = await build(source, "real-time-search").catch(() => {});
+    const bin = await build(source, "real-time-search", context).catch(
+      () => {},
+    );
     if (!bin) return;
     const brief = { ...test, bin, recoveryMs: RACE_RECOVERY_MS };
     const faults = space.faults.filter((kind) =>
       !NOT_IN_REAL_TIME.includes(kind)
     );
-    return inRealTime({ ...space, test: brief, faults }, signal);
+    return inRealTime({ ...space, test: brief, faults }, context.signal);
   };
   const start = () => new ProgramEngine(space, playIn(workers));
   return { plan, workers, start, forRaces };

@@ -2,7 +2,12 @@
 import type { TestOptions } from "../../runner/options.ts";
 import type { SearchedChallenge } from "../../search/beyond_challenge.ts";
 import { givenValues, oneOf } from "../../util/command_line.ts";
-import { TEST, type TestCommand, testCommandOf } from "../test_options.ts";
+import {
+  TEST,
+  type TestCommand,
+  testCommandOf,
+  type TestWords,
+} from "../test_options.ts";
 import { listOrNone, type Parsed } from "./flags.ts";
 
 /**
@@ -13,7 +18,7 @@ import { listOrNone, type Parsed } from "./flags.ts";
  */
 export function testOf(
   parsed: Parsed,
-  args: readonly string[],
+  words: TestWords,
   program?: Pick<TestOptions, "bin" | "args">,
 ): TestCommand {
   const { node: _file, workload, nodes, ...shared } = givenValues(parsed);
@@ -26,7 +31,7 @@ export function testOf(
       ? { "node-count": count.parse(nodes, "nodes") }
       : nodes !== undefined && { nodes },
   };
-  return testCommandOf({ ...parsed, flags }, args, program);
+  return testCommandOf(flags, words, program);
 }
 
 /** Returns the kinds in `--faults`, which must be among the `known` ones. */

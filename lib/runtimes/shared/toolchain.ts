@@ -17,14 +17,32 @@ export class BuildFailure extends Error {
   }
 }
 
+/** The program that `--bin` names can't be used. */
+export class ProgramError extends UsageError {
+  constructor(problem: string) {
+    super(`--bin: ${problem}`);
+  }
+}
+
 /** A source has no program, or several. */
-export class NotOneProgram extends UsageError {}
+export class NotOneProgram extends ProgramError {}
+
+/** A source has errors. */
+export class UnbuiltProgram extends ProgramError {
+  /** The compiler's own words. */
+  readonly output: string;
+
+  constructor(problem: string, output: string) {
+    super(problem);
+    this.output = output;
+  }
+}
 
 /**
  * Runs a tool in the source's folder, whose files may choose its version and settings.
  *
  * @returns Its stdout.
- * @throws {BuildFailure | UsageError} It fails, or is not installed.
+ * @throws {BuildFailure | ProgramError} It fails, or is not installed.
  */
 export function runTool(
   { folder, typed }: Source,
@@ -42,8 +60,8 @@ export function runTool(
   const problem = "code" in error && error.code === "ENOENT"
     ? "is not in the PATH"
     : `can't be started (${error.message})`;
-  throw new UsageError(
-    `--bin: ${typed} is source code, but ${tool} ${problem}: install it, or name a program that is already built`,
+  throw new ProgramError(
+    `${typed} is source code, but ${tool} ${problem}: install it, or name a program that is already built`,
   );
 }
 
@@ -61,8 +79,8 @@ export function onlyProgram(
   const names = paths.map((path) => quoted(relative(".", path) || ".")).sort();
   throw new NotOneProgram(
     paths.length === 0
-      ? `--bin: ${typed} has no program: name the folder or the file with the function main`
-      : `--bin: ${typed} has ${paths.length} programs: name one of ${
+      ? `${typed} has no program: name the folder or the file with the function main`
+      : `${typed} has ${paths.length} programs: name one of ${
         names.join(", ")
       }`,
   );

@@ -14,7 +14,7 @@ let aliveAt = 0;
 const say = joinParent<Task, Answer>(async (task) => {
   const { run, demands, core, stallMs } = task;
   try {
-    const machine = await openMachine(run, core);
+    const machine = await openMachine({ ...run, core });
     const played = await playRun(run, demands, machine, showLife, stallMs);
     say({ done: packed(played) });
   } catch (error) {

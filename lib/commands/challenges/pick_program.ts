@@ -1,6 +1,6 @@
 /** Picks the program for a challenge by its name. In doubt, it picks none. */
 import { relative } from "node:path";
-import { CHALLENGES } from "../maelstrom/challenges.ts";
+import { CHALLENGES } from "../../maelstrom/challenges.ts";
 
 /** The words for the workload of each challenge. */
 const WORKLOADS = {

@@ -6,8 +6,16 @@ const CLEAR = "\r\x1b[K";
 /** The shortest time between two updates on a terminal, in ms. */
 const TERMINAL_MS = 100;
 
+/** The receiver of the lines that are no result. */
+export interface Display {
+  /** Adds a line to stderr. */
+  note(line: string): void;
+  /** Replaces the description of the present step. */
+  progress(text: string): void;
+}
+
 /** A line that a terminal overwrites in place. */
-export class StatusLine {
+export class StatusLine implements Display {
   readonly #intervalMs: number | undefined;
   #shownAt = -Infinity;
   /** The latest text, if it has not been printed. */
@@ -18,12 +26,17 @@ export class StatusLine {
     this.#intervalMs = process.stderr.isTTY ? TERMINAL_MS : logMs;
   }
 
-  show(text: string): void {
+  progress(text: string): void {
     if (this.#intervalMs === undefined) return;
     this.#unshown = text;
     if (performance.now() - this.#shownAt >= this.#intervalMs) {
       this.#print(text);
     }
+  }
+
+  note(line: string): void {
+    if (process.stderr.isTTY) process.stderr.write(CLEAR);
+    console.error(line);
   }
 
   /** Clears the line on a terminal. A log gets the latest text. */

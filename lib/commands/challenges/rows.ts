@@ -1,0 +1,105 @@
+/** Runs the rows of a table: first those that can share the machine, then the others alone. */
+import type { CommandResult } from "../../report/command_result.ts";
+import type { Flags } from "../../util/command_line.ts";
+import { attempt } from "./attempt.ts";
+import type {
+  ChallengeCommand,
+  RunContext,
+  Task,
+  TaskResult,
+} from "./command.ts";
+import type { RowRunner } from "./row_threads.ts";
+import { type Room, sideBySide } from "./side_by_side.ts";
+import type { Row } from "./table.ts";
+import type { TableView } from "./table_view.ts";
+
+export interface RowsContext<Options> extends Room {
+  command: Pick<ChallengeCommand<Flags, Options>, "run">;
+  threads: RowRunner<Options>;
+  view: Omit<TableView, "close">;
+  /** Called after each row. */
+  onEnded(): void;
+}
+
+/** A row that has a task. */
+interface Work<Options> {
+  row: Row;
+  task: Task<Options>;
+  /** The number of runs that must still pass. */
+  left: number;
+  /** The options of the next run, if it repeats a failure. */
+  retry?: Options | undefined;
+  /** Whether another row has run beside it. */
+  hasShared?: boolean;
+}
+
+type Run<Options> = (
+  task: Task<Options>,
+  context: RunContext,
+) => Promise<TaskResult<Options>>;
+
+/** Sets the result of each row, unless the user interrupts before its start. */
+export async function runRows<Options>(
+  tasks: ReadonlyMap<Row, Task<Options>>,
+  context: RowsContext<Options>,
+): Promise<void> {
+  const { command, threads, maxJobs, signal } = context;
+  const works = [...tasks].map(([row, task]): Work<Options> => (
+    { row, task, left: task.count ?? 1 }
+  ));
+  const jobs = works.flatMap((work) => {
+    const { needs, processes = 0 } = work.task;
+    if (needs === "machine") return [];
+    const run = (slot: number, started: () => void) =>
+      play(work, context, (task, own) =>
+        threads.run(slot, task, {
+          ...own,
+          core: needs === "core" ? slot : undefined,
+          started,
+        }));
+    return { work, needs, processes, run };
+  });
+  if (maxJobs > 1 && jobs.length > 1) {
+    await sideBySide(jobs, context, ({ work }) => work.hasShared = true)
+      .finally(() => threads.end());
+  }
+  for (const work of works) {
+    if (work.row.result !== undefined || signal.aborted) continue;
+    work.hasShared = false;
+    await play(work, context, (task, own) => attempt(command, task, own));
+  }
+}
+
+/** Runs a row. If it fails beside others and a delay could explain that, it gets no result yet. */
+async function play<Options>(
+  work: Work<Options>,
+  { view, signal, onEnded }: RowsContext<Options>,
+  run: Run<Options>,
+): Promise<void> {
+  const { row, task } = work;
+  const context: RunContext = {
+    signal,
+    isRow: true,
+    note: (line) => view.print(() => console.error(`${row.id}: ${line}`)),
+    progress: (text) => view.progress(row, text),
+    started() {},
+  };
+  view.began(row, task.logMs);
+  let result: TaskResult<Options>;
+  do {
+    const options = work.retry ?? task.options;
+    result = await run({ ...task, options }, context);
+    work.retry = result.retry;
+  } while (result.grade === "valid" && --work.left > 0 && !signal.aborted);
+  if (work.hasShared && result.retry) row.unconfirmed = result;
+  else settle(row, result);
+  view.ended(row);
+  onEnded();
+}
+
+function settle(row: Row, result: CommandResult): void {
+  row.result = result;
+  const isConfirmed = result.grade !== "valid" &&
+    result.grade !== "interrupted";
+  if (isConfirmed) row.unconfirmed = undefined;
+}

@@ -1,0 +1,73 @@
+/** Runs a command for one challenge or workload, and prints its verdict. */
+import {
+  type CommandResult,
+  detailsLines,
+  type Grade,
+} from "../../report/command_result.ts";
+import { StatusLine } from "../../report/status_line.ts";
+import { coloured } from "../../report/terminal.ts";
+import { UnbuiltProgram } from "../../runtimes/shared/toolchain.ts";
+import type { Flags } from "../../util/command_line.ts";
+import { stringifyExact } from "../../util/exact_json.ts";
+import { builder } from "../build.ts";
+import { interruptibly } from "../interrupt.ts";
+import { attempt } from "./attempt.ts";
+import type { ChallengeCommand, Request, Task } from "./command.ts";
+import { withProgramFor } from "./programs.ts";
+import { withProgram } from "./words.ts";
+
+/** Returns the grade of the last run. */
+export async function runOne<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  request: Request<T>,
+): Promise<Grade> {
+  const task = await prepare(command, request);
+  const isJson = Boolean(request.parsed.values["json"]);
+  return await interruptibly(async (signal) => {
+    for (let left = task.count ?? 1; !signal.aborted; left--) {
+      const status = new StatusLine(task.logMs);
+      const result = await attempt(command, task, {
+        signal,
+        isRow: false,
+        note: (line) => status.note(line),
+        progress: (text) => status.progress(text),
+        started() {},
+      }).finally(() => status.end());
+      print(command.line.name, result, isJson);
+      if (result.grade !== "valid" || left === 1) return result.grade;
+    }
+    return "interrupted";
+  });
+}
+
+async function prepare<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  request: Request<T>,
+): Promise<Task<Options>> {
+  const warn = (text: string) => console.error(`${command.line.name}: ${text}`);
+  const workshop = { warn, build: builder() };
+  try {
+    return await withProgramFor(
+      request.challenge,
+      String(request.parsed.values["bin"] ?? ""),
+      (program) => command.prepare(withProgram(request, program), workshop),
+      warn,
+    );
+  } catch (error) {
+    if (error instanceof UnbuiltProgram) console.error(error.output);
+    throw error;
+  }
+}
+
+function print(name: string, result: CommandResult, isJson: boolean): void {
+  const { grade, lines, headline = 0, json, error } = result;
+  const details = detailsLines(result);
+  if (isJson) {
+    if (json) console.log(stringifyExact(json));
+    for (const line of details) console.error(line);
+  } else if (lines.length > 0) {
+    const verdict = lines.with(headline, coloured(lines[headline]!, grade));
+    console.log([...verdict, ...details].join("\n"));
+  }
+  if (error !== undefined) console.error(`${name}: ${error}`);
+}

@@ -1,0 +1,154 @@
+/** Runs a command for several challenges, and prints their table. */
+import { availableParallelism } from "node:os";
+import { capacityOfMachine } from "../../process/capacity.ts";
+import type { CommandResult, Grade } from "../../report/command_result.ts";
+import {
+  ProgramError,
+  UnbuiltProgram,
+} from "../../runtimes/shared/toolchain.ts";
+import type { Arguments, Flags } from "../../util/command_line.ts";
+import { builder } from "../build.ts";
+import { interruptibly } from "../interrupt.ts";
+import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
+import type { Picked } from "./pick_program.ts";
+import { choose, programsFor } from "./programs.ts";
+import { RowThreads } from "./row_threads.ts";
+import { runRows } from "./rows.ts";
+import { type EndedRow, jsonOf, type Row, tableLines } from "./table.ts";
+import { viewOf } from "./table_view.ts";
+import { leadingChallenges, requestFor, withProgram } from "./words.ts";
+
+/** The grades from the best to the worst. */
+const RANKS: readonly Grade[] = [
+  "valid",
+  "unknown",
+  "invalid",
+  "failed",
+  "refused",
+  "interrupted",
+];
+const NOT_RUN: CommandResult = {
+  grade: "interrupted",
+  summary: "no verdict: interrupted",
+  lines: [],
+};
+
+/** Returns the worst grade. */
+export async function runTable<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  ids: readonly string[],
+  parsed: Arguments<T>,
+  args: readonly string[],
+): Promise<Grade> {
+  const { values } = parsed;
+  const named = leadingChallenges(parsed, args);
+  const bin = String(values["bin"] ?? values["node"] ?? "");
+  const { picks, others } = programsFor(ids, named, bin);
+  const rows = ids.map((id, i) => rowOf(id, picks[i]!, named.includes(id)));
+  const requestOf = ({ id, program }: Row) =>
+    withProgram(requestFor(id, parsed, args), program!);
+  const tasks = await prepareRows(command, rows, requestOf, bin);
+  const view = viewOf(rows);
+  const printJson = values["json"] ? jsonPrinter(rows) : () => {};
+  try {
+    await interruptibly((signal) =>
+      runRows(tasks, {
+        command,
+        signal,
+        view,
+        onEnded: () => view.print(printJson),
+        threads: new RowThreads(command.line.name),
+        capacity: capacityOfMachine(),
+        cores: availableParallelism(),
+        maxJobs: Number(values["jobs"] ?? Infinity),
+      })
+    );
+  } finally {
+    view.close();
+  }
+  const ended = rows.map((row): EndedRow =>
+    Object.assign(row, { result: row.result ?? NOT_RUN })
+  );
+  if (values["json"]) printJson();
+  else {
+    console.error("");
+    console.log(tableLines(ended).join("\n"));
+  }
+  if (others.length > 0) console.error(`\nNot run: ${others.join(", ")}`);
+  const grades = ended.flatMap((row) => row.isOptional ? [] : row.result.grade);
+  return RANKS.findLast((grade) => grades.includes(grade)) ?? "valid";
+}
+
+/** An unsolved challenge counts only if the user has named it. */
+function rowOf(
+  id: string,
+  { program, candidates }: Picked,
+  isNamed: boolean,
+): Row {
+  const row = { id, program };
+  if (program !== undefined) return row;
+  const result = { grade: "unknown", lines: [] } as const;
+  return candidates.length > 0
+    ? {
+      ...row,
+      verdict: "ambiguous",
+      candidates,
+      result: { ...result, summary: `unclear: ${choose(candidates)}` },
+    }
+    : {
+      ...row,
+      verdict: "no-program",
+      isOptional: !isNamed,
+      result: { ...result, summary: "no program" },
+    };
+}
+
+/**
+ * Builds all programs before the first one runs, because a compiler would slow the runs down.
+ * A row whose program can't start gets its result.
+ */
+async function prepareRows<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  rows: readonly Row[],
+  requestOf: (row: Row) => Request<T>,
+  bin: string,
+): Promise<Map<Row, Task<Options>>> {
+  const warnings = new Set<string>();
+  const workshop: Workshop = {
+    build: builder(),
+    warn(text) {
+      if (!warnings.has(text)) console.error(`${command.line.name}: ${text}`);
+      warnings.add(text);
+    },
+  };
+  const tasks = new Map<Row, Task<Options>>();
+  for (const row of rows.filter(({ result }) => !result)) {
+    try {
+      tasks.set(row, await command.prepare(requestOf(row), workshop));
+    } catch (error) {
+      const isUnbuilt = error instanceof UnbuiltProgram;
+      const isPicked = row.program !== bin;
+      if (!(error instanceof ProgramError && (isUnbuilt || isPicked))) {
+        throw error;
+      }
+      row.verdict = "not-started";
+      row.result = {
+        grade: "failed",
+        summary: isUnbuilt ? "doesn't build" : "can't start",
+        lines: [error.message, ...isUnbuilt ? error.output.split("\n") : []],
+      };
+      console.error(`${row.id}: ${row.result.summary}`);
+    }
+  }
+  return tasks;
+}
+
+/** Returns a function that prints the rows that have ended since its last call, in the table's order. */
+function jsonPrinter(rows: readonly Row[]): () => void {
+  let next = 0;
+  return () => {
+    for (; rows[next]?.result; next++) {
+      console.log(jsonOf(rows[next] as EndedRow));
+    }
+  };
+}

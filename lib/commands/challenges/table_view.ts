@@ -1,0 +1,138 @@
+/** Shows on stderr how far the rows of a table are. */
+import process from "node:process";
+import { StatusLine } from "../../report/status_line.ts";
+import { coloured } from "../../report/terminal.ts";
+import { labelsOf, type Row, summaryOfRow } from "./table.ts";
+
+/** The shortest time between two updates for progress, in ms. */
+const UPDATE_MS = 200;
+
+export interface TableView {
+  /** Lets a function print lines that stay. */
+  print(write: () => void): void;
+  /** @param logMs The interval of progress lines in a log. */
+  began(row: Row, logMs?: number): void;
+  progress(row: Row, text: string): void;
+  /** The row has a result, or a failure that waits for its repeat. */
+  ended(row: Row): void;
+  /** Removes everything that doesn't stay. */
+  close(): void;
+}
+
+export function viewOf(rows: readonly Row[]): TableView {
+  const isTerminal = process.stderr.isTTY && process.env["TERM"] !== "dumb";
+  return isTerminal ? new LiveTable(rows, process.stderr) : new TableLog();
+}
+
+const WILL_REPEAT = "did not pass beside others, so it will run again alone";
+
+/** A line for the start and for the end of each row. */
+class TableLog implements TableView {
+  readonly #lines = new Map<Row, StatusLine>();
+
+  print(write: () => void): void {
+    write();
+  }
+
+  began(row: Row, logMs?: number): void {
+    const { id, program, unconfirmed } = row;
+    const again = unconfirmed ? ", again and alone" : "";
+    console.error(`== Challenge ${id}: ${program}${again}`);
+    this.#lines.set(row, new StatusLine(logMs));
+  }
+
+  progress(row: Row, text: string): void {
+    this.#lines.get(row)?.progress(`${row.id}: ${text}`);
+  }
+
+  ended(row: Row): void {
+    const { id, result } = row;
+    this.#lines.get(row)?.end();
+    console.error(
+      `${id}: ${result ? summaryOfRow({ ...row, result }) : WILL_REPEAT}`,
+    );
+  }
+
+  close(): void {}
+}
+
+type Terminal = Pick<NodeJS.WriteStream, "columns" | "rows"> & {
+  write(text: string): unknown;
+};
+
+/** The whole table, which a terminal overwrites in place. */
+export class LiveTable implements TableView {
+  readonly #rows: readonly Row[];
+  readonly #terminal: Terminal;
+  /** The progress of the rows that run. */
+  readonly #texts = new Map<Row, string>();
+  /** The number of lines on the screen. */
+  #height = 0;
+  #drawnAt = -Infinity;
+
+  constructor(rows: readonly Row[], terminal: Terminal) {
+    this.#rows = rows;
+    this.#terminal = terminal;
+  }
+
+  print(write: () => void): void {
+    this.close();
+    write();
+    this.#draw();
+  }
+
+  began(row: Row): void {
+    this.#texts.set(row, "starting");
+    this.#draw();
+  }
+
+  progress(row: Row, text: string): void {
+    this.#texts.set(row, text);
+    if (performance.now() - this.#drawnAt >= UPDATE_MS) this.#draw();
+  }
+
+  ended(row: Row): void {
+    this.#texts.delete(row);
+    this.#draw();
+  }
+
+  close(): void {
+    this.#replace([]);
+  }
+
+  #draw(): void {
+    // The cursor can't return to a line that has wrapped or has scrolled away.
+    const width = (this.#terminal.columns || 80) - 1;
+    const height = Math.max((this.#terminal.rows || 24) - 1, 1);
+    const lines = labelsOf(this.#rows).map((label, i) => {
+      const row = this.#rows[i]!;
+      const line = printable(label + this.#textOf(row)).slice(0, width);
+      return row.result && !row.isOptional
+        ? line.slice(0, label.length) +
+          coloured(line.slice(label.length), row.result.grade, true)
+        : line;
+    });
+    const firstOpen = this.#rows.findIndex(({ result }) => !result);
+    const start = Math.max(0, Math.min(firstOpen, lines.length - height));
+    this.#replace(lines.slice(start, start + height));
+    this.#drawnAt = performance.now();
+  }
+
+  #textOf(row: Row): string {
+    const { result, unconfirmed } = row;
+    if (result) return summaryOfRow({ ...row, result });
+    return this.#texts.get(row) ?? (unconfirmed ? WILL_REPEAT : "waiting");
+  }
+
+  #replace(lines: readonly string[]): void {
+    const up = this.#height > 0 ? `\x1b[${this.#height}A` : "";
+    const text = lines.map((line) => `${line}\n`).join("");
+    this.#terminal.write(`\r${up}\x1b[J${text}`);
+    this.#height = lines.length;
+  }
+}
+
+/** A summary may quote a node's output. Control characters and wide ones would shift the lines. */
+function printable(text: string): string {
+  return text.replace(/[^ -~\u00a0-\u052f…]/gu, "?");
+}

@@ -1,0 +1,110 @@
+/** Tells the challenges of a command line from the arguments for its program. */
+import { CHALLENGES, workloadOf } from "../../maelstrom/challenges.ts";
+import {
+  type Arguments,
+  type Flags,
+  UsageError,
+} from "../../util/command_line.ts";
+import type { Request } from "./command.ts";
+
+/** The form of a challenge's number. */
+export const CHALLENGE = /^\d[a-z]?$/i;
+
+/**
+ * Reads a command line with at most one challenge. The challenge may follow the options.
+ * Beside `-w`, a word that could be an argument of Maelstrom's goes to the program.
+ *
+ * @param passesNumbersOn Whether a bare number after the options goes to the program.
+ */
+export function requestOf<T extends Flags>(
+  parsed: Arguments<T>,
+  args: readonly string[],
+  passesNumbersOn = false,
+): Request<T> {
+  const [word = "", ...positionals] = parsed.positionals;
+  const id = word.toLowerCase();
+  const workload = parsed.given.includes("workload") &&
+    parsed.values["workload"];
+  const [isFirst, isBare] = [args[0] === word, word.length === 1];
+  const isChallenge = workload
+    ? isFirst && CHALLENGES.has(id) && (!isBare || workloadOf(id) === workload)
+    : CHALLENGE.test(word) && (isFirst || !isBare || !passesNumbersOn);
+  return isChallenge
+    ? { parsed: { ...parsed, positionals }, challenge: id, args }
+    : { parsed, challenge: undefined, args };
+}
+
+/** Returns the challenges before the options, in lower case. "all" may be among them. */
+export function leadingChallenges<T extends Flags>(
+  parsed: Arguments<T>,
+  args: readonly string[],
+): string[] {
+  const end = [...args, ""].findIndex((word) => !isChallenge(parsed, word));
+  return args.slice(0, end).map((word) => word.toLowerCase());
+}
+
+/** Returns a word after the options that the user probably meant as a challenge, although it goes to the program. */
+export function misplacedChallenge<T extends Flags>(
+  parsed: Arguments<T>,
+  args: readonly string[],
+): string | undefined {
+  const { length } = leadingChallenges(parsed, args);
+  return parsed.positionals.find((word, i) =>
+    i >= length && isChallenge(parsed, word) &&
+    (word === "all" || i > 0 && word.length > 1 && CHALLENGES.has(word))
+  );
+}
+
+/** Beside `-w`, Maelstrom passes numbers and words to the program. */
+function isChallenge<T extends Flags>(
+  { given }: Arguments<T>,
+  word: string,
+): boolean {
+  const hasWorkload = given.includes("workload");
+  return word === "all"
+    ? !hasWorkload
+    : CHALLENGE.test(word) && (word.length > 1 || !hasWorkload);
+}
+
+/** Returns the request for one of several challenges before the options. */
+export function requestFor<T extends Flags>(
+  challenge: string,
+  parsed: Arguments<T>,
+  args: readonly string[],
+): Request<T> {
+  const { length } = leadingChallenges(parsed, args);
+  return {
+    parsed: { ...parsed, positionals: parsed.positionals.slice(length) },
+    challenge,
+    args: [challenge, ...args.slice(length)],
+  };
+}
+
+/** Returns a request whose `--bin` names another program. */
+export function withProgram<T extends Flags>(
+  request: Request<T>,
+  bin: string,
+): Request<T> {
+  const { parsed, args } = request;
+  if (!parsed.given.includes("bin")) return request;
+  const end = [...args, "--"].indexOf("--");
+  return {
+    ...request,
+    parsed: { ...parsed, values: { ...parsed.values, bin } },
+    args: args.map((arg, i) => {
+      if (i < end && args[i - 1] === "--bin") return bin;
+      return i < end && arg.startsWith("--bin=") ? `--bin=${bin}` : arg;
+    }),
+  };
+}
+
+/** @param known The challenges that the command can run. */
+export function unknownChallenge(
+  word: string,
+  known: readonly string[] = [...CHALLENGES.keys()],
+): UsageError {
+  const problem = CHALLENGES.has(word)
+    ? `challenge ${word} can't be checked in this way`
+    : `there is no challenge '${word}'`;
+  return new UsageError(`${problem}: choose one of ${known.join(", ")}`);
+}

@@ -1,0 +1,30 @@
+/** The thread of a table's rows: runs their tasks, one after the other. */
+import { joinParent } from "../../search/threads.ts";
+import type { Flags } from "../../util/command_line.ts";
+import { stringifyExact } from "../../util/exact_json.ts";
+import { LEAKS_COMMAND } from "../leaks.ts";
+import { TEST_COMMAND } from "../test.ts";
+import { attempt } from "./attempt.ts";
+import type { ChallengeCommand } from "./command.ts";
+import type { Order, Report } from "./row_threads.ts";
+
+type Command = Pick<ChallengeCommand<Flags, unknown>, "line" | "run">;
+
+/** `gyre sim` is missing, because its tasks need the whole machine. */
+const COMMANDS: readonly Command[] = [TEST_COMMAND, LEAKS_COMMAND];
+
+const interruption = new AbortController();
+
+const say = joinParent<Order, Report>(async (order) => {
+  if (order === "interrupt") return interruption.abort();
+  const command = COMMANDS.find(({ line }) => line.name === order.command)!;
+  const { json, ...result } = await attempt(command, order.task, {
+    signal: interruption.signal,
+    isRow: true,
+    core: order.core,
+    note: (note) => say({ note }),
+    progress: (progress) => say({ progress }),
+    started: () => say({ started: true }),
+  });
+  say({ result, json: json && stringifyExact(json) });
+});

@@ -1,0 +1,62 @@
+/** The result of `gyre test`, `gyre sim` or `gyre leaks` for one program. */
+import { join } from "node:path";
+import type { TestResult } from "../runner/result.ts";
+
+/** An outcome of a run, or the reason why it had none. "refused" means that an argument proved wrong. */
+export type Grade = TestResult["outcome"] | "refused" | "interrupted";
+
+export interface CommandResult {
+  grade: Grade;
+  /** The result in one line, for a table. */
+  summary: string;
+  /** The verdict and its evidence. */
+  lines: readonly string[];
+  /** The index of the verdict in `lines`. The default is 0. */
+  headline?: number;
+  /** The output of `--json`. It is missing if an error came before the verdict. */
+  json?: object;
+  /** The directory of the stored run, as the user should see it. */
+  directory?: string | undefined;
+  /** The command, or the flags to add, that repeat the run. */
+  repeat?: string | undefined;
+  /** An error of Gyre or of the system, for stderr. */
+  error?: string;
+}
+
+/** Returns the line that names the report and the way to repeat the run, if there is a run. */
+export function detailsLines(
+  { directory, repeat }: Pick<CommandResult, "directory" | "repeat">,
+): string[] {
+  const parts = [
+    ...directory ? [`Details: ${join(directory, "index.html")}`] : [],
+    ...repeat ? [`Repeat: ${repeat}`] : [],
+  ];
+  return parts.length > 0 ? [parts.join("    ")] : [];
+}
+
+/** An error that ends a command after its verdict, which must not get lost. */
+export class LateError extends Error {
+  readonly result: CommandResult;
+
+  constructor(result: CommandResult, cause: unknown) {
+    super("the run can't be stored", { cause });
+    this.result = result;
+  }
+}
+
+/**
+ * Stores a run, and returns its result.
+ *
+ * @param save Writes the files, and returns their directory.
+ * @throws {LateError}
+ */
+export function withStore(
+  result: CommandResult,
+  save: () => string,
+): CommandResult {
+  try {
+    return { ...result, directory: save() };
+  } catch (error) {
+    throw new LateError(result, error);
+  }
+}
