@@ -3,6 +3,7 @@ import { isSetUpClient } from "../maelstrom/clients.ts";
 import { canonical } from "../util/canonical.ts";
 import type { Cause, Evidence } from "./cause.ts";
 import { causesOf, type ExplainedRun, subjectOf } from "./explain.ts";
+import { lateInput } from "./late_input.ts";
 import { unansweredRequest } from "./missing_reply.ts";
 import { isDuring, Stores } from "./stores.ts";
 import type { Subject } from "./subject.ts";
@@ -14,12 +15,13 @@ import {
 } from "./traffic.ts";
 
 /**
- * A mistake of a program. In the first five, the messages are a request and its reply.
+ * A mistake of a program. In the first six, the messages are a request and its reply.
  * - `wrong-id`: the reply's `in_reply_to` is not the request's `msg_id`.
  * - `wrong-address`: the reply's `src` or `dest` is wrong.
  * - `buffered`: the reply came only when the program's input was closed.
  * - `slow`: the reply came after the time limit.
  * - `no-line-break`: instead of a reply, the program printed `text` without a line break.
+ * - `late-input`: the reply came only when the next input arrived, which is the third message.
  * - `reused-id`: two different requests have the same `msg_id`.
  * - `rounded-id`: a duplicate id is too large for a float.
  * - `unsynced-read`: a correct final read relied on another node's key in seq-kv.
@@ -31,6 +33,7 @@ export interface ProgramCause extends Evidence {
     | "buffered"
     | "slow"
     | "no-line-break"
+    | "late-input"
     | "reused-id"
     | "rounded-id"
     | "unsynced-read";
@@ -48,7 +51,8 @@ export function explainPrograms(run: ExplainedRun): (Cause | ProgramCause)[] {
   const request = unansweredRequest(subject);
   const missing = request &&
     (wrongReply(request, traffic) ?? lateReply(request, subject));
-  if (missing) return [missing];
+  const late = problem.kind && lateInput(subject);
+  if (missing) return late ? [missing, late] : [missing];
   const [first] = operations;
   const isRounded = problem.kind === "duplicate" &&
     typeof first?.result === "bigint";
@@ -61,7 +65,9 @@ export function explainPrograms(run: ExplainedRun): (Cause | ProgramCause)[] {
       atMs: first.invokedAt,
       messages: [],
     },
-    ...causesOf(subject),
+    late,
+    // A node that doesn't read its input returns its own sum, too.
+    ...causesOf(subject).filter(({ kind }) => !late || kind !== "no-messages"),
     reusedId(traffic),
   ];
   return found.flatMap((cause) => cause || []);

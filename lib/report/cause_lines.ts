@@ -30,6 +30,7 @@ const FACTS: readonly AnyCause["kind"][] = [
   "silent",
   "waiting",
   "no-messages",
+  "late-input",
 ];
 /** The kinds that are mistakes, but need not have caused the problem. */
 const RISKS: readonly string[] = ["reused-id", "rounded-id", "unsynced-read"];
@@ -57,6 +58,8 @@ const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
   "wrong-id": "'in_reply_to' must be the request's 'msg_id'",
   "wrong-address": "swap the request's 'src' and 'dest'",
   "buffered": "flush stdout after each line",
+  "late-input":
+    "the usual reason is select() or poll() on a buffered stdin, which doesn't see the lines that are already in the buffer. If so, read stdin in a thread of its own, or without a buffer",
   "no-line-break": "end each message with a line break",
   "reused-id": "give each request a new 'msg_id'",
   "rounded-id": "return the id as a string",
@@ -85,7 +88,7 @@ export function causeLines(
       ...kind === "operations"
         ? []
         : [`${isFact ? "Seen" : "Cause"}: ${sentence}.`],
-      ...hasTimeline ? [] : timeline(cause, timeOf),
+      ...hasTimeline ? [] : evidenceLines(cause, timeOf),
       ...fix === undefined ? [] : [`  Fix: ${fix}.`],
     ];
   });
@@ -138,6 +141,10 @@ function programSentence(
       return `${node} printed its reply to ${type} only when its input was closed`;
     case "slow":
       return `${node} replied to ${type} only after ${timeOf(ms)}`;
+    case "late-input":
+      return `${node} acted on a line only when the next one came: it got ${type} at ${
+        timeOf(request.arrivedMs)
+      }, and replied ${timeOf(ms)} later, right after its next input`;
     case "no-line-break":
       return `${node} printed no line break after ${text!.slice(0, MAX_BODY)}`;
     case "reused-id":
@@ -157,7 +164,7 @@ function programSentence(
 type Step = readonly [atMs: number, text: string];
 
 /** Lists the operations, messages and crash of a cause by time. */
-function timeline(cause: AnyCause, timeOf: TimeFormat): string[] {
+export function evidenceLines(cause: AnyCause, timeOf: TimeFormat): string[] {
   const { operations = [], crash } = cause;
   // An operation's line covers its request and its reply.
   const messages = cause.messages.filter((one) =>

@@ -17,6 +17,7 @@ import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
 import { bodyText, operationText, stepLine } from "./cause_lines.ts";
 import { MAX_LINE } from "./hints.ts";
+import { type Silence, silencesOf } from "./silences.ts";
 import { causesOfTest, problemsOf } from "./test_causes.ts";
 
 /** A line of a node's log. */
@@ -36,6 +37,10 @@ interface Step {
   /** Orders the steps of the same time: the number of messages before it. */
   order: number;
   text: string;
+  /** The node that acted, or that got the request or the fault. */
+  node?: string | undefined;
+  /** The receiver of a message. */
+  dest?: string;
   /** Steps with the same key repeat each other: exactly, with other values, and between other nodes. */
   keys: readonly [string, string, string];
   /** The largest number of exact repeats that are all shown. A race needs two or three equal lines. */
@@ -81,6 +86,7 @@ export function timelineOf(
     ...result.causedFaults.map(faultStep),
     ...result.faults.flatMap(rejectionStep),
     ...trafficSteps(result),
+    ...silencesOf(result).map(silenceStep),
     ...logged,
   ].sort((a, b) => a.atMs - b.atMs || a.order - b.order);
   let steps = folded(all, 0);
@@ -125,19 +131,30 @@ function folded(steps: readonly Step[], level: number): Step[] {
   });
 }
 
-function lineOf({ atMs, text, folded = [] }: Step): string {
+function lineOf(step: Step): string {
+  const { atMs, text, folded = [] } = step;
   const timeOf = (ms: number) => ms < 0 ? "set-up" : preciseSeconds(ms);
-  const lastMs = folded.at(-1)?.atMs ?? -1;
-  const until = lastMs < 0 ? "" : `, until ${timeOf(lastMs)}`;
-  const more = folded.length === 0
-    ? ""
-    : ` (${folded.length} more like this${until})`;
+  // Each kind has its own count and end, so that the line claims nothing for its own nodes that others did.
+  const kindOf = ({ node, dest }: Step) =>
+    node !== step.node
+      ? `${dest ? "by" : "at"} other nodes`
+      : dest !== step.dest
+      ? "to other receivers"
+      : "more like this";
+  const counts = [...new Set([step, ...folded].map(kindOf))].flatMap((kind) => {
+    const steps = folded.filter((one) => kindOf(one) === kind);
+    if (steps.length === 0) return [];
+    const lastMs = steps.at(-1)!.atMs;
+    const until = lastMs < 0 ? "" : `, until ${timeOf(lastMs)}`;
+    return `${steps.length} ${kind}${until}`;
+  });
+  const more = counts.length === 0 ? "" : ` (${counts.join("; ")})`;
   // Nodes choose this text, so it must not control the terminal.
   const plain = stripVTControlCharacters(text).replace(/\p{Cc}/gu, " ");
   return stepLine([atMs, plain + more], timeOf);
 }
 
-function faultStep({ fromUs, untilUs, scripted }: CausedFault): Step {
+function faultStep({ fromUs, untilUs, nodes, scripted }: CausedFault): Step {
   const what = scripted!.kind === "partition" && scripted!.shape === "links"
     ? `partition: ${partitionText(scripted!.drops ?? {})}`
     : describeFault(scripted!);
@@ -146,7 +163,17 @@ function faultStep({ fromUs, untilUs, scripted }: CausedFault): Step {
   const { kind } = scripted!;
   const keys = [text, what, kind] as const;
   const weight = kind === "pause" ? UNUSUAL : RELATED;
-  return { atMs: fromUs / 1000, order: -1, text, keys, alike: 3, weight };
+  const [node] = nodes;
+  return { atMs: fromUs / 1000, order: -1, text, node, keys, alike: 3, weight };
+}
+
+function silenceStep({ node, fromMs, untilMs }: Silence): Step {
+  const text = `until ${
+    preciseSeconds(untilMs)
+  }, ${node} sent nothing, while other nodes kept sending`;
+  const keys = [text, text, text] as const;
+  const order = Infinity;
+  return { atMs: fromMs, order, text, keys, alike: 1, weight: RELATED };
 }
 
 function rejectionStep({ atUs, nodes, line }: Fault): Step[] {
@@ -240,6 +267,7 @@ function operationStep(
   return {
     atMs: entry.invokedAt,
     order: message.m,
+    node,
     text: phase + operationText(entry, preciseSeconds) +
       (fate && `; request ${fate}`),
     keys: [`${node} ${values}`, `${node} ${shape}`, shape],
@@ -267,7 +295,8 @@ function messageStep(
     (reply?.body ?? body)["code"]
   }`;
   const keys = [text, `${src} ${dest} ${shape}`, shape] as const;
-  return { atMs: sentMs, order: m, text, keys, alike: 3, weight };
+  const ends = { node: src, dest };
+  return { atMs: sentMs, order: m, text, ...ends, keys, alike: 3, weight };
 }
 
 /** Describes what the network did to a message; "" if it delivered it once. */
@@ -293,6 +322,7 @@ function logSteps(logs: readonly LogLine[], startMs: number): Step[] {
       atMs: isSetUp && atMs <= 0 ? -1 : atMs,
       order: sent - 0.5,
       text,
+      node,
       keys: isSetUp ? [shape, shape, shape] : [text, `${node} ${shape}`, shape],
       alike: isSetUp ? 1 : 3,
       weight: /error|panic|exception|fail|warn|^\s+at /i.test(words)

@@ -362,6 +362,22 @@ const ADVICE: Record<string, Advice> = {
         body.type ? handle(body, src) : (node.crash("KeyError: 'type'"), NEVER);
     },
   },
+  "select() on a buffered stdin": {
+    args: "2 --nodes 1 --concurrency 1 --ops 3 --shrink-seconds 0",
+    fix: "the usual reason is select() or poll() on a buffered stdin",
+    program: (isFixed) => () => {
+      let [lines, readBuffer] = [0, () => {}];
+      return async () => {
+        const id = lines++;
+        readBuffer();
+        // The second line stays in the buffer.
+        if (id === 1 && !isFixed) {
+          await new Promise<void>((resolve) => readBuffer = resolve);
+        }
+        return { id };
+      };
+    },
+  },
   "a wrong in_reply_to": {
     args: "1",
     fix: "'in_reply_to' must be the request's 'msg_id'",

@@ -94,6 +94,30 @@ Deno.test("timeline: a long run keeps its evidence, and says how much is left ou
   assertMatch(text, /final operation \d+: c\d+ sent read to n0/);
 });
 
+Deno.test("timeline: a folded line counts other nodes apart, and a node that stalls shows", async () => {
+  const line =
+    "4 --bin BIN --nodes 12 --ops 60 --recovery-time 5 --time-limit 1 --shrink-seconds 0";
+  const { text } = await sim(line, (node) => {
+    (async () => {
+      for (let polls = 0;; polls++) {
+        await node.sleep(polls === 20 && node.id === "n1" ? 3000 : 100);
+        const type = node.id === "n1" && polls < 20 ? "cas" : "read";
+        if (!node.id) continue;
+        node.call("lin-kv", { type, key: 0, from: 0, to: 1 });
+        if (polls >= 15) node.call("seq-kv", { type: "read", key: 0 });
+      }
+    })();
+    return ({ type }) => type === "read" ? { value: 0 } : {};
+  });
+  const [, own, others] =
+    /sent read .* to lin-kv.* \((\d+) more like this, until .*; (\d+) by other nodes, until/
+      .exec(text)!;
+  assert(Number(others) > 9 * Number(own), text);
+  assertMatch(text, /sent read to n\d+, .*\d+ at other nodes/);
+  const silences = [...text.matchAll(/(n\d+) sent nothing, while other/g)];
+  assertEquals(silences.map(([, node]) => node), ["n1"]);
+});
+
 Deno.test("timeline: a storm shows the error replies that feed it", async () => {
   const { code, text } = await sim(
     "6c --bin BIN --seeds 6",
