@@ -22,7 +22,7 @@
  * - `no-final-read`, `unchecked`: the check had nothing to decide on, or reached a limit.
  *
  * While the nodes run:
- * - `no-progress`: a healthy node answered no probe. The other `nodes` were out of reach in the `period`.
+ * - `no-progress`: a healthy node answered no probe, or no final request. The other `nodes` were out of reach in the `period`.
  * - `data-race`: the race detector of a program has reported one.
  * - `no-set-up`: a node did not answer `init`, or the workload's first request.
  * - `unsupported`: a node has no handler for such a request.

@@ -37,6 +37,8 @@ export interface HistoryEntry extends Operation {
   error?: string;
   /** Set if the client timed out. "empty-handler" means that the node's handler had returned nothing. */
   unanswered?: "timeout" | "empty-handler";
+  /** Whether a reply came after the client had timed out. */
+  isAnsweredLate?: boolean;
   /** The error's code. */
   code?: number;
   /** The other fields of the error reply, such as the leader to ask instead. */

@@ -72,6 +72,8 @@ export function missingValue(subject: Subject): ValueCause | undefined {
   const lastMs = Math.max(...firsts.values());
   const isSpreading = toNode.length > 0 ||
     lastMs > readMs - SPREADING_MS && lastMs > add.invokedAt + SPREADING_MS;
+  // An ordinary read counts only if no final one succeeded. It may well be too early for the value.
+  if (isSpreading && !read.final) return undefined;
   if (!isSpreading && mayHide(add, node, all, traffic)) return undefined;
   return {
     ...common,

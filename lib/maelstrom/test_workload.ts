@@ -1,6 +1,7 @@
 /** A workload as `gyre test` runs it, and helpers for the files that define one. */
 import type { ConsistencyModel } from "../checkers/consistency.ts";
 import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
+import { finalReads } from "../checkers/reads.ts";
 import type { Message } from "../rpc/message.ts";
 import type { Timeline } from "../util/timeline.ts";
 import type { Workload } from "./workload.ts";
@@ -50,6 +51,15 @@ export interface LeakLoad {
   repeated: readonly Operation[];
 }
 
+/**
+ * The reason why a valid history proves little.
+ * - `no-write`: no acknowledged request changed anything.
+ * - `no-read`: no request returned what another one had written.
+ * - `one-id`: there are no two ids to compare.
+ * - `no-rules`: the consistency model forbids nothing.
+ */
+export type MissingEvidence = "no-write" | "no-read" | "one-id" | "no-rules";
+
 /** A workload of one test. It may have state. */
 export interface TestWorkload extends Workload {
   /**
@@ -63,12 +73,21 @@ export interface TestWorkload extends Workload {
   checkMore?(history: readonly HistoryEntry[]): Finding[];
   /** Says what a valid history shows, such as "all 7 ids are different". */
   summary(history: readonly HistoryEntry[]): string;
+  /** Returns the reason why a valid history proves little, if there is one. It replaces the summary. */
+  missingEvidence?(
+    history: readonly HistoryEntry[],
+  ): MissingEvidence | undefined;
   /** Whether a test measures how long values take to reach all nodes. */
   hasStableLatencies?: boolean;
   /** The types of requests that need not ever succeed. */
   optional?: readonly string[];
   /** Returns a further final operation of a client, which it sends after a short pause. */
   finalAgain?(client: string): Operation | undefined;
+  /**
+   * Returns an operation that can be sent again: it has the same keys, but new values
+   * where clients never repeat one. A node need not answer a value that it already has.
+   */
+  withNewValues?(operation: Operation, newValue: () => number): Operation;
   /** A fixed wait before the final requests, in ms. */
   recoveryMs?: number;
   /** Conversations that are checked before the test. */
@@ -101,17 +120,13 @@ export function acknowledged(
   ).length;
 }
 
-/** Names the nodes that answered a final request, such as "all 5 nodes". */
+/** Names the nodes whose final request succeeded, such as "all 5 nodes". The verdict mentions any others first. */
 export function finalReaders(
   history: readonly HistoryEntry[],
   nodeIds: readonly string[],
 ): string {
   if (nodeIds.length === 1) return "the node";
-  const answers = history.filter(({ final, status }) =>
-    final && status === "ok"
-  );
-  const { size } = new Set(answers.map(({ node }) => node));
-  return size === nodeIds.length
-    ? `all ${size} nodes`
-    : `${size} of ${nodeIds.length} nodes`;
+  const { size } = new Set(finalReads(history).map(({ node }) => node));
+  if (size === nodeIds.length) return `all ${size} nodes`;
+  return size === 1 ? "the other node" : `the other ${size} nodes`;
 }

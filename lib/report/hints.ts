@@ -1,17 +1,22 @@
 /** The problems of a valid test: real bugs and risks that Maelstrom overlooks. */
+import type { Exercised } from "../runner/exercised.ts";
 import type { Fault } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
-import { silentNodes } from "../runner/threads/evidence.ts";
 import { listed } from "../util/listed.ts";
 import { hintOf, seconds } from "./cause_lines.ts";
 import { shown } from "./cause_words.ts";
+import { hangLines } from "./hang_hint.ts";
 import { causesOfTest } from "./test_causes.ts";
-import { raceLines, stuckNodes, waitLines } from "./thread_lines.ts";
+import { raceLines, waitLines } from "./thread_lines.ts";
 
 /** The maximum number of problems, and of hints from checks. */
 export const MAX_SHOWN = 5;
 /** The maximum length of a line that a node printed. */
 export const MAX_LINE = 300;
+
+/** The line of a search whose partitions had no effect. */
+export const NOTHING_CUT =
+  "The partitions never cut a message, so they tested nothing. They only separate nodes from each other, and not from clients or services.";
 
 /** Returns the hints of a valid test. A second line of a hint quotes a node's output. */
 export function hintsOf(result: TestResult): string[] {
@@ -25,14 +30,10 @@ export function hintsOf(result: TestResult): string[] {
 
 /** Returns the hints that prove no mistake, so that they don't fail a strict test, by their kind. */
 export function cautionsOf(result: TestResult): Map<string, string> {
-  const blocked = stuckNodes(result).find(({ waits }) => waits.length > 0);
+  const hang = hangLines(result);
   const kinds = {
     heldBack: heldBackHints(result),
-    stuck: blocked
-      ? asHint(waitLines(blocked)).map((hint) =>
-        `${blocked.node} may be stuck, as it left a request unanswered. ${hint}`
-      )
-      : silenceHints(result),
+    stuck: hang.length > 0 ? [hang.join("\n")] : blockedHints(result),
   };
   return new Map(
     Object.entries(kinds).flatMap(([kind, [text]]) =>
@@ -41,22 +42,26 @@ export function cautionsOf(result: TestResult): Map<string, string> {
   );
 }
 
-/** Names a node that has answered nothing since some request, although no fault explains that. */
-function silenceHints({ history, causedFaults }: TestResult): string[] {
-  const faults = causedFaults.filter(({ kind }) => kind !== "pause");
-  const calmMs = Math.max(-1, ...faults.map(({ untilUs }) => untilUs / 1000));
-  return silentNodes(history, false).flatMap((node) => {
-    const own = history.filter((one) => one.node === node);
-    const lastMs = own.findLast(({ unanswered }) => !unanswered)?.invokedAt;
-    const silent = own.filter(({ invokedAt }) => invokedAt > (lastMs ?? -1));
-    if (!silent.some(({ invokedAt }) => invokedAt > calmMs)) return [];
-    // The checks report a final request without a reply.
-    if (silent.some(({ final }) => final)) return [];
-    const which = silent.length === 1
-      ? "its last request"
-      : `its last ${silent.length} requests`;
-    return `${node} may be stuck, as it left ${which} unanswered`;
-  });
+/** Says if the nodes of one or more valid runs seem to keep their writes to themselves. */
+export function replicationHints(exercised: Exercised): string[] {
+  return exercised.lacksReplication
+    ? [
+      `no node ever read another node's write, although ${exercised.chances} reads asked for a key that another node had written last. The checks accept nodes without replication, so make sure that yours pass their writes on`,
+    ]
+    : [];
+}
+
+/** Shows the blocked threads of a node that left a final request unanswered. */
+function blockedHints({ stacks = [], history }: TestResult): string[] {
+  const blocked = stacks.find(({ node, waits }) =>
+    waits.length > 0 &&
+    history.some((one) => one.node === node && one.final && one.unanswered)
+  );
+  return blocked === undefined
+    ? []
+    : asHint(waitLines(blocked)).map((hint) =>
+      `${blocked.node} may be stuck, as it left a request unanswered. ${hint}`
+    );
 }
 
 /** Joins a heading and its indented lines. */

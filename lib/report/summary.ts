@@ -1,13 +1,15 @@
 /** The result of a test as plain data: the contents of `results.json`. */
 import type { Finding } from "../checkers/history.ts";
 import { CHALLENGES, type Limits } from "../maelstrom/challenges.ts";
+import { type Gap, gapOf } from "../maelstrom/gaps.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
+import { Exercised } from "../runner/exercised.ts";
 import type { Fault } from "../runner/network.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { quoted } from "../util/shell.ts";
 import { type Figures, figuresOf, limitedFigures } from "./figures.ts";
-import { cautionsOf, hintsOf } from "./hints.ts";
+import { cautionsOf, hintsOf, replicationHints } from "./hints.ts";
 
 /** The challenge that a command line names. */
 export interface ChosenChallenge {
@@ -56,6 +58,8 @@ export interface Summary {
   rejectedOutput: readonly Fault[];
   /** The problems of a valid run that Maelstrom overlooks. */
   hints: readonly string[];
+  /** The reason why a valid run proves less than it should. */
+  gap?: Gap | undefined;
   figures: Figures;
   limits: readonly CheckedLimit[];
   /** The duration of the whole test. */
@@ -74,9 +78,8 @@ export function summaryOf(
   durationMs: number,
 ): Summary {
   const { workload, seed } = options;
-  const { hasStableLatencies = false } = WORKLOADS[workload]?.create(options) ??
-    {};
-  const figures = figuresOf(result, hasStableLatencies);
+  const tested = WORKLOADS[workload]?.create(options);
+  const figures = figuresOf(result, tested?.hasStableLatencies ?? false);
   const isValid = result.outcome === "valid";
   const hints = isValid ? hintsOf(result) : [];
   const official = limitsOf(challenge, options);
@@ -94,7 +97,16 @@ export function summaryOf(
     failure: result.failure,
     findings: result.findings,
     rejectedOutput: result.faults.slice(0, MAX_REJECTED),
-    hints: isValid ? [...hints, ...cautionsOf(result).values()] : [],
+    hints: isValid
+      ? [
+        ...hints,
+        ...cautionsOf(result).values(),
+        ...replicationHints(new Exercised().add(result)),
+      ]
+      : [],
+    gap: isValid && tested
+      ? gapOf(tested, result.history, options.nodeIds)
+      : undefined,
     figures,
     limits,
     durationMs: Math.round(durationMs),

@@ -18,18 +18,25 @@ const NUMBERS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
 export function threadLines(result: TestResult): string[] {
   const stuck = stuckNodes(result);
   const blocked = stuck.find(({ waits }) => waits.length > 0);
-  const pointers = stuck.slice(0, 1).map(({ node, unit }) =>
-    `The log of ${node} ends with the stacks of its ${unit}s.`
-  );
   const looping = stuck.find(({ node }) => node === result.looping);
+  const first = blocked ?? stuck[0];
   return [
     ...looping
-      ? [...stackLines(looping), ...pointers]
-      : blocked
-      ? waitLines(blocked)
-      : pointers,
+      ? [...stackLines(looping), pointerTo(stuck[0]!)]
+      : first
+      ? stacksLines(first)
+      : [],
     ...raceLines(result),
   ];
+}
+
+/** Shows where a node's threads are blocked, or else points to its log. */
+export function stacksLines(stacks: Stacks): string[] {
+  return stacks.waits.length > 0 ? waitLines(stacks) : [pointerTo(stacks)];
+}
+
+function pointerTo({ node, unit }: Stacks): string {
+  return `The log of ${node} ends with the stacks of its ${unit}s.`;
 }
 
 /** Shows the user's code in each different stack of a node. */

@@ -10,6 +10,7 @@ import { listed } from "../util/listed.ts";
 import { causeLines, seconds } from "./cause_lines.ts";
 import type { Figures } from "./figures.ts";
 import { firstMistakeLines } from "./first_mistakes.ts";
+import { gapText, shownText } from "./gap_words.ts";
 import { MAX_LINE, MAX_SHOWN, rejectionsOf } from "./hints.ts";
 import { limitLines } from "./limits.ts";
 import type { CheckedLimit, Summary } from "./summary.ts";
@@ -22,6 +23,9 @@ const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
   unknown: "No verdict",
   failed: "Failed",
 };
+
+const PARTIAL_LATENCIES =
+  "These latencies count only successful reads. They don't show that all nodes got the messages.";
 
 /**
  * Returns the verdict as lines of text.
@@ -50,9 +54,13 @@ export function verdictLines(
       ...challengeNotes(summary),
     ];
   }
-  const shown = createWorkload(options.workload, options).summary(history);
+  const { gap } = summary;
+  const claim = createWorkload(options.workload, options).summary(history);
+  const shown = shownText(gap, claim);
   const table = limits.length > 0
-    ? limitLines(limits, last)
+    ? [...limitLines(limits, last), ...gap ? [PARTIAL_LATENCIES] : []]
+    : gap
+    ? []
     : latencyLines(figures);
   const hintLines = hints.flatMap((hint) =>
     `Hint: ${hint.replaceAll("\n", "\n  ")}`.split("\n")
@@ -75,6 +83,7 @@ export function verdictLines(
 export function shortVerdict(result: TestResult, summary: Summary): string {
   const { verdict, passed, hints, limits } = summary;
   const count = plural(hints.length, "hint");
+  if (passed && summary.gap) return `passed, but ${gapText(summary.gap)}`;
   if (passed) return hints.length > 0 ? `passed, with ${count}` : "passed";
   if (verdict === "valid") {
     return `failed: ${limits.every(({ met }) => met) ? count : "over a limit"}`;
@@ -158,13 +167,17 @@ function listOf(problems: readonly Finding[]): string[] {
 }
 
 function describeMissing(
-  { nodes, values = [] }: Finding,
+  { nodes, values = [], operations = [] }: Finding,
   history: readonly HistoryEntry[],
 ): string {
   const adds = history.filter(({ f, status }) =>
     f === "add" && status === "ok"
   );
-  return `${nodes![0]} is missing ${values.length} of ${
+  const read = history.find(({ index }) => index === operations[0]);
+  const who = read?.final === false
+    ? `no final read succeeded, so the last other one counts: operation ${read.index}, a read of ${read.node},`
+    : nodes![0];
+  return `${who} is missing ${values.length} of ${
     plural(adds.length, "acknowledged message")
   }, for example ${canonical(values[0])}`;
 }

@@ -132,6 +132,13 @@ export class TestNetwork {
     this.#goneClients.set(id, reason);
   }
 
+  /** Passes the messages for all clients so far to one function, also those for clients that are gone. */
+  replaceClients(receive: (message: Message) => void): void {
+    for (const id of [...this.#clients.keys(), ...this.#goneClients.keys()]) {
+      if (isClient(id)) this.#clients.set(id, receive);
+    }
+  }
+
   /** Whether the output of a node is ignored. */
   isIgnored(node: string): boolean {
     return this.#ignored.has(node);

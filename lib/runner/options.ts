@@ -31,6 +31,8 @@ export interface TestOptions extends WorkloadOptions {
   script?: Script | undefined;
   /** Whether stuck nodes are ended without being asked for their stacks, which takes time. */
   skipsStacks?: boolean;
+  /** Whether requests that never got a reply are sent again at the end. The test fails if one hangs again. */
+  resends?: boolean;
   /** How long clients send requests, in ms. */
   timeLimitMs: number;
   /** The wait before the final requests, in ms. */

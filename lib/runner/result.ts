@@ -39,6 +39,8 @@ export interface TestResult {
   coverage?: readonly (Coverage | undefined)[];
   /** All operations. */
   history: readonly HistoryEntry[];
+  /** The indices of the operations without a reply that got one when they were sent again. */
+  answeredAgain?: readonly number[] | undefined;
   /** The messages that were sent after the set-up; the first ones, if there are very many. */
   messages: readonly SentMessage[];
   /** The number of all messages after the set-up. */

@@ -14,12 +14,14 @@ import { type CausedFault, Nemesis } from "./nemesis.ts";
 import { type Fault, TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import { Processes, type ProcessesContext } from "./processes.ts";
+import { type Hang, isNeverAnswered, Resender } from "./resend.ts";
 import type { TestResult } from "./result.ts";
 import { checkSamples } from "./samples.ts";
 import type { ScriptedRequest } from "./script.ts";
 import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure } from "./set_up.ts";
 import { silentNodes } from "./threads/evidence.ts";
+import { unansweredOf } from "./unanswered.ts";
 
 /**
  * Maelstrom takes about this long to start each node, in ms, so their tickers are out
@@ -33,6 +35,12 @@ class TestFailure extends Error {}
 
 /** A test ends through no fault of a node: it was interrupted, or can't be simulated. */
 class NoVerdict extends TestFailure {}
+
+/** The result of sending unanswered requests again. */
+interface Resent {
+  hang?: Hang | undefined;
+  answeredAgain?: number[];
+}
 
 /** The state of a running test. */
 export interface TestProgress {
@@ -198,10 +206,17 @@ export class TestRun {
       const { history } = this.#load;
       const coverage = this.#options.nodeIds.filter(() => this.#options.script)
         .map((node) => this.#processes.get(node)?.coverage?.());
-      await this.#dumpStacks(silentNodes(history, availability === 1));
+      const resent = await this.#resend();
+      await this.#dumpStacks(this.#suspects(resent));
       await this.#stop(); // checks take time, in which no node may crash or send
-      const findings = checkHistory(this.#workload, history, availability);
-      return { ...this.#result([...findings, ...ofSamples]), coverage };
+      const { hang, answeredAgain } = resent;
+      const findings = [
+        ...checkHistory(this.#workload, history, availability),
+        ...ofSamples,
+        ...hang ? [hang.finding] : [],
+      ];
+      if (hang) history.push(hang.entry);
+      return { ...this.#result(findings), coverage, answeredAgain };
     } catch (error) {
       if (error instanceof NoVerdict) {
         const { message: failure } = error;
@@ -296,6 +311,57 @@ export class TestRun {
     this.#recoveredUs = this.#time.nowUs() + ms * 1000;
     await this.#time.sleep(ms);
     await this.#load.finish();
+  }
+
+  /**
+   * Sends the requests without a reply again, unless the run fails anyway. The history is
+   * complete by then, so nothing else that happens counts, such as a crash or a wrong line.
+   */
+  async #resend(): Promise<Resent> {
+    const { resends, availability, nodeIds } = this.#options;
+    const { history } = this.#load;
+    const isIgnored = () => nodeIds.some((id) => this.#network.isIgnored(id));
+    if (!resends || !history.some(isNeverAnswered) || isIgnored()) return {};
+    const fails =
+      history.some(({ final, unanswered }) => final && unanswered) ||
+      checkHistory(this.#workload, history, availability).some((
+        { outcome, kind },
+      ) => outcome === "fail" && kind !== "none-succeeded");
+    if (fails) return {};
+    const resender = new Resender({
+      time: this.#time,
+      network: this.#network,
+      workload: this.#workload,
+      loadMs: this.#loadMs,
+    });
+    const faults = this.#faults.length;
+    const hang = await Promise.race([
+      resender.findHang(history),
+      this.#failure.promise.catch(() => undefined),
+    ]);
+    this.#faults.length = faults;
+    const answeredAgain = [...resender.answered];
+    return isIgnored() ? { answeredAgain } : { hang, answeredAgain };
+  }
+
+  /** Returns the nodes whose stacks may show why a request got no reply. */
+  #suspects({ hang, answeredAgain }: Resent): string[] {
+    if (hang) return [hang.entry.node];
+    const { history } = this.#load;
+    const unanswered = unansweredOf({
+      history,
+      answeredAgain,
+      causedFaults: this.#nemesis.faults,
+      messages: this.#messages.kept,
+      messageCount: this.#messages.count,
+    });
+    const open = history.filter(({ index }) => !answeredAgain?.includes(index));
+    return [
+      ...new Set([
+        ...silentNodes(open, this.#options.availability === 1),
+        ...unanswered.map(({ entries }) => entries[0]!.node),
+      ]),
+    ];
   }
 
   /** Returns the finding of a node that has not replied, after gathering evidence on it. */

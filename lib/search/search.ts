@@ -8,6 +8,7 @@ import {
   type Grade,
   LateError,
 } from "../report/command_result.ts";
+import { NOTHING_CUT, replicationHints } from "../report/hints.ts";
 import { saveTest } from "../report/save.ts";
 import {
   changeLines,
@@ -195,7 +196,7 @@ export class Search {
   }
 
   #passed(last: Played): void {
-    const { passed, tallies, hints, coverage } = this.#seeds;
+    const { passed, tallies, hints, coverage, exercised } = this.#seeds;
     const sum = (field: "ok" | "sent") =>
       [...tallies.values()].reduce((sum, tally) => sum + tally[field], 0);
     const seconds = (this.#elapsedMs() / 1000).toFixed(1);
@@ -214,6 +215,8 @@ export class Search {
           ];
         },
       ),
+      ...replicationHints(exercised).map((hint) => `Hint: ${hint}.`),
+      ...exercised.cutsNothing ? [NOTHING_CUT] : [],
       ...coverage ? [blindSpotLine(coverage, this.#plan.forNative)] : [],
     ];
     if (this.#plan.seeds === 1) this.#show(last, () => lines);

@@ -3,6 +3,7 @@ import { joinCoverage } from "../report/blind_spots.ts";
 import type { Coverage } from "../runtimes/runtime.ts";
 import { cautionsOf } from "../report/hints.ts";
 import { problemText } from "../report/short_run.ts";
+import { Exercised } from "../runner/exercised.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
 import {
   type Cut,
@@ -58,6 +59,8 @@ export class Seeds {
   readonly races: Map<string, Required<Race>> = new Map();
   /** The kinds of bugs that the seeds could show. */
   coverage: Coverage | undefined;
+  /** How far the seeds that broke no check have tested replication and partitions. */
+  readonly exercised: Exercised = new Exercised();
   readonly #plan: SeedPlan;
   readonly #engine: Engine;
 
@@ -147,6 +150,7 @@ export class Seeds {
       this.hints.set(`unconfirmed ${seed}`, { seed, text });
     }
     this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
+    this.exercised.add(result);
     const strict = result.hints.map(({ check, text }) =>
       [check, `${text}. Maelstrom accepts that, but --strict doesn't`] as const
     );

@@ -224,7 +224,7 @@ Deno.test("sim --bin: a search that time has ended after few seeds says so", asy
   assertEquals(code, 0);
 });
 
-Deno.test("sim --bin: each kind of hint is kept, and a node that hangs needs no stacks for one", async () => {
+Deno.test("sim --bin: each kind of hint is kept, and a node that drops a request needs no stacks for one", async () => {
   let starts = 0;
   const { text } = await sim("1 --bin BIN --nodes 2 --seeds 6", (node) => {
     const [write, isEarly] = [node.print, starts++ < 4];
@@ -233,13 +233,16 @@ Deno.test("sim --bin: each kind of hint is kept, and a node that hangs needs no 
       if (!isEarly || message.body.type !== "init_ok") return;
       for (const peer of node.peers) node.call(peer, { type: "hello" });
     };
+    let requests = 0;
     return ({ echo }) =>
-      isEarly || node.id === "n0" ? { echo } : new Promise(() => {});
+      isEarly || node.id === "n0" || ++requests !== 5
+        ? { echo }
+        : new Promise(() => {});
   });
   assertMatch(text, /\nHint: in seed [12], n\d sent "hello"/);
   assertMatch(
     text,
-    /\nHint: in seed 3, n1 may be stuck, as it left its last .*unanswered/,
+    /\nHint: in seed [3-6], n1 left a request unanswered, .*:\n .* result: no reply/,
   );
 });
 

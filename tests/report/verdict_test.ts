@@ -70,7 +70,10 @@ Deno.test("the verdict counts only nodes that answered their last read", () => {
       node: "n1",
     },
   ]);
-  assertStringIncludes(lines[0]!, "1 of 2 nodes returned the sum of all 1 add");
+  assertStringIncludes(
+    lines[0]!,
+    "1 of 2 nodes had no successful final read, which Maelstrom's checks miss. The other node returned the sum of all 1 add",
+  );
   assertEquals(lines[1], "Hint: n1 failed its last read: 22: no");
 });
 
@@ -528,6 +531,29 @@ Deno.test("a missing reply is explained by what the node sent instead", () => {
   assertEquals(reasons(unanswered([], { pipeEvents })), [
     "Cause: n0 printed no line break after {}.",
   ]);
+});
+
+Deno.test("a reply right after the next input is pointed out, unless the node may have waited for something else", () => {
+  const pair = (ms: number, replyMs: number, src: string) => [
+    sent(ms, src, "n0", { type: "echo", msg_id: 1 }),
+    sent(replyMs, "n0", src, { type: "echo_ok", in_reply_to: 1 }),
+  ];
+  const reply = sent(9020, "n0", "c1", { type: "echo_ok", in_reply_to: 7 });
+  const [next, fast] = pair(9000, 9030, "c2") as [SentMessage, SentMessage];
+  const isSaid = (messages: SentMessage[], fields = {}) =>
+    unanswered(messages, fields).join().includes("only when the next one came");
+  const after = (first: SentMessage) => isSaid([first, next, reply, fast]);
+  const causedFaults = [fault("kill", 2, 9000, "n0")];
+  assertEquals(isSaid([next, reply, fast]), true);
+  assertEquals([
+    isSaid([next, reply]), // it is always slow
+    isSaid([...pair(2000, 2001, "c2"), reply]), // no input woke it
+    isSaid([next, reply, fast], { causedFaults }),
+    after(sent(1, "n0", "n1", { type: "ask", msg_id: 1 }, "partition")),
+    after(sent(8500, "n0", "n1", { type: "gossip" })),
+    after(sent(8500, "n1", "n0", { type: "gossip" })),
+    after(sent(8990, "n1", "n0", { type: "done" })),
+  ], Array(7).fill(false));
 });
 
 Deno.test("flushing is blamed only if the reply came when the input was closed", () => {

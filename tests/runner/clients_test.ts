@@ -1,29 +1,13 @@
 /** The effects of error replies and timeouts, and the hints on Maelstrom's own weaknesses. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import {
-  readArguments,
-  type TestCommand,
-} from "../../lib/commands/test_options.ts";
 import { clientOf } from "../../lib/explain/traffic.ts";
-import { summaryOf } from "../../lib/report/summary.ts";
-import { verdictLines } from "../../lib/report/verdict.ts";
-import { TestRun } from "../../lib/runner/run.ts";
 import { traceOf } from "../../lib/runner/trace.ts";
-import { fakeMachine, type FakeProgram, type Fields } from "./fake_machine.ts";
+import type { FakeProgram, Fields } from "./fake_machine.ts";
+import { testProgram } from "./test_program.ts";
 
-/** Runs `gyre test` in virtual time. By default it has one node, and takes 3 s. */
-async function test(line: string, program: FakeProgram) {
-  const args = `--node-count 1 --time-limit 3 --rate 100 ${line}`.split(" ");
-  const command = readArguments([...args, "--bin", Deno.execPath()]);
-  const options = { ...(command as TestCommand).options, seed: 1 };
-  const result = await new TestRun(options, fakeMachine(program), {
-    print() {},
-  }).run();
-  const grading = { ...command as TestCommand, args };
-  const summary = summaryOf(result, options, grading, 0);
-  const text = verdictLines(result, options, summary).join("\n");
-  return { ...summary, result, text };
-}
+/** Runs `gyre test`. By default it has one node, and takes 3 s. */
+const test = (line: string, program: FakeProgram) =>
+  testProgram(`--node-count 1 --time-limit 3 --rate 100 ${line}`, program);
 
 const correct: FakeProgram = () => handlerOf();
 

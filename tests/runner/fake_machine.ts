@@ -6,7 +6,7 @@ import type {
   ProcessOptions,
 } from "../../lib/process/machine.ts";
 import { VirtualTime } from "../../lib/process/virtual_time.ts";
-import { deferred } from "../../lib/util/deferred.ts";
+import { type Deferred, deferred } from "../../lib/util/deferred.ts";
 import { parseExact, stringifyExact } from "../../lib/util/exact_json.ts";
 
 /** The time for which a node is busy before it handles a message, in ms. */
@@ -58,7 +58,7 @@ function start(
   const killed = { code: null, signal: "SIGKILL" };
   const exit = deferred<typeof killed>();
   const calls: ((body: Fields) => void)[] = [];
-  let resumed = deferred<void>();
+  let paused: Deferred<void> | undefined;
   let isOver = false;
   const send = (dest: string, body: Fields) =>
     isOver || node.print({ src: node.id, dest, body });
@@ -88,7 +88,7 @@ function start(
   const handle = program(node);
   const receive = async ({ src, body }: Fields) => {
     await time.sleep(BUSY_MS);
-    await resumed.promise;
+    await paused?.promise;
     if (body.in_reply_to) return calls[Number(body.in_reply_to) - 1]?.(body);
     if (body.type === "init") {
       node.id = body.node_id;
@@ -103,7 +103,6 @@ function start(
     exit.resolve(killed);
     return exit.promise;
   };
-  resumed.resolve();
   return {
     exited: exit.promise,
     log,
@@ -114,8 +113,11 @@ function start(
     endInput: () => node.onEnd?.(),
     signal(name) {
       if (name === "SIGKILL") stop();
-      else if (name === "SIGSTOP") resumed = deferred();
-      else resumed.resolve();
+      else if (name === "SIGSTOP") paused ??= deferred();
+      else {
+        paused?.resolve();
+        paused = undefined;
+      }
     },
     setClock: (fault) => node.clock = fault,
     stop,

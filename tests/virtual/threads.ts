@@ -127,9 +127,10 @@ Deno.test("threads: Go, Python and Java print their stacks behind a wrapper, and
           `${ECHO} --bin run --json${time}`,
         );
         const { hints, rejectedOutput } = JSON.parse(stdout);
-        const hint =
-          `n0 may be stuck, as it left a request unanswered. ${waits}`;
-        assertEquals(hints.at(-1), hint.replaceAll("\n  ", "\n"), name + time);
+        const [heading, request, ...stacks] = hints.at(-1).split("\n");
+        assertStringIncludes(heading, "n0 may be stuck", name + time);
+        assertStringIncludes(request, "result: no reply", name + time);
+        assertEquals(stacks.join("\n"), waits, name + time);
         assertEquals([code, rejectedOutput], [0, []]);
       }
     }),

@@ -192,6 +192,8 @@ export function callbacksTest(
       },
     },
     check: (history) => checkCallbacks(history, rpcs),
+    missingEvidence: (history) =>
+      acknowledged(history, "fire") === 0 ? "no-write" : undefined,
     summary: (history) =>
       `both sample cases match, and the counts were right for ${
         plural(acknowledged(history, "fire"), "RPC")

@@ -55,6 +55,8 @@ export function setTest(
     generate: (random) =>
       random.chance(0.5) ? { f: "read" } : { f: "add", value: next++ },
     keepsClient: () => false,
+    withNewValues: (operation, newValue) =>
+      operation.f === "add" ? { ...operation, value: newValue() } : operation,
     leakLoad: {
       first: (value) => ({ f: "add", value }),
       isIdempotent: true,
@@ -63,10 +65,14 @@ export function setTest(
     hasStableLatencies: true,
     check: checkLastReads,
     checkMore: (history) => checkSet(history, { ownWrites: true }),
-    summary: (history) =>
-      `${finalReaders(history, nodeIds)} ${
-        nodeIds.length === 1 ? "has" : "have"
-      } all ${plural(acknowledged(history, "add"), noun)}`,
+    missingEvidence: (history) =>
+      acknowledged(history, "add") === 0 ? "no-write" : undefined,
+    summary(history) {
+      const readers = finalReaders(history, nodeIds);
+      return `${readers} ${readers.endsWith("nodes") ? "have" : "has"} all ${
+        plural(acknowledged(history, "add"), noun)
+      }`;
+    },
   };
 }
 

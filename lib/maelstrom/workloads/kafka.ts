@@ -168,6 +168,8 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     final: () => consumers.firstFinal(),
     finalAgain: (id) => consumers.nextFinal(id),
     keepsClient: (entry) => hadNoEffect(entry, "committed"),
+    withNewValues: (operation, newValue) =>
+      operation.f === "send" ? { ...operation, value: newValue() } : operation,
     leakLoad: {
       first: (value) => ({ f: "send", key: String(value % 4), value }),
       repeated: [
@@ -185,6 +187,8 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     checkMore: (
       history,
     ) => [...checkOffsetsSmall(history), ...checkLogs(history)],
+    missingEvidence: (history) =>
+      acknowledged(history, "send") === 0 ? "no-write" : undefined,
     summary: (history) =>
       `polls returned all ${
         plural(acknowledged(history, "send"), "message")

@@ -66,6 +66,10 @@ export function linKvTest(options: WorkloadOptions): TestWorkload {
     picksClientsAtRandom: true,
     checkMore: (history) =>
       checkRegisters(history, undefined, { checkRefusals: true }),
+    missingEvidence: (history) =>
+      acknowledged(history) === acknowledged(history, "write")
+        ? "no-read"
+        : undefined,
     summary: (history) =>
       `the history of ${
         plural(acknowledged(history), "operation")

@@ -1,6 +1,7 @@
 /** The workload `pn-counter`. */
 import type { Finding, HistoryEntry } from "../../checkers/history.ts";
 import { checkCounter } from "../../checkers/counter.ts";
+import { finalReads } from "../../checkers/reads.ts";
 import type { CounterProtocol } from "../../node/protocols.ts";
 import { canonical } from "../../util/canonical.ts";
 import { plural } from "../../util/plural.ts";
@@ -47,17 +48,23 @@ export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
     },
     check: checkFinalSums,
     checkMore: (history) => checkCounter(history, { ownWrites: true }),
+    missingEvidence: (history) =>
+      history.some(({ value, status }) => value && status === "ok")
+        ? undefined
+        : "no-write",
     summary(history) {
-      const last = history.findLast(({ final, status }) =>
-        final && status === "ok"
-      );
-      if (last === undefined) {
-        return "no final read succeeded, so nothing was checked";
-      }
-      const additions = plural(acknowledged(history, "add"), "addition");
-      return `${
-        finalReaders(history, nodeIds)
-      } returned the sum of all ${additions}, ${canonical(last.result)}`;
+      const readers = finalReaders(history, nodeIds);
+      const count = acknowledged(history, "add");
+      const additions = plural(count, "addition");
+      const open = history.filter(({ f }) => f === "add").length - count;
+      // Each node may have counted other ones of those that did not succeed.
+      return open > 0
+        ? `${readers} returned a sum that fits the ${
+          plural(count, "acknowledged addition")
+        }; ${open} more may or may not have happened`
+        : `${readers} returned the sum of all ${additions}, ${
+          canonical(finalReads(history).at(-1)?.result)
+        }`;
     },
   };
 }

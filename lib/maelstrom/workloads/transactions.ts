@@ -1,4 +1,5 @@
 /** The parts that both workloads of transactions share. */
+import { transactionReads } from "../../checkers/transaction_reads.ts";
 import type { checkTransactions } from "../../checkers/transactions.ts";
 import { plural } from "../../util/plural.ts";
 import type { ReplySchemas, Schema } from "../reply_schema.ts";
@@ -92,15 +93,27 @@ export function transactionsTest(
     check: (history) => check(history, { consistencyModels, likeElle: true }),
     checkMore: (history) => check(history, { consistencyModels }),
     keepsClient: () => true,
+    withNewValues: ({ f, value }, newValue) => ({
+      f,
+      value: (value as unknown[][]).map((
+        [f, key],
+      ) => [f, key, f === write ? newValue() : null]),
+    }),
     leakLoad: {
       first: (key) => ({ f: "txn", value: [[write, key, 1]] }),
       isIdempotent: write === "w",
       repeated: [{ f: "txn", value: [["r", 0, null]] }],
     },
+    missingEvidence(history) {
+      if (consistencyModels.length === 0) return "no-rules";
+      const reads = transactionReads(history);
+      return reads.some(({ writers }) => writers.length > 0)
+        ? undefined
+        : "no-read";
+    },
     summary: (history) =>
       `the history of ${plural(acknowledged(history), "transaction")} is ${
-        consistencyModels.join(", ") ||
-        "accepted: Elle has no rules for this model"
+        consistencyModels.join(", ")
       }`,
   };
 }

@@ -25,11 +25,8 @@ export function uniqueIdsTest(): TestWorkload {
     ...uniqueIdsWorkload,
     keepsClient: () => true,
     checkMore: checkIdsComparable,
-    summary(history) {
-      const count = acknowledged(history);
-      return count === 1
-        ? "there is only one id"
-        : `all ${count} ids are different`;
-    },
+    missingEvidence: (history) =>
+      acknowledged(history) === 1 ? "one-id" : undefined,
+    summary: (history) => `all ${acknowledged(history)} ids are different`,
   };
 }

@@ -81,13 +81,13 @@ async function run(task: Task & { task: "run" }): Promise<Ran> {
     : simulated.outcome;
   const result = { ...simulated, outcome };
   const isShown = outcome !== "pass" || inFull && !!choices.challenge;
-  const history = choices.challenge ? result.history : [];
   const hasLink = outcome !== "pass" && choices.node === undefined &&
     choices.replay === undefined;
   return {
-    result: isShown
+    // A challenge's hints need the faults and messages of the runs that pass, too.
+    result: isShown || choices.challenge
       ? testResultOf(result, options, trace.slice(0, MAX_EXPLAINED))
-      : { ...EMPTY_RESULT, outcome: "valid", history },
+      : { ...EMPTY_RESULT, outcome: "valid" },
     logs: isShown ? logs : [],
     seed: options.seed,
     nodes: options.nodes ?? 3,

@@ -39,8 +39,9 @@ export async function playRun(
   const { time } = machine;
   const logs: LogLine[] = [];
   const kept = KEPT_LINES * run.nodeIds.length;
+  const resends = !demands.onlyRaces;
   let checkedMs = performance.now();
-  const test: TestRun = new TestRun(run, machine, {
+  const test: TestRun = new TestRun({ ...run, resends }, machine, {
     print() {},
     isStalled() {
       onProgress(test);

@@ -49,6 +49,7 @@ const MAX_CHAIN = 10_000;
 
 /** A request that was sent. */
 interface SentRequest {
+  entry: HistoryEntry;
   node: string;
   index: number;
   /** The request's type. */
@@ -207,6 +208,8 @@ export class Client {
     const entry = this.#current;
     const { body } = message;
     this.#checkOnce(message);
+    const asked = this.#asked.get(body.in_reply_to!)?.entry;
+    if (asked?.unanswered) asked.isAnsweredLate = true;
     if (
       entry === undefined || body.in_reply_to !== this.#msgId ||
       (message.src !== entry.node && !this.#world.acceptsAnySender)
@@ -296,6 +299,7 @@ export class Client {
     const msgId = ++this.#msgId;
     const { type } = request;
     this.#asked.set(msgId, {
+      entry,
       node,
       index,
       type,

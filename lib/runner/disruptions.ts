@@ -1,0 +1,36 @@
+/** Tells which faults of a test may have had an effect on its nodes. */
+import type { CausedFault } from "./nemesis.ts";
+import type { SentMessage } from "./network.ts";
+
+/** A pause that is shorter than this, in µs, is only the stall of a busy machine. */
+const MIN_PAUSE_US = 100_000;
+
+/** The part of a test's result that shows its faults and their effects. */
+export interface FaultRecord {
+  causedFaults: readonly CausedFault[];
+  messages: readonly SentMessage[];
+  messageCount: number;
+}
+
+/** The period of a fault. */
+export interface Disruption {
+  kind: CausedFault["kind"];
+  fromMs: number;
+  untilMs: number;
+}
+
+/** Returns the faults, except for brief stalls, and for partitions in a run in which they cut no message. */
+export function disruptionsOf(run: FaultRecord): Disruption[] {
+  const { causedFaults, messages, messageCount } = run;
+  const mayHaveCut = messages.length < messageCount ||
+    messages.some(({ lost }) => lost === "partition");
+  return causedFaults.filter(({ kind, fromUs, untilUs }) =>
+    kind === "partition"
+      ? mayHaveCut
+      : kind !== "pause" || untilUs - fromUs >= MIN_PAUSE_US
+  ).map(({ kind, fromUs, untilUs }) => ({
+    kind,
+    fromMs: fromUs / 1000,
+    untilMs: untilUs / 1000,
+  }));
+}
