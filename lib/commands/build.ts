@@ -1,6 +1,5 @@
 /** Builds the source that `--bin` names, once, before a command's tests. */
 import { lackOfNative } from "../process/native/open.ts";
-import { type Display, StatusLine } from "../report/status_line.ts";
 import type { Source } from "../runtimes/runtime.ts";
 import { keepProgram } from "../runtimes/shared/cache.ts";
 import {
@@ -8,6 +7,9 @@ import {
   ProgramError,
   UnbuiltProgram,
 } from "../runtimes/shared/toolchain.ts";
+
+/** A build that takes this long says that it has started, in ms. */
+const LONG_BUILD_MS = 2000;
 
 /** The use of a program. Only a search wants the race detector or switches at locks, which cost time and memory. */
 export type Purpose =
@@ -34,20 +36,17 @@ export function builder(): Build {
   return (source, purpose, isProbed = false) => {
     const key = JSON.stringify([source.typed, purpose, isProbed]);
     if (!builds.has(key)) {
-      // A log gets the progress at once, because no timer can fire during a build.
-      const status = new StatusLine(0);
-      const built = build(source, purpose, status, isProbed);
-      builds.set(key, built.finally(() => status.end()));
+      builds.set(key, build(source, purpose, console.error, isProbed));
     }
     return builds.get(key)!;
   };
 }
 
-/** Builds a program as {@linkcode Build} does, and says so on a display. */
+/** Builds a program as {@linkcode Build} does, and passes its lines to `note`. */
 export async function build(
   source: Source,
   purpose: Purpose,
-  display: Display,
+  note: (line: string) => void,
   isProbed = false,
 ): Promise<string> {
   const { compiler } = source;
@@ -60,19 +59,24 @@ export async function build(
     : needsWasm
     ? "wasm"
     : "plain";
-  display.progress(`Building ${source.typed}`);
+  const timer = setTimeout(
+    () => note(`Building ${source.typed} …`),
+    LONG_BUILD_MS,
+  );
   let command = "";
   try {
-    const path = keepProgram((output) => {
-      command = compiler.build(source, target, output, isProbed);
+    const path = await keepProgram(async (output) => {
+      command = await compiler.build(source, target, output, isProbed);
     });
     const reason = lack
       ? `, as ${lack.reason}. A native build shows more: ${lack.step}`
       : "";
-    display.note(`Built ${source.typed} with ${command}${reason}.`);
+    note(`Built ${source.typed} with ${command}${reason}.`);
     return path;
   } catch (error) {
     throw explained(error as Error, source, needsWasm);
+  } finally {
+    clearTimeout(timer);
   }
 }
 

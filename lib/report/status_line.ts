@@ -6,16 +6,8 @@ const CLEAR = "\r\x1b[K";
 /** The shortest time between two updates on a terminal, in ms. */
 const TERMINAL_MS = 100;
 
-/** The receiver of the lines that are no result. */
-export interface Display {
-  /** Adds a line to stderr. */
-  note(line: string): void;
-  /** Replaces the description of the present step. */
-  progress(text: string): void;
-}
-
 /** A line that a terminal overwrites in place. */
-export class StatusLine implements Display {
+export class StatusLine {
   readonly #intervalMs: number | undefined;
   #shownAt = -Infinity;
   /** The latest text, if it has not been printed. */
@@ -26,7 +18,7 @@ export class StatusLine implements Display {
     this.#intervalMs = process.stderr.isTTY ? TERMINAL_MS : logMs;
   }
 
-  progress(text: string): void {
+  show(text: string): void {
     if (this.#intervalMs === undefined) return;
     this.#unshown = text;
     if (performance.now() - this.#shownAt >= this.#intervalMs) {
@@ -34,6 +26,7 @@ export class StatusLine implements Display {
     }
   }
 
+  /** Prints a line that stays. */
   note(line: string): void {
     if (process.stderr.isTTY) process.stderr.write(CLEAR);
     console.error(line);

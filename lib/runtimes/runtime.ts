@@ -106,7 +106,7 @@ export interface Compiler {
     target: Target,
     output: string,
     isProbed: boolean,
-  ): string;
+  ): Promise<string>;
 }
 
 export interface Scripts {

@@ -177,6 +177,19 @@ for (const [name, gyre] of Object.entries({ checkout: CHECKOUT, ...BUILT })) {
     );
     const report = project.read("my node/store/latest/index.html");
     assert(/id="player-page">H4sI/.test(report), "the report has no player");
+
+    // The rows of a table run in threads.
+    const rows = [
+      "1",
+      "2",
+      ...test.slice(2),
+      "--bin",
+      node,
+      "--",
+      `${dir}/main.js`,
+    ];
+    const table = await outcome([...gyre, "test", ...rows], { cwd: dir });
+    assert(/^1 .* passed\n2 .* failed: /.test(table.stdout), table.stdout);
   });
 
   Deno.test(`${name}: leaks finds a leak in Go, which Node.js runs as WebAssembly`, async () => {

@@ -48,3 +48,16 @@ Deno.test("git ignores a new store, but not a folder of that name that the user 
   assertThrows(() => Deno.statSync(ignore), Deno.errors.NotFound);
   Deno.removeSync(parent, { recursive: true });
 });
+
+Deno.test("runs that start in the same ms get different directories", () => {
+  const parent = Deno.makeTempDirSync();
+  const { now } = Date;
+  Date.now = () => 0;
+  try {
+    const stores = [1, 2, 3].map(() => createStore("echo", parent).directory);
+    assertEquals(new Set(stores).size, 3);
+  } finally {
+    Date.now = now;
+    Deno.removeSync(parent, { recursive: true });
+  }
+});

@@ -39,8 +39,10 @@ export class Project implements Disposable {
     });
   }
 
-  gyre(line: string, env?: Record<string, string>): Promise<Outcome> {
-    return this.run([...GYRE, ...line.split(" ")], env);
+  /** Leaves out the start of a build, which only a slow machine shows. */
+  async gyre(line: string, env?: Record<string, string>): Promise<Outcome> {
+    const ended = await this.run([...GYRE, ...line.split(" ")], env);
+    return { ...ended, stderr: ended.stderr.replace(/^Building .*\n/gm, "") };
   }
 
   [Symbol.dispose](): void {

@@ -2,6 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { match, notEqual } from "node:assert/strict";
 import { existsSync, readdirSync } from "node:fs";
+import { GYRE } from "./native/gyre.ts";
 import { bugsFile, Project } from "./project.ts";
 
 const ECHO = "test 1 --virtual-time --time-limit 1";
@@ -218,4 +219,79 @@ Deno.test("source: all tests a module for each challenge, and each row keeps its
   match(stdout, /\n== 4\n[^=]*undefined: missing/);
   const [, report] = /\n== 2\n[^]*?Details: (\S+)/.exec(stdout)!;
   match(project.read(report!), /I am ids/);
+});
+
+Deno.test("source: a long build says that it has started", async () => {
+  // This compiler ends only after that line.
+  using project = new Project({
+    "main.rs": rustExit("a"),
+    "bin/rustc":
+      "#!/bin/sh\nuntil grep Building log >&2; do sleep 0.1; done; exit 1",
+  });
+  Deno.chmodSync(`${project.folder}/bin/rustc`, 0o755);
+  await project.run(
+    [
+      "sh",
+      "-c",
+      'timeout 60 "$@" 2>log',
+      "sh",
+      ...GYRE,
+      "test",
+      "1",
+      "--bin",
+      "main.rs",
+    ],
+    { PATH: `${project.folder}/bin:${Deno.env.get("PATH")}` },
+  );
+  match(project.read("log"), /^Building main\.rs …\n[^]*can't be built/);
+});
+
+Deno.test("source: a table builds a program once, and a seed gives the same runs on each core", async () => {
+  using project = new Project({
+    ...MODULE,
+    "main.go": goMain("a"),
+    "node.go": NODE,
+  });
+  const play = async (jobs: number) => {
+    const { stdout, stderr } = await project.gyre(
+      `test 1 3b 4 --bin . --virtual-time --time-limit 1 --seed 5 --json --jobs ${jobs}`,
+    );
+    assertEquals(stderr.match(/^Built /gm)!.length, 1);
+    return stdout.trim().split("\n").map((line) => {
+      const { challenge, verdict, figures, findings } = JSON.parse(line);
+      return { id: challenge.id, verdict, figures, findings };
+    });
+  };
+  const inTurn = await play(1);
+  assertEquals(inTurn.map(({ id }) => id), ["1", "3b", "4"]);
+  assertEquals(inTurn[0]!.verdict, "valid");
+  assertEquals(await play(2), inTurn);
+});
+
+Deno.test("source: Ctrl-C ends all rows of a table, and leaves no process behind", async () => {
+  // Each node ignores SIGTERM and the end of its input. The first one of challenge 2 interrupts Gyre.
+  const script = `import os, signal, sys, time
+signal.signal(signal.SIGTERM, signal.SIG_IGN)
+open(sys.argv[1], "a").write(f"{os.getpid()}\\n")
+for line in sys.stdin:
+    if '"generate"' in line and '"dest":"n0"' in line: os.kill(os.getppid(), signal.SIGINT); break
+    if '"init"' in line: answer(line)
+time.sleep(600)`;
+  const answer = `import json
+def answer(line):
+    m = json.loads(line)
+    body = {"type": "init_ok", "in_reply_to": m["body"]["msg_id"]}
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+`;
+  using project = new Project({ "node.py": answer + script });
+  const { code, stdout } = await project.run([
+    ...GYRE,
+    ..."test 1 2 3d --time-limit 3 --bin node.py --".split(" "),
+    `${project.folder}/pids`,
+  ]);
+  assertEquals(code, 2);
+  match(stdout, /\n2 .*interrupted\n3d .*interrupted\n/);
+  const pids = project.read("pids").trim().split("\n");
+  assertEquals(pids.length, 4);
+  assertEquals(pids.filter((pid) => existsSync(`/proc/${pid}`)), []);
 });

@@ -17,7 +17,7 @@ const read = (path: string) =>
 const locking = (name: string) =>
   `package ${name}\nimport "sync"\nvar m sync.Mutex\nfunc Next() int { m.Lock(); m.Unlock(); return 1 }`;
 
-Deno.test("switches: each of the user's locks gets one, and the program means the same", () => {
+Deno.test("switches: each of the user's locks gets one, and the program means the same", async () => {
   const syntax = read("switches/syntax.go");
   const library = "github.com/jepsen-io/maelstrom/demo/go";
   using project = new Project({
@@ -38,7 +38,7 @@ replace old => ./old\nreplace ${library} => ./library`,
   const { folder } = project;
   const source = { compiler, typed: ".", folder, file: undefined };
   const target = { GOOS: "wasip1", GOARCH: "wasm" };
-  const files = filesWithSwitches(source, ["."], { host: {}, target });
+  const files = await filesWithSwitches(source, ["."], { host: {}, target });
   assertEquals(
     [...files.keys()].map((path) => relative(folder, path)).sort(),
     ["lib/lib.go", "main.go", "old/old.go"],
@@ -58,7 +58,10 @@ replace old => ./old\nreplace ${library} => ./library`,
   ]));
   const run = (flags: string[]) =>
     runTool(source, ["go", "run", ...flags, "."]);
-  withOverlay(native, (flags) => assertEquals(run(flags), run([])));
+  await withOverlay(
+    native,
+    async (flags) => assertEquals(await run(flags), await run([])),
+  );
   const [, added] = /\/\/line (.*):1/.exec(files.get(`${folder}/main.go`)!)!;
   assert(!frameOf("main._gyreHold", `${folder}/${added}`, 4).isOwn);
 });

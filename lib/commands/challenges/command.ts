@@ -3,7 +3,6 @@
  * command line → request → task → result → verdict, row or JSON.
  */
 import type { CommandResult, Grade } from "../../report/command_result.ts";
-import type { Display } from "../../report/status_line.ts";
 import type { Arguments, CommandLine, Flags } from "../../util/command_line.ts";
 import type { Build } from "../build.ts";
 
@@ -24,7 +23,11 @@ export interface Workshop {
 }
 
 /** The surroundings in which a task runs. */
-export interface RunContext extends Display {
+export interface RunContext {
+  /** Adds a line to stderr. */
+  note(line: string): void;
+  /** Replaces the description of the present step. */
+  progress(text: string): void;
   /** Aborts when the user interrupts. */
   signal: AbortSignal;
   /** Whether other runs may replace the link `store/latest`. */

@@ -30,7 +30,7 @@ export async function runOne<T extends Flags, Options>(
         signal,
         isRow: false,
         note: (line) => status.note(line),
-        progress: (text) => status.progress(text),
+        progress: (text) => status.show(text),
         started() {},
       }).finally(() => status.end());
       print(command.line.name, result, isJson);

@@ -42,7 +42,7 @@ class TableLog implements TableView {
   }
 
   progress(row: Row, text: string): void {
-    this.#lines.get(row)?.progress(`${row.id}: ${text}`);
+    this.#lines.get(row)?.show(`${row.id}: ${text}`);
   }
 
   ended(row: Row): void {

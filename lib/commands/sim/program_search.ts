@@ -62,7 +62,7 @@ export async function forProgram(
   const forRaces = async (context: RunContext) => {
     if (!source || !isWebAssembly(test.bin) || plan.seeds === 1) return;
     // Without this build, the verdict names data races as not checked.
-    const bin = await build(source, "real-time-search", context).catch(
+    const bin = await build(source, "real-time-search", context.note).catch(
       () => {},
     );
     if (!bin) return;

@@ -22,28 +22,29 @@ export const compiler: Compiler = {
 };
 
 /** The target "race" falls back to "plain", and "wasm-with-switches" to "wasm". */
-function build(
+async function build(
   source: Source,
   target: Target,
   output: string,
   isProbed: boolean,
-): string {
+): Promise<string> {
   const isWasm = target.startsWith("wasm");
-  const env = isWasm ? WASM : thisSystem(source);
-  const choices = inputsOf(source, env);
+  const host = await thisSystem(source);
+  const env = isWasm ? WASM : host;
+  const choices = await inputsOf(source, env);
   const compile = (kind?: Target) =>
-    withFirstThatBuilds(choices, (inputs) => {
+    withFirstThatBuilds(choices, async (inputs) => {
       const isList = inputs[0]!.endsWith(".go");
       const folder = isList ? dirname(inputs[0]!) : inputs[0]!;
       const probe = `${folder}/gyre_probe.go`;
       const files = kind === "wasm-with-switches"
-        ? filesWithSwitches(source, inputs, {
-          host: thisSystem(source),
+        ? await filesWithSwitches(source, inputs, {
+          host,
           target: env,
         })
         : new Map<string, string>();
       if (isProbed) files.set(resolve(source.folder, probe), PROBE);
-      withOverlay(files, (overlay) =>
+      await withOverlay(files, (overlay) =>
         runTool(source, [
           "go",
           "build",
@@ -58,15 +59,15 @@ function build(
     });
   const command = isWasm ? WASM_COMMAND : "go build";
   if (target === "plain" || target === "wasm") {
-    compile();
+    await compile();
     return command;
   }
   try {
-    compile(target);
+    await compile(target);
     return `${command} ${isWasm ? "and switches at locks" : "-race"}`;
   } catch (error) {
     if (!(error instanceof BuildFailure)) throw error;
-    compile();
+    await compile();
     const reason = error.output.split("\n").find((line) => line[0] !== "#");
     return isWasm
       ? `${command} but without switches at locks (adding them failed: ${reason})`
@@ -75,25 +76,21 @@ function build(
 }
 
 /** Returns the variables for this system. The user's own may be set for another. */
-function thisSystem(source: Source): Record<string, string> {
-  const [GOOS = "", GOARCH = ""] = runTool(source, [
-    "go",
-    "env",
-    "GOHOSTOS",
-    "GOHOSTARCH",
-  ]).split(/\s+/);
+async function thisSystem(source: Source): Promise<Record<string, string>> {
+  const text = await runTool(source, ["go", "env", "GOHOSTOS", "GOHOSTARCH"]);
+  const [GOOS = "", GOARCH = ""] = text.split(/\s+/);
   return { GOOS, GOARCH };
 }
 
 /** Tries each choice in turn. If none builds, it throws the failure of the first. */
-function withFirstThatBuilds(
+async function withFirstThatBuilds(
   choices: readonly string[][],
-  build: (inputs: string[]) => void,
-): void {
+  build: (inputs: string[]) => Promise<void>,
+): Promise<void> {
   let failure: unknown;
   for (const inputs of choices) {
     try {
-      return build(inputs);
+      return await build(inputs);
     } catch (error) {
       failure ??= error;
     }
@@ -102,14 +99,17 @@ function withFirstThatBuilds(
 }
 
 /** Returns the arguments of `go build` that may name the program, the best ones first. */
-function inputsOf(source: Source, env: Record<string, string>): string[][] {
+async function inputsOf(
+  source: Source,
+  env: Record<string, string>,
+): Promise<string[][]> {
   const { folder, file } = source;
-  const go = (args: string[], more = {}) =>
-    runTool(source, ["go", ...args], { ...env, ...more })
+  const go = async (args: string[], more = {}) =>
+    (await runTool(source, ["go", ...args], { ...env, ...more }))
       .split("\n").filter((line) => line !== "");
-  const [manifest = ""] = go(["env", "GOMOD"]);
+  const [manifest = ""] = await go(["env", "GOMOD"]);
   const isModule = manifest.endsWith("go.mod");
-  const files = go(
+  const files = await go(
     ["list", "-e", "-f", '{{join .GoFiles "\\n"}}\n{{join .CgoFiles "\\n"}}'],
     isModule ? {} : { GO111MODULE: "off" },
   );
@@ -126,18 +126,14 @@ function inputsOf(source: Source, env: Record<string, string>): string[][] {
     return [isModule ? ["."] : paths(files)];
   }
   const roots = existsSync(join(folder, "go.work"))
-    ? go(["list", "-m", "-f", "{{.Dir}}"])
+    ? await go(["list", "-m", "-f", "{{.Dir}}"])
     : isModule
     ? ["."]
     : [];
-  const below = file !== undefined || roots.length === 0 ? [] : go([
-    "list",
-    "-e",
-    "-f",
-    MAIN_FILES,
-    ...roots.map((root) => `${root}/...`),
-  ])
-    .filter(hasMain);
+  const patterns = file === undefined ? roots.map((root) => `${root}/...`) : [];
+  const below = patterns.length === 0
+    ? []
+    : (await go(["list", "-e", "-f", MAIN_FILES, ...patterns])).filter(hasMain);
   const programs = below.map((path) =>
     below.some((other) => other !== path && dirname(other) === dirname(path))
       ? path

@@ -8,11 +8,11 @@ import { join } from "node:path";
  *
  * @param files The texts, by the absolute paths at which the compiler sees them.
  */
-export function withOverlay(
+export async function withOverlay(
   files: ReadonlyMap<string, string>,
-  build: (flags: string[]) => void,
-): void {
-  if (files.size === 0) return build([]);
+  build: (flags: string[]) => Promise<unknown>,
+): Promise<void> {
+  if (files.size === 0) return void await build([]);
   const folder = mkdtempSync(join(tmpdir(), "gyre-overlay-"));
   try {
     const entries = [...files].map(([path, text], i) => {
@@ -24,7 +24,7 @@ export function withOverlay(
       index,
       JSON.stringify({ Replace: Object.fromEntries(entries) }),
     );
-    build(["-overlay", index]);
+    await build(["-overlay", index]);
   } finally {
     rmSync(folder, { recursive: true });
   }

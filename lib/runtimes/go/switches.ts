@@ -126,26 +126,26 @@ func canPrecede(node, parent ast.Node) bool {
  * @param env The variables for this system, and those for the program's.
  * @throws {BuildFailure}
  */
-export function filesWithSwitches(
+export async function filesWithSwitches(
   source: Source,
   inputs: readonly string[],
   env: Record<"host" | "target", Record<string, string>>,
-): Map<string, string> {
+): Promise<Map<string, string>> {
   // Only the user's version of Go can read its own compiled packages.
   const folder = workFolder(
     "go",
-    runTool(source, ["go", "version"]) + REWRITER,
+    await runTool(source, ["go", "version"]) + REWRITER,
   );
   const [main, tool] = [join(folder, "main.go"), join(folder, "rewriter.exe")];
   if (!existsSync(tool)) {
     const draft = `${tool}.${process.pid}`;
-    withOverlay(
+    await withOverlay(
       new Map([[main, REWRITER]]),
       (flags) =>
         runTool(source, ["go", "build", ...flags, "-o", draft, main], env.host),
     );
     renameSync(draft, tool);
   }
-  const json = runTool(source, [tool, ...inputs], env.target);
+  const json = await runTool(source, [tool, ...inputs], env.target);
   return new Map(Object.entries(JSON.parse(json)));
 }

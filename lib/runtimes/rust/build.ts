@@ -45,16 +45,16 @@ export const compiler: Compiler = {
   build,
 };
 
-function build(
+async function build(
   source: Source,
   _: Target,
   output: string,
   isProbed: boolean,
-): string {
+): Promise<string> {
   if (!isInProject(source.folder)) {
     const file = `./${source.file ?? "main.rs"}`;
     const debug = isProbed ? ["-Cdebuginfo=1"] : [];
-    runTool(source, [
+    await runTool(source, [
       "rustc",
       "-O",
       "--edition=2021",
@@ -66,12 +66,17 @@ function build(
     return "rustc -O";
   }
   const metadata: Metadata = JSON.parse(
-    runTool(source, ["cargo", "metadata", "--no-deps", "--format-version=1"]),
+    await runTool(source, [
+      "cargo",
+      "metadata",
+      "--no-deps",
+      "--format-version=1",
+    ]),
   );
   const programs = namedBy(source, programsOf(metadata));
   onlyProgram(source, programs.map(({ file }) => file));
   const [{ kind, name, packageName, manifest }] = programs as [Program];
-  const messages = runTool(source, [
+  const messages = await runTool(source, [
     "cargo",
     "build",
     "--release",

@@ -11,7 +11,7 @@ import process from "node:process";
 import type { Probe, Source } from "../runtime.ts";
 import { workFolder } from "../shared/cache.ts";
 import { PROBE_MARK, PROBE_POLL_MS, PROBE_VARIABLE } from "../shared/probe.ts";
-import { BuildFailure, runTool } from "../shared/toolchain.ts";
+import { BuildFailure, runToolSync } from "../shared/toolchain.ts";
 import { compiler } from "./build.ts";
 
 const SOURCE = `
@@ -147,7 +147,7 @@ function libraryFor(source: Source, folder: string): string | undefined {
     const flags = ["-O", "--edition=2021", "--crate-type=cdylib", "-o", draft];
     writeFileSync(file, SOURCE);
     try {
-      runTool(source, ["rustc", ...flags, file]);
+      runToolSync(source, ["rustc", ...flags, file]);
     } catch (error) {
       if (error instanceof BuildFailure) return undefined;
       throw error;

@@ -24,11 +24,13 @@ const PROGRAM = process.platform === "win32" ? "node.exe" : "node";
 
 /**
  * Lets a function write a program, and keeps that for as long as this process runs.
- * It also removes the programs that no process uses any more.
+ * It also removes the programs that no process uses any more. Calls must not overlap.
  *
  * @returns The program's path.
  */
-export function keepProgram(write: (path: string) => void): string {
+export async function keepProgram(
+  write: (path: string) => Promise<void>,
+): Promise<string> {
   const programs = cacheFolder("programs");
   // Each folder is created with its mark, or its name, so that no other command removes it.
   const draft = join(programs, String(process.pid));
@@ -39,7 +41,7 @@ export function keepProgram(write: (path: string) => void): string {
   mkdirSync(draft, { recursive: true });
   try {
     const built = join(draft, PROGRAM);
-    write(built);
+    await write(built);
     const folder = join(programs, `sha-${hashOf(readFileSync(built))}`);
     const path = join(folder, PROGRAM);
     writeFileSync(join(draft, String(process.pid)), "");
