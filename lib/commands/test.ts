@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import process from "node:process";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
+import { staysFree } from "../process/capacity.ts";
 import type { Machine } from "../process/machine.ts";
 import { openMachine } from "../process/open_machine.ts";
 import { withStore } from "../report/command_result.ts";
@@ -125,11 +126,15 @@ async function run(
 ): Promise<TaskResult<GradedTest>> {
   const start = performance.now();
   const options = { ...test, seed: test.seed ?? randomSeed() };
+  const hasLimits = limitsOf(grading.challenge, options) !== undefined;
+  const isFree = async () => hasLimits && !options.pace && await staysFree();
+  const wasFreeBefore = await isFree();
   const machine = await openMachine({ ...options, core: context.core });
   const { directory, shown } = createStore(options.workload);
   const result = await play(options, machine, directory, context);
   const ms = performance.now() - start;
-  const summary = summaryOf(result, options, grading, ms);
+  const wasFree = wasFreeBefore && await isFree();
+  const summary = summaryOf(result, options, { ...grading, wasFree }, ms);
   const lines = verdictLines(result, options, summary, lastLimits(summary));
   const stored = { ...summary, text: lines };
   const date = summary.date === undefined ? "" : ` --date ${summary.date}`;

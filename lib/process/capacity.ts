@@ -39,7 +39,7 @@ export function capacityOfMachine(): Capacity {
 
 /** Watches a machine for a third of a second. Returns whether it had CPU time to spare nearly throughout. */
 export async function staysFree(
-  capacity: Pick<Capacity, "load">,
+  capacity: Pick<Capacity, "load"> = { load },
 ): Promise<boolean> {
   let free = 0;
   for (let i = 0; i < SAMPLES; i++) {

@@ -48,8 +48,9 @@ export function limitLines(
   ];
 }
 
-function remarkOn({ figure, value, met }: CheckedLimit): string {
+function remarkOn({ figure, value, met, doubtful }: CheckedLimit): string {
   if (met) return "";
+  if (doubtful) return "   not judged";
   if (value === undefined) return "   not measured";
   return figure === "messagesPerOperation" ? "   too many" : "   too slow";
 }

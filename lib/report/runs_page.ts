@@ -78,9 +78,11 @@ function factsOf(
 function cellsOf(results: StoredResults): string {
   const { figures, limits, seed, text, verdict, passed } = results;
   const isMissed = (figure: keyof Limits) =>
-    limits.some((one) => one.figure === figure && !one.met);
+    limits.some((one) => one.figure === figure && !one.met && !one.doubtful);
   const word = verdict !== "valid" || passed
     ? verdict
+    : results.undecided
+    ? "no verdict on the limits"
     : FIGURES.some(isMissed)
     ? "over a limit"
     : "has hints";

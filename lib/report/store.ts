@@ -201,7 +201,7 @@ export function isLeaks(
   return "kind" in results && results.kind === "leaks";
 }
 
-/** Returns the limits of the latest stored run of the same challenge that has any. */
+/** Returns the limits of the latest stored run of the same challenge that has any, and in which Gyre was on time. */
 export function lastLimits(
   { workload, challenge, limits }: Summary,
   store = "store",
@@ -211,7 +211,7 @@ export function lastLimits(
     const last = run.workload === workload && readResults(store, run);
     if (
       last && !isLeaks(last) && last.challenge?.id === challenge?.id &&
-      last.limits.length > 0
+      last.limits.length > 0 && !last.late
     ) {
       return last.limits;
     }

@@ -10,6 +10,7 @@ import type { TestResult } from "../runner/result.ts";
 import { quoted } from "../util/shell.ts";
 import { type Figures, figuresOf, limitedFigures } from "./figures.ts";
 import { cautionsOf, hintsOf, replicationHints } from "./hints.ts";
+import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
 
 /** The challenge that a command line names. */
 export interface ChosenChallenge {
@@ -26,6 +27,8 @@ export interface Grading {
   challenge: ChosenChallenge | undefined;
   /** Whether hints fail the test. */
   strict: boolean;
+  /** Whether the machine had CPU time to spare before and after the test. */
+  wasFree?: boolean;
 }
 
 /** A figure, compared with the limit of a challenge. */
@@ -35,6 +38,8 @@ export interface CheckedLimit {
   value: number | undefined;
   limit: number;
   met: boolean;
+  /** It is set if the limit was missed, but Gyre's own delays may be the reason. */
+  doubtful?: true;
 }
 
 /** The result of a test. */
@@ -62,6 +67,10 @@ export interface Summary {
   gap?: Gap | undefined;
   figures: Figures;
   limits: readonly CheckedLimit[];
+  /** Gyre's own delays, if they were long enough to change the figures that have limits. */
+  late?: LateRun | undefined;
+  /** It is set if only doubtful limits keep a valid run from passing. */
+  undecided?: true | undefined;
   /** The duration of the whole test. */
   durationMs: number;
   /** Its duration in virtual time, if it ran in that. */
@@ -74,7 +83,7 @@ const MAX_REJECTED = 20;
 export function summaryOf(
   result: TestResult,
   options: TestOptions,
-  { args, challenge, strict }: Grading,
+  { args, challenge, strict, wasFree = false }: Grading,
   durationMs: number,
 ): Summary {
   const { workload, seed } = options;
@@ -83,7 +92,11 @@ export function summaryOf(
   const isValid = result.outcome === "valid";
   const hints = isValid ? hintsOf(result) : [];
   const official = limitsOf(challenge, options);
-  const limits = official && isValid ? checkLimits(figures, official) : [];
+  const checked = isValid ? official : undefined;
+  const late = checked && lateRunOf(result, options, wasFree);
+  const limits = checked ? checkLimits(figures, checked, late) : [];
+  const missed = limits.filter(({ met }) => !met);
+  const passesChecks = isValid && !(strict && hints.length > 0);
   return {
     command: ["gyre", "test", ...args].map(quoted).join(" "),
     seed,
@@ -92,8 +105,7 @@ export function summaryOf(
     challenge,
     strict,
     verdict: result.outcome,
-    passed: isValid && limits.every(({ met }) => met) &&
-      !(strict && hints.length > 0),
+    passed: passesChecks && missed.length === 0,
     failure: result.failure,
     findings: result.findings,
     rejectedOutput: result.faults.slice(0, MAX_REJECTED),
@@ -109,6 +121,9 @@ export function summaryOf(
       : undefined,
     figures,
     limits,
+    late,
+    undecided: passesChecks && missed.length > 0 &&
+        missed.every(({ doubtful }) => doubtful) || undefined,
     durationMs: Math.round(durationMs),
     virtualMs: options.pace && Math.round(result.elapsedMs),
   };
@@ -124,15 +139,25 @@ export function limitsOf(
     : undefined;
 }
 
-function checkLimits(figures: Figures, limits: Limits): CheckedLimit[] {
+function checkLimits(
+  figures: Figures,
+  limits: Limits,
+  late: LateRun | undefined,
+): CheckedLimit[] {
   const values = limitedFigures(figures);
   return (Object.keys(limits) as (keyof Limits)[]).map((figure) => {
     const [value, limit] = [values[figure], limits[figure]];
-    return { figure, value, limit, met: value !== undefined && value < limit };
+    const met = value !== undefined && value < limit;
+    const doubtful = !met && late &&
+      !isClearMiss(figure, value ?? 0, limit, late);
+    return { figure, value, limit, met, ...doubtful && { doubtful } };
   });
 }
 
 /** Returns the outcome that colours and exit codes show. A missed limit or a strict hint counts as invalid. */
-export function gradeOf({ verdict, passed }: Summary): TestResult["outcome"] {
-  return verdict === "valid" && !passed ? "invalid" : verdict;
+export function gradeOf(
+  { verdict, passed, undecided }: Summary,
+): TestResult["outcome"] {
+  if (verdict !== "valid" || passed) return verdict;
+  return undecided ? "unknown" : "invalid";
 }

@@ -12,8 +12,9 @@ import type { Figures } from "./figures.ts";
 import { firstMistakeLines } from "./first_mistakes.ts";
 import { gapText, shownText } from "./gap_words.ts";
 import { MAX_LINE, MAX_SHOWN, rejectionsOf } from "./hints.ts";
+import { lagText } from "./lag.ts";
 import { limitLines } from "./limits.ts";
-import type { CheckedLimit, Summary } from "./summary.ts";
+import { type CheckedLimit, gradeOf, type Summary } from "./summary.ts";
 import { causesOfTest, problemsOf } from "./test_causes.ts";
 import { threadLines } from "./thread_lines.ts";
 
@@ -58,7 +59,11 @@ export function verdictLines(
   const claim = createWorkload(options.workload, options).summary(history);
   const shown = shownText(gap, claim);
   const table = limits.length > 0
-    ? [...limitLines(limits, last), ...gap ? [PARTIAL_LATENCIES] : []]
+    ? [
+      ...limitLines(limits, last),
+      ...gap ? [PARTIAL_LATENCIES] : [],
+      ...lateLines(summary),
+    ]
     : gap
     ? []
     : latencyLines(figures);
@@ -69,13 +74,14 @@ export function verdictLines(
     const first = `${headline(shown)}. ${cost}`;
     return [first, ...table, ...hintLines, ...challengeNotes(summary)];
   }
+  const but = summary.undecided ? "but the limits can't be judged" : "but";
   const reasons = limits.every(({ met }) => met)
     ? [
       `${headline(shown)}, but --strict allows no hints:`,
       ...hintLines,
       ...table,
     ]
-    : [`${headline(shown)}, but:`, ...table, ...hintLines];
+    : [`${headline(shown)}, ${but}:`, ...table, ...hintLines];
   return [...reasons, cost, ...challengeNotes(summary)];
 }
 
@@ -85,6 +91,9 @@ export function shortVerdict(result: TestResult, summary: Summary): string {
   const count = plural(hints.length, "hint");
   if (passed && summary.gap) return `passed, but ${gapText(summary.gap)}`;
   if (passed) return hints.length > 0 ? `passed, with ${count}` : "passed";
+  if (summary.undecided) {
+    return "no verdict on the limits: Gyre lacked CPU time";
+  }
   if (verdict === "valid") {
     return `failed: ${limits.every(({ met }) => met) ? count : "over a limit"}`;
   }
@@ -94,16 +103,17 @@ export function shortVerdict(result: TestResult, summary: Summary): string {
 
 /** Puts the verdict before a text that starts in lower case. */
 function headlineOf(
-  { challenge, verdict, passed }: Summary,
+  summary: Summary,
   text: string,
   nodeIds: readonly string[],
 ): string {
+  const { challenge, verdict, passed } = summary;
   if (challenge === undefined) {
     const isStrict = verdict === "valid" && !passed;
     return `${isStrict ? "Invalid" : HEADINGS[verdict]}: ${text}`;
   }
   const { title } = CHALLENGES.get(challenge.id)!;
-  const grade = verdict === "unknown"
+  const grade = gradeOf(summary) === "unknown"
     ? "no verdict"
     : passed
     ? "passed"
@@ -112,6 +122,16 @@ function headlineOf(
     ? text
     : text.charAt(0).toUpperCase() + text.slice(1);
   return `Challenge ${challenge.id}, ${title}: ${grade}. ${sentence}`;
+}
+
+/** Says that Gyre's own delays have changed the figures. */
+function lateLines({ late }: Summary): string[] {
+  return late
+    ? [
+      `${lagText(late)}. That changes the figures.`,
+      "For figures that don't depend on the machine, add --virtual-time.",
+    ]
+    : [];
 }
 
 /** Says how a run differs from the official challenge. */

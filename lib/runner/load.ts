@@ -4,6 +4,7 @@ import { Random } from "../util/random.ts";
 import { Client, type ClientWorld } from "../sim/cluster/client.ts";
 import type { HistoryEntry, Operation } from "../checkers/history.ts";
 import { clientOf } from "../explain/traffic.ts";
+import { LATE_US } from "./lag.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import type { ScriptedRequest } from "./script.ts";
@@ -15,8 +16,6 @@ const TIMEOUT_MS = 5000;
 const FINAL_MS = 10_000;
 /** Timers have whole ms, so a request may leave this early, in µs. */
 const EARLY_US = 500;
-/** Timers fire up to this late even on an idle machine, in µs. */
-const LATE_US = 2000;
 /** The mean pause before a repeated final request, in ms. */
 const FINAL_PAUSE_MS = 200;
 /** A scripted request is left out if its client or node is not ready within this time, in ms. */

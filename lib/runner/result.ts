@@ -4,6 +4,7 @@ import type { Message } from "../rpc/message.ts";
 import type { Coverage } from "../runtimes/runtime.ts";
 import type { Cause } from "../explain/cause.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
+import type { Lag } from "./lag.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { Fault, SentMessage } from "./network.ts";
 import type { Race } from "./threads/races.ts";
@@ -53,6 +54,8 @@ export interface TestResult {
   causes?: readonly Cause[];
   /** The duration of the load, in ms. */
   loadMs: number;
+  /** In real time: the delays of Gyre's own timers during the load. */
+  lag?: Lag | undefined;
   /** The duration of the whole test in its own time, real or virtual, in ms. */
   elapsedMs: number;
 }

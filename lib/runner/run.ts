@@ -8,6 +8,7 @@ import type { Machine, TestTime } from "../process/machine.ts";
 import { deferred } from "../util/deferred.ts";
 import { Random } from "../util/random.ts";
 import { checkHistory, findHints, outcomeOf } from "./conclusion.ts";
+import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
 import { MessageLog } from "./message_log.ts";
 import { type CausedFault, Nemesis } from "./nemesis.ts";
@@ -86,6 +87,7 @@ export class TestRun {
   /** The time of the first request; 0 before it. */
   #startUs = 0;
   #loadMs = 0;
+  #lag: Lag | undefined;
   #recoveredUs: number | undefined;
 
   /** @param machine Runs the program. The test closes it. */
@@ -247,12 +249,14 @@ export class TestRun {
     this.#startUs = this.#time.nowUs();
     this.#nemesis.start();
     this.#load.start();
+    const endLag = this.#options.pace ? undefined : watchLag(this.#time);
     const allIgnored = nodeIds.map((node) => this.#network.whenIgnored(node));
     await Promise.race([
       this.#time.sleep(timeLimitMs),
       Promise.all(allIgnored),
     ]);
     this.#loadMs = this.progress.nowMs;
+    this.#lag = endLag?.();
     // A partition lasts while clients wait for their last replies.
     await Promise.all([this.#nemesis.stop(), this.#load.stop()]);
     this.#nemesis.heal();
@@ -402,6 +406,7 @@ export class TestRun {
       messageCount: this.#messages.count,
       messagesBetweenNodes: this.#messages.betweenNodes,
       loadMs: this.#loadMs,
+      lag: this.#lag,
       elapsedMs: this.#time.nowUs() / 1000,
     };
   }

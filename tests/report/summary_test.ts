@@ -11,7 +11,12 @@ import { verdictLines } from "../../lib/report/verdict.ts";
 import { testOn } from "./test_on.ts";
 
 /** A broadcast of four operations, whose value reaches n1 after `latencyMs`. */
-function broadcast(line: string, messages: number, latencyMs: number) {
+function broadcast(
+  line: string,
+  messages: number,
+  latencyMs: number,
+  longestMs = 0,
+) {
   const at = (ms: number) => ({ invokedAt: ms, completedAt: ms + 1 });
   const last = { f: "read", result: [0], final: true, ...at(5000) };
   return testOn([...line.split(" "), "--node-count", "2"], [
@@ -19,7 +24,11 @@ function broadcast(line: string, messages: number, latencyMs: number) {
     { f: "read", result: [], node: "n1", ...at(1 + latencyMs) },
     last,
     { ...last, node: "n1" },
-  ], { messagesBetweenNodes: messages, messageCount: messages + 8 });
+  ], {
+    messagesBetweenNodes: messages,
+    messageCount: messages + 8,
+    lag: { share: 0, longestMs },
+  });
 }
 
 Deno.test("percentiles are Jepsen's: values of the list, rounded up", () => {
@@ -40,6 +49,14 @@ Deno.test("a challenge passes only below all its limits, which don't apply with 
   assertEquals(grade("3e", 79, 999), "valid");
   assertEquals(grade("3d --nemesis partition", 500, 3000), "valid");
   assertEquals(grade("-w broadcast", 500, 3000), "valid");
+});
+
+Deno.test("one long delay of Gyre's makes a miss doubtful, and is named beside a pass", () => {
+  assertEquals(gradeOf(broadcast("3d", 8, 410, 50).summary), "invalid");
+  assertEquals(gradeOf(broadcast("3d", 8, 410, 200).summary), "unknown");
+  const { summary, lines } = broadcast("3d", 8, 390, 200);
+  assertEquals(gradeOf(summary), "valid");
+  assertStringIncludes(lines.join("\n"), "timers were up to 200 ms late");
 });
 
 Deno.test("a missed limit is shown beside the last run", () => {
