@@ -94,6 +94,8 @@ export class TestNetwork {
   /** The nodes whose output is ignored: as in Maelstrom, those that have printed a wrong line. */
   readonly #ignored = new Set<string>();
   readonly #whenIgnored = new Map<string, Deferred<void>>();
+  /** The nodes that were killed, and have not started again. */
+  readonly #killed = new Set<string>();
   #nextClient = 0;
   #nextId = 0;
 
@@ -113,7 +115,13 @@ export class TestNetwork {
   /** Connects a node's new process. */
   started(node: string, write: Write): void {
     this.nodes.set(node, write);
+    this.#killed.delete(node);
     if (this.#ignored.delete(node)) this.#whenIgnored.delete(node);
+  }
+
+  /** Drops the rest of a process's output. It may be killed in the middle of a line, which is not its fault. */
+  killed(node: string): void {
+    this.#killed.add(node);
   }
 
   /** Connects a client. Returns its id: by default c0, c1, …, as in Maelstrom. */
@@ -152,7 +160,7 @@ export class TestNetwork {
 
   /** Takes a line that a node printed. */
   fromNode(node: string, line: string): void {
-    if (this.isIgnored(node)) return;
+    if (this.isIgnored(node) || this.#killed.has(node)) return;
     const parsed = parseLine(line);
     if ("problem" in parsed) return this.#reject(node, line, parsed.problem);
     const { message, rest } = parsed;

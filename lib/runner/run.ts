@@ -159,6 +159,7 @@ export class TestRun {
       resume: (node) => this.#processes.signal(node, "SIGCONT"),
       kill: (node) => {
         this.#ready.delete(node);
+        this.#network.killed(node);
         this.#processes.kill(node);
         this.#load.killed(node);
       },

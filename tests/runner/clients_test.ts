@@ -11,6 +11,16 @@ const test = (line: string, program: FakeProgram) =>
 
 const correct: FakeProgram = () => handlerOf();
 
+Deno.test("a node that is killed in the middle of a line has printed nothing wrong", async () => {
+  const line = "-w echo --node-count 3 --nemesis kill --nemesis-interval 0.5";
+  const { result, text } = await test(line, (node) => {
+    node.unfinished = '{"src":';
+    return handlerOf();
+  });
+  assert(result.causedFaults.length > 0);
+  assertEquals(result.faults, [], text);
+});
+
 /** Handles the requests of a single node correctly. The offsets of its logs begin at `start`. */
 function handlerOf(
   { start = 0n, isSet = false } = {},

@@ -112,8 +112,10 @@ function start(
     send: (line) => void receive(parseExact(line) as Fields),
     endInput: () => node.onEnd?.(),
     signal(name) {
-      if (name === "SIGKILL") stop();
-      else if (name === "SIGSTOP") paused ??= deferred();
+      if (name === "SIGKILL") {
+        if (node.unfinished !== "") options.onLine(node.unfinished);
+        stop();
+      } else if (name === "SIGSTOP") paused ??= deferred();
       else {
         paused?.resolve();
         paused = undefined;
