@@ -33,6 +33,8 @@ export interface TestOptions extends WorkloadOptions {
   skipsStacks?: boolean;
   /** Whether requests that never got a reply are sent again at the end. The test fails if one hangs again. */
   resends?: boolean;
+  /** The wait for a reply to such a request, in ms. By default it is long enough for nodes that back off. */
+  patienceMs?: number;
   /** How long clients send requests, in ms. */
   timeLimitMs: number;
   /** The wait before the final requests, in ms. */

@@ -30,6 +30,8 @@ export interface ResendContext {
   workload: TestWorkload;
   /** The duration of the faults, in ms. A node that backs off may sleep for longer than that. */
   loadMs: number;
+  /** Replaces the wait for a reply, in ms. */
+  patienceMs: number | undefined;
 }
 
 /** Sends requests again, one at a time. Any reply counts, even an error or a late one. */
@@ -43,7 +45,8 @@ export class Resender {
 
   constructor(context: ResendContext) {
     this.#context = context;
-    this.#patienceMs = Math.max(MIN_PATIENCE_MS, 2 * context.loadMs);
+    this.#patienceMs = context.patienceMs ??
+      Math.max(MIN_PATIENCE_MS, 2 * context.loadMs);
   }
 
   /** Returns the first request that gets no reply again. It doesn't change the history. */

@@ -338,6 +338,7 @@ export class TestRun {
       network: this.#network,
       workload: this.#workload,
       loadMs: this.#loadMs,
+      patienceMs: this.#options.patienceMs,
     });
     const faults = this.#faults.length;
     const hang = await Promise.race([

@@ -52,6 +52,13 @@ Deno.test("hang: gyre sim fails, shrinks, and its command repeats the failure", 
   assertEquals([code, again.code], [1, 1]);
 });
 
+Deno.test("hang: a search in real time confirms it with the full wait", async () => {
+  const line = "1 --bin BIN --real-time --seed 1 --ops 4";
+  const { code, text } = await sim(line, echoAfter((_, n) => n > 0 && NEVER));
+  assertMatch(text, /no reply in 30 s\.\n.* 2 requests.*failed again in/s);
+  assertEquals(code, 1);
+});
+
 Deno.test("hang: one key is enough, also without final reads", async () => {
   const { text } = await sim(
     "-w txn-list-append --node-count 1 --key-count 3 --bin BIN --seeds 9",

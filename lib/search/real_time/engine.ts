@@ -30,6 +30,8 @@ export const MAX_RUNS = 64;
 const FEW_NODES = 20;
 const MIN_REPEATS = 3;
 const MAX_REPEATS = 10;
+/** An attempt to shrink a run saves time. The smallest run is then repeated in full. */
+const ATTEMPT = { skipsStacks: true, patienceMs: 2000 };
 
 type RealRun = Played & PlayedRun;
 
@@ -127,11 +129,11 @@ export class RealTimeEngine implements Engine {
   async #play(
     trial: Trial,
     isWanted: IsWanted,
-    skipsStacks = false,
+    isAttempt = false,
   ): Promise<RealRun> {
     const drawn = cutRun(drawRun(this.#space, trial.seed), trial.cut);
     const played = await this.#runs.play(
-      { ...drawn, skipsStacks },
+      { ...drawn, ...isAttempt && ATTEMPT },
       trial.demands,
       isWanted,
     );
