@@ -1,45 +1,110 @@
 /** Finds the programs in a repository. It needs no compiler, so it also finds those that don't build. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { join, sep } from "node:path";
+import { join, parse, relative, sep } from "node:path";
 import { all } from "./runtimes.ts";
 
 /** Folders with other people's code, or with output. `demo` has Maelstrom's own nodes. */
-const SKIPPED = /^(\..*|node_modules|vendor|venv|target|dist|store|demo)$/;
+const SKIPPED =
+  /^(\..*|node_modules|vendor|venv|site-packages|target|dist|store|demo)$/;
 const MAX_DEPTH = 6;
 const MAX_BYTES = 1_000_000;
 /** The first line of a script that is not for a shell. Those usually start tests. */
 const INTERPRETED = /^#!(?!.*[ /](ba|z|da|fi)?sh\b)/;
+/** Source in languages that Gyre can neither build nor start. */
+const FOREIGN =
+  /\.(c|cc|cpp|cs|fs|java|kt|scala|clj|ts|rb|exs?|erl|gleam|hs|ml|zig|nim|swift|dart|php|lua|pl|cr|jl)$/;
+const AT_TOP = /^(src[/\\]main\.\w+|[^/\\]+)$/;
+/** A statement that imports modules, in Python or JavaScript. */
+const IMPORT = /^\s*(?:import|from) .*|\b(?:require\(|from )["'].*/gm;
 
-/** Returns the path with which `--bin` names each program below a folder. */
-export function programsIn(folder: string): string[] {
-  const files = mainFiles(folder, MAX_DEPTH);
-  const shortened = (file: string) => {
-    const parent = file.replace(/([/\\]src)?[/\\]main\.\w+$/, "");
-    const below = files.filter((other) => other.startsWith(parent + sep));
-    const isPackage = all("compiler").some(({ files }) => files.test(file));
-    return isPackage && below.length === 1 && parent !== "src" ? parent : file;
-  };
-  return files.map(shortened).sort();
+/** A file or package that could be a node. */
+export interface Found {
+  /** The path with which `--bin` names it. */
+  path: string;
+  /**
+   * - "program": it has a function `main`, starts a node, or is an executable script.
+   * - "script": Gyre can start it, but its text doesn't show that it starts a node.
+   * - "module": a "script" that another one imports.
+   * - "foreign": source that Gyre can't start.
+   * - "other": a binary, a shell script, or Go or Rust without `main`.
+   */
+  kind: "program" | "script" | "module" | "foreign" | "other";
+  /** Whether it is compiled source at the top of the folder, so that the folder may be its package. */
+  isAtTop?: boolean;
 }
 
-function mainFiles(folder: string, depth: number): string[] {
+/** Returns the possible nodes below a folder, sorted by their paths. */
+export function programsIn(folder: string): Found[] {
+  const files = filesIn(folder, MAX_DEPTH).flatMap((path) => read(path) ?? []);
+  const mains = files.filter(({ kind }) => kind === "program");
+  const shortened = (file: string) => {
+    const parent = file.replace(/([/\\]src)?[/\\]main\.\w+$/, "");
+    const below = mains.filter(({ path }) => path.startsWith(parent + sep));
+    return isCompiled(file) && below.length === 1 && parent !== "src"
+      ? parent
+      : file;
+  };
+  // A test may import the script that it tests.
+  const importers = files.filter(({ path, imports }) =>
+    imports.size > 0 && !/test|spec/.test(relative(folder, path))
+  );
+  const isImported = (path: string) =>
+    importers.some((other) =>
+      other.path !== path && other.imports.has(parse(path).name)
+    );
+  return files.map(({ path, kind }): Found => ({
+    path: kind === "program" ? shortened(path) : path,
+    kind: kind === "script" && isImported(path) ? "module" : kind,
+    isAtTop: isCompiled(path) && AT_TOP.test(relative(folder, path)),
+  })).sort((a, b) => a.path < b.path ? -1 : 1);
+}
+
+function isCompiled(path: string): boolean {
+  return all("compiler").some(({ files }) => files.test(path));
+}
+
+function filesIn(folder: string, depth: number): string[] {
   try {
     return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
       const path = join(folder, entry.name);
-      if (entry.isFile()) return isMain(path) ? path : [];
-      const enters = entry.isDirectory() && !SKIPPED.test(entry.name);
-      return enters && depth > 0 ? mainFiles(path, depth - 1) : [];
+      if (!entry.isDirectory()) return path;
+      return depth > 0 && !SKIPPED.test(entry.name)
+        ? filesIn(path, depth - 1)
+        : [];
     });
   } catch {
     return []; // it is no folder, or can't be read
   }
 }
 
-function isMain(path: string): boolean {
-  const { main } = [...all("compiler"), ...all("scripts")]
-    .find(({ files }) => files.test(path)) ?? {};
-  const { mode, size } = statSync(path);
-  if (size > MAX_BYTES || !main && (mode & 0o111) === 0) return false;
-  const text = readFileSync(path, "latin1");
-  return main?.test(text) || (mode & 0o111) !== 0 && INTERPRETED.test(text);
+/** Returns a file's kind, and the words of its imports. */
+function read(path: string): (Found & { imports: Set<string> }) | undefined {
+  const language = [...all("compiler"), ...all("scripts")]
+    .find(({ files }) => files.test(path));
+  let text = "";
+  let isExecutable: boolean;
+  try {
+    const stats = statSync(path);
+    isExecutable = (stats.mode & 0o111) !== 0;
+    if (!stats.isFile()) return undefined;
+    if (stats.size <= MAX_BYTES && (language?.main || isExecutable)) {
+      text = new TextDecoder().decode(readFileSync(path)); // without a byte order mark
+    }
+  } catch {
+    return undefined; // it is a broken link, or can't be read
+  }
+  const isScript = language?.main !== undefined && !isCompiled(path);
+  const statements = isScript && text.match(IMPORT) || [];
+  const imports = new Set(statements.flatMap((line) => line.split(/[^\w-]+/)));
+  const found = (kind: Found["kind"]) => ({ path, kind, imports });
+  if (language?.main?.test(text) || isExecutable && INTERPRETED.test(text)) {
+    return found("program");
+  }
+  if (isScript) return found("script");
+  if (FOREIGN.test(path)) return found("foreign");
+  // Some file systems make every file executable.
+  const isBinary = isExecutable && parse(path).ext === "";
+  return language || isBinary || /\.(sh|exe|wasm)$/.test(path)
+    ? found("other")
+    : undefined;
 }

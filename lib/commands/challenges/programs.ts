@@ -1,11 +1,22 @@
 /** Chooses the program for each challenge from the folder of `--bin`. */
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
 import { programsIn } from "../../runtimes/programs.ts";
-import { NotOneProgram } from "../../runtimes/shared/toolchain.ts";
+import {
+  NotOneProgram,
+  ProgramError,
+} from "../../runtimes/shared/toolchain.ts";
 import { sourceAt } from "../../runtimes/source.ts";
-import { UsageError } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
-import { type Picked, pickProgram } from "./pick_program.ts";
+import {
+  fits,
+  type NamedFile,
+  type Picked,
+  pickProgram,
+  withNames,
+} from "./pick_program.ts";
+
+/** The most files that an error names of those that Gyre can't start. */
+const MAX_FOREIGN = 3;
 
 /**
  * Prepares the program for a single challenge. It picks one only if the folder's own tools can't.
@@ -19,35 +30,33 @@ export async function withProgramFor<Task>(
   prepare: (program: string) => Promise<Task>,
   warn: (text: string) => void,
 ): Promise<Task> {
-  const programs = id && CHALLENGES.has(id) ? programsIn(bin) : [];
-  if (programs.length === 0) return await prepare(bin);
-  const picked = pickProgram(id!, bin, programs);
-  try {
-    if (sourceAt(bin)) {
+  const files = CHALLENGES.has(id ?? "") ? withNames(programsIn(bin), bin) : [];
+  if (id === undefined || files.length === 0) return await prepare(bin);
+  const picked = pickNamed(id, files);
+  const { program, candidates } = picked;
+  // A compiler overlooks the files of other languages.
+  const isOverlooked = candidates.length > 0 && !candidates.some(sourceAt);
+  if (sourceAt(bin) && (!isOverlooked || isProgram(files))) {
+    try {
       const task = await prepare(bin);
-      if (programs.length > 1 && picked.program !== undefined) {
+      if (programsOf(files).length > 1 && candidates.length > 0) {
         warn(
-          `this is the default program of ${bin}. For the one named after challenge ${id}, use --bin ${
-            quoted(picked.program)
+          `this is the default program of ${bin}. For one that is named after challenge ${id}, use --bin ${
+            candidates.map(quoted).join(" or ")
           }`,
         );
       }
       return task;
+    } catch (error) {
+      const hasChoice = candidates.length + programsOf(files).length > 0;
+      if (!(error instanceof NotOneProgram && hasChoice)) throw error;
     }
-  } catch (error) {
-    if (!(error instanceof NotOneProgram)) throw error;
   }
-  const program = programs.length === 1 ? programs[0] : picked.program;
   if (program === undefined) {
-    const { candidates } = picked;
-    throw new UsageError(
-      candidates.length > 0
-        ? `--bin: the program for challenge ${id} is unclear: ${
-          choose(candidates)
-        }`
-        : `--bin: no program in ${bin} is named after challenge ${id}: ${
-          choose(programs)
-        }`,
+    if (candidates.length === 0) throw noneNamed(bin, [id], files);
+    const problem = picked.isForeign ? "needs a build" : "is unclear";
+    throw new ProgramError(
+      `the program for challenge ${id} ${problem}: ${adviceOn(picked)}`,
     );
   }
   warn(`the program for challenge ${id} is ${program}`);
@@ -58,7 +67,7 @@ export async function withProgramFor<Task>(
 export interface Programs {
   /** The program for each challenge, in their order. */
   picks: Picked[];
-  /** The programs that `all` neither runs nor offers as candidates. */
+  /** The files that no row names, although they are programs or fit a challenge without one. */
   others: string[];
 }
 
@@ -73,33 +82,90 @@ export function programsFor(
   named: readonly string[],
   bin: string,
 ): Programs {
-  const programs = programsIn(bin);
-  const byName = ids.map((id) => pickProgram(id, bin, programs));
-  const hasNames = byName.some(({ candidates }) => candidates.length > 0);
-  if (programs.length > 1 && !hasNames && !sourceAt(bin)) {
-    throw new UsageError(
-      `--bin: no program in ${bin} is named after these challenges: ${
-        choose(programs)
+  const files = withNames(programsIn(bin), bin);
+  const hasNames = ids.some((id) => pickProgram(id, files).candidates[0]);
+  // The user has named the program, or a folder whose compiler knows the one for these challenges.
+  const isBin = !hasNames && (files.length === 0 || isProgram(files) ||
+    sourceAt(bin) && !named.includes("all"));
+  const picks = ids.map((id): Picked =>
+    isBin
+      ? { program: bin, candidates: [bin] }
+      : (named.includes(id) ? pickNamed : pickProgram)(id, files)
+  );
+  const offered = picks.flatMap(({ candidates }) => candidates);
+  if (offered.length === 0) throw noneNamed(bin, ids, files);
+  if (picks.every((one) => one.isForeign || one.candidates.length === 0)) {
+    const candidates = [...new Set(offered)];
+    throw new ProgramError(
+      `the programs in ${bin} need a build: ${
+        adviceOn({ candidates, isForeign: true })
       }`,
     );
   }
-  // The only program gets each challenge that the user has named.
-  const isOnly = (id: string) =>
-    !hasNames || programs.length === 1 && named.includes(id);
-  const only = sourceAt(bin) ? bin : programs[0] ?? bin;
-  const picks = ids.map((id, i) =>
-    isOnly(id) ? { program: only, candidates: [only] } : byName[i]!
+  const unsolved = ids.filter((_, i) => picks[i]!.candidates.length === 0);
+  const others = files.filter((file) =>
+    !offered.includes(file.path) &&
+    (named.includes("all") && !isBin && isRunnable(file) ||
+      unsolved.some((id) => fits(file, id)))
   );
-  const others = programs.filter((path) =>
-    !picks.some(({ candidates }) => candidates.includes(path))
-  );
-  return { picks, others: named.includes("all") && hasNames ? others : [] };
+  return { picks, others: others.map(({ path }) => path) };
 }
 
-/** Asks the user to name one of some programs. */
-export function choose(programs: readonly string[]): string {
-  const paths = programs.map(quoted).join(", ");
-  return programs.length > 1
+/** Picks the program for a challenge that the user has named. That may be a folder's only one, whatever its name. */
+function pickNamed(id: string, files: readonly NamedFile[]): Picked {
+  const picked = pickProgram(id, files);
+  const [only, second] = programsOf(files);
+  if (picked.program || picked.isForeign || !only || second || only.isTool) {
+    return picked;
+  }
+  // A program without a challenge of its own may import the files that have one.
+  const hasRival = only.numbers.length > 0 &&
+    files.some((other) => other !== only && fits(other, id));
+  return hasRival ? picked : { program: only.path, candidates: [only.path] };
+}
+
+function programsOf(files: readonly NamedFile[]): NamedFile[] {
+  return files.filter(({ kind }) => kind === "program");
+}
+
+function isRunnable({ kind }: NamedFile): boolean {
+  return kind === "program" || kind === "script";
+}
+
+/** Whether a folder is a program itself, as a Go package or a crate can be. */
+function isProgram(files: readonly NamedFile[]): boolean {
+  const [own, second] = programsOf(files).filter(({ isAtTop }) => isAtTop);
+  return own !== undefined && !own.isTool && second === undefined;
+}
+
+function noneNamed(
+  bin: string,
+  ids: readonly string[],
+  files: readonly NamedFile[],
+): ProgramError {
+  const which = ids.length === 1 ? `challenge ${ids[0]}` : "these challenges";
+  const candidates = files.filter((file) =>
+    isRunnable(file) || ids.some((id) => fits(file, id))
+  ).map(({ path }) => path);
+  const advice = candidates.length > 0
+    ? adviceOn({ candidates })
+    : "name the program itself";
+  return new ProgramError(
+    `no program in ${bin} is named after ${which}: ${advice}`,
+  );
+}
+
+/** Tells the user how to run one of the candidates. */
+export function adviceOn(
+  { candidates, isForeign }: Omit<Picked, "program">,
+): string {
+  const shown = isForeign ? candidates.slice(0, MAX_FOREIGN) : candidates;
+  const more = shown.length < candidates.length ? ", …" : "";
+  const paths = shown.map(quoted).join(", ") + more;
+  if (isForeign) {
+    return `Gyre can't start ${paths}. Build an executable program or script, and name that with --bin`;
+  }
+  return candidates.length > 1
     ? `name one of ${paths}`
     : `name ${paths} if you mean it`;
 }

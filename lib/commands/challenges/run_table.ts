@@ -11,7 +11,7 @@ import { builder } from "../build.ts";
 import { interruptibly } from "../interrupt.ts";
 import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
 import type { Picked } from "./pick_program.ts";
-import { choose, programsFor } from "./programs.ts";
+import { adviceOn, programsFor } from "./programs.ts";
 import { RowThreads } from "./row_threads.ts";
 import { runRows } from "./rows.ts";
 import { type EndedRow, jsonOf, type Row, tableLines } from "./table.ts";
@@ -82,9 +82,10 @@ export async function runTable<T extends Flags, Options>(
 /** An unsolved challenge counts only if the user has named it. */
 function rowOf(
   id: string,
-  { program, candidates }: Picked,
+  picked: Picked,
   isNamed: boolean,
 ): Row {
+  const { program, candidates, isForeign } = picked;
   const row = { id, program };
   if (program !== undefined) return row;
   const result = { grade: "unknown", lines: [] } as const;
@@ -93,7 +94,12 @@ function rowOf(
       ...row,
       verdict: "ambiguous",
       candidates,
-      result: { ...result, summary: `unclear: ${choose(candidates)}` },
+      result: {
+        ...result,
+        summary: `${isForeign ? "needs a build" : "unclear"}: ${
+          adviceOn(picked)
+        }`,
+      },
     }
     : {
       ...row,

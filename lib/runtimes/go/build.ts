@@ -15,7 +15,7 @@ const MAIN_FILES =
 
 export const compiler: Compiler = {
   files: /\.go$/,
-  main: /^package main\b[^]*^func\s+main\s*\(/m,
+  main: /^\uFEFF?package main\b[^]*^func\s+main\s*\(/m,
   manifests: ["go.mod", "go.work"],
   wasmCommand: WASM_COMMAND,
   build,

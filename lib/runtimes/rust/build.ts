@@ -40,7 +40,7 @@ interface Program {
 
 export const compiler: Compiler = {
   files: /\.rs$/,
-  main: /^(pub )?(async )?fn main\s*\(/m,
+  main: /^(#\[.*\] *)?(pub(\(.*?\))? +)?(async +)?fn +main\s*\(/m,
   manifests: ["Cargo.toml"],
   build,
 };
