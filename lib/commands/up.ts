@@ -4,8 +4,8 @@ import process from "node:process";
 import { parseArgs } from "node:util";
 import { Host, type HostOptions } from "../nats/host.ts";
 import { readLogin, sameLogin } from "../nats/login.ts";
+import { parseValue, type RecoverValue } from "../nats/recover_value.ts";
 import { findProgram, problemWithProgram } from "../process/program_file.ts";
-import type { Source } from "../raft/successor.ts";
 import {
   type Arguments,
   type CommandLine,
@@ -46,7 +46,7 @@ const FLAGS = {
   recover: {
     value: "NODE@CLUSTER",
     help:
-      "continue from this node's journal if the running nodes can't elect a leader with theirs; writes may be lost. gyre status prints the value. Restart all nodes with it",
+      "continue from this node's journal if the running nodes can't elect a leader with theirs; writes may be lost. gyre status prints the value, which is for one failure. Restart all nodes with it",
     parse: parseSource,
   },
   journals: {
@@ -162,16 +162,16 @@ function ids(text: string, name: string): string[] {
   throw new UsageError(`--${name} names a node twice: ${text}`);
 }
 
-function parseSource(text: string): Source {
-  const [, id, cluster] = /^([\w-]+)@(\w+)$/.exec(text) ?? [];
-  if (id && cluster) return { id, cluster };
+function parseSource(text: string): RecoverValue {
+  const value = parseValue(text);
+  if (value) return value;
   throw new UsageError(
     `--recover must be a node and the id of its cluster, such as n2@k3x9, got '${text}': start the nodes without it, and gyre status prints the value`,
   );
 }
 
 function checkRecovery(
-  { id }: Source,
+  { id }: RecoverValue,
   { nodes, new: isNew }: Arguments<typeof FLAGS>["values"],
   journals: string | undefined,
 ): void {

@@ -5,7 +5,6 @@
 import { hostname } from "node:os";
 import process from "node:process";
 import type { Settings } from "../raft/settings.ts";
-import type { Source } from "../raft/successor.ts";
 import { decode } from "../rpc/message.ts";
 import { deferred } from "../util/deferred.ts";
 import { ErrorCode } from "../util/errors.ts";
@@ -29,6 +28,7 @@ import {
   type Presence,
   type Standoff,
 } from "./presence.ts";
+import { isSpent, type RecoverValue, showValue } from "./recover_value.ts";
 import type { Subjects } from "./subjects.ts";
 
 /** How long running nodes have to object to a start, in ms. */
@@ -47,11 +47,13 @@ export interface AdmissionOptions extends Settings {
   only: readonly string[];
   /** Whether the user wants an empty cluster. */
   isNew: boolean;
-  source?: Source | undefined;
+  source?: RecoverValue | undefined;
   /** Returns the state of one of these nodes. */
   stateOf(id: string): NodeState;
   /** Prints a line about the cluster. */
   print(text: string): void;
+  /** Gets the announcement of one of these nodes and those of all, each round and after a change. */
+  observe?(own: Presence, running: readonly Presence[]): void;
   /** Called if one of these nodes must stop. */
   onEvicted(id: string, error: Error): void;
 }
@@ -148,7 +150,7 @@ export class Admission {
     await client.flush().catch(() => {}); // reads the objections that have arrived
     if (this.#refusal) throw this.#refusal;
     this.#phase = "running";
-    this.#announce();
+    this.update();
     return this.#restarted;
   }
 
@@ -197,7 +199,7 @@ export class Admission {
     this.update();
   }
 
-  /** Settles conflicts, and announces the nodes. Call it when one of them enters a cluster. */
+  /** Settles conflicts, and announces the nodes. Call it when one of them has a new cluster or leader. */
   update(): void {
     this.#settle();
     this.#announce();
@@ -211,7 +213,8 @@ export class Admission {
       const known = this.#peers.get(key);
       if (!known) this.#noteClients();
       this.#peers.set(key, { ...other, round: this.#round });
-      const isNews = !known || clusterOf(known) !== clusterOf(other);
+      const isNews = !known || clusterOf(known) !== clusterOf(other) ||
+        JSON.stringify(known.spent) !== JSON.stringify(other.spent);
       if (isNews || this.#ids.has(other.id)) this.#settle();
     }
     const isLater = this.#phase === "running" ||
@@ -234,6 +237,7 @@ export class Admission {
     if (this.#phase !== "running") return;
     const { running } = this;
     for (const own of running.slice(0, this.#ids.size)) {
+      this.#options.observe?.(own, running);
       const rivalsFor = (verdict: ReturnType<typeof verdictOf>) =>
         running.filter((one) => verdictOf(own, one, running) === verdict);
       const winners = rivalsFor("stop");
@@ -279,10 +283,13 @@ export class Admission {
     if (mismatch) return this.#refuse(mismatch);
     const theirs = other.journal && other.source;
     if (
-      source && theirs?.cluster === source.cluster && theirs.id !== source.id
+      source && theirs?.cluster === source.cluster && theirs.id !== source.id &&
+      theirs.number === source.number && !isSpent(source, this.running)
     ) {
       return this.#refuse(
-        `${id} runs with --recover ${theirs.id}@${theirs.cluster}: use the same value on all machines`,
+        `${id} runs with --recover ${
+          showValue(theirs)
+        }: use the same value on all machines`,
       );
     }
     if (!isNew) return known.forEach((one) => this.#restarted.add(one));

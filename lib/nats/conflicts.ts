@@ -3,6 +3,7 @@ import { differenceOf, type Settings } from "../raft/settings.ts";
 import { listed } from "../util/listed.ts";
 import { clusterOf, clustersOf, serves, sourceOf } from "./election.ts";
 import type { Presence, Standoff } from "./presence.ts";
+import { nextValue } from "./recover_value.ts";
 
 type Start = Pick<Presence, "startedAt" | "owner">;
 
@@ -35,7 +36,20 @@ export function collides(own: Presence, other: Presence): boolean {
 
 /**
  * Decides whether a node goes on beside another one, refuses clients, or stops.
- * Both compute the same order, so at most one of them stops.
+ * The rule is that at most one of two clusters answers clients, and that Gyre
+ * leaves the choice to the operator if both may have acknowledged writes.
+ *
+ * If a node runs twice in one cluster, one of its processes stops. Between two
+ * clusters, the first match applies:
+ *
+ * 1. Both are established (they have data, several nodes and a quorum): both refuse.
+ * 2. `--recover` has made one from the other: the old one loses.
+ * 3. They share a node id, or their settings differ: the lower `rank` loses.
+ * 4. Otherwise only a stray loses: a cluster without a quorum, beside one that
+ *    serves with several nodes.
+ *
+ * The loser stops if it is a stray, or in case 3 if it has no data. Otherwise it
+ * refuses. Both nodes compute the same order, so at most one of them stops.
  *
  * @param running All running nodes, including these two.
  */
@@ -127,7 +141,8 @@ export function describeStop(own: Presence, rivals: Presence[]): string {
   const rival = rivals.find((one) => collides(own, one)) ?? rivals[0]!;
   if (succeeds(rival, own)) {
     const source = sourceOf(rival)!;
-    return `the cluster has continued from the journal of ${source.id}, without that of ${id}: add --recover ${source.id}@${source.cluster}, which sets it aside and joins`;
+    const value = nextValue(source, [own]); // only its own record keeps it from joining
+    return `the cluster has continued from the journal of ${source.id}, without that of ${id}: add --recover ${value}, which sets it aside and joins`;
   }
   if (collides(own, rival)) {
     return mismatchOf(own, rival) ??
@@ -135,8 +150,8 @@ export function describeStop(own: Presence, rivals: Presence[]): string {
   }
   const others = listed(rivals.map(({ id }) => id).sort());
   const fix = own.replica?.raft?.hasJournal
-    ? `with another directory. To continue from its data instead of theirs, stop all nodes, give the others new directories, and start all with --recover ${id}@${
-      clusterOf(own)
+    ? `with another directory. To continue from its data instead of theirs, stop all nodes, give the others new directories, and start all with --recover ${
+      nextValue({ id, cluster: clusterOf(own)! }, [own, ...rivals])
     }`
     : "again";
   return `${id} has the data of another cluster than ${others}: to join them, start it ${fix}`;

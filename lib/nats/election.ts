@@ -3,6 +3,7 @@ import { nameOf } from "../raft/journal_contents.ts";
 import { type Member, serverOf } from "../raft/messages.ts";
 import { type Source, sourceIn } from "../raft/successor.ts";
 import type { Presence } from "./presence.ts";
+import { nextValue } from "./recover_value.ts";
 
 /**
  * Whether a member can vote. If not, its node is not running, can't use its journal,
@@ -94,6 +95,7 @@ function examine(id: string, running: readonly Presence[]): RaftCluster {
     !canElect && one.hasJournal && one.lastIndex > 0
   );
   const nodes = own.map(({ id }) => id);
-  const recover = source && `${serverOf(source.member)}@${id}`;
+  const recover = source &&
+    nextValue({ id: serverOf(source.member), cluster: id }, running);
   return { id, nodes, entries, serves, needed, votes, canElect, recover };
 }

@@ -2,15 +2,16 @@
 import process from "node:process";
 import type { LineProcess } from "../process/line_process.ts";
 import type { Settings } from "../raft/settings.ts";
-import type { Source } from "../raft/successor.ts";
 import { Admission } from "./admission.ts";
 import { type Connection, ConnectionFailure, connectTo } from "./connection.ts";
 import { labelJournal } from "./journal_label.ts";
 import { Launcher } from "./launcher.ts";
 import { forgetLogin, hasSecret, type Login, showServers } from "./login.ts";
+import type { RecoverValue } from "./recover_value.ts";
 import { Recovery } from "./recovery.ts";
 import { startServer } from "./server.ts";
 import { serveServices } from "./services.ts";
+import { SpentValues } from "./spent_values.ts";
 import { Subjects } from "./subjects.ts";
 
 /** Options of a {@linkcode Host}. */
@@ -23,7 +24,7 @@ export interface HostOptions extends Settings {
   /** Whether to start an empty cluster. */
   isNew: boolean;
   /** The journal to continue from, with `--recover`. It needs `journals`. */
-  source: Source | undefined;
+  source: RecoverValue | undefined;
   /** The program of a node, and its arguments. */
   file: string;
   args: readonly string[];
@@ -56,6 +57,15 @@ export class Host {
     const connection = this.#connection = await this.#connect();
     forgetLogin(process.env);
     const launcherOf = (id: string) => this.#launchers[only.indexOf(id)]!;
+    const records = new Map(
+      journals === undefined ? [] : only.map((id) => {
+        const print = (text: string) => log(id, text);
+        return [
+          id,
+          new SpentValues({ id, source, directory: journals, print }),
+        ];
+      }),
+    );
     const recoveries = only.map((id) =>
       source && new Recovery({
         ...{ id, source, directory: journals!, nodeIds },
@@ -67,10 +77,12 @@ export class Host {
     const admission: Admission = new Admission(connection, subjects, {
       ...options,
       stateOf(id) {
-        const { state } = launcherOf(id);
+        const spent = records.get(id)?.numbers;
+        const state = { ...launcherOf(id).state, spent };
         const recovery = recoveries[only.indexOf(id)];
         return state.replica ? state : { ...state, ...recovery?.state };
       },
+      observe: (own, running) => records.get(own.id)?.observe(own, running),
       print: (text) => log("nats", text),
       onEvicted(id, error) {
         if (--remaining === 0) return options.onFailure(error);
@@ -84,7 +96,7 @@ export class Host {
         id,
         print: (text) => log(id, text),
         admits: admission.admits.bind(admission, id),
-        onCluster: () => admission.update(),
+        onChange: () => admission.update(),
       })
     );
     const restarted = await admission.start();

@@ -40,8 +40,8 @@ export interface LauncherOptions extends Settings {
   print(line: string): void;
   /** Returns whether a message may reach the node. It may answer through the endpoint instead. */
   admits(line: string, endpoint: Endpoint): boolean;
-  /** Called when the node's replica reports a new cluster. */
-  onCluster(): void;
+  /** Called when the node's replica reports a new cluster or leader. */
+  onChange(): void;
 }
 
 /** Runs a node, and restarts it if it crashes. */

@@ -184,7 +184,7 @@ async function join(
     close().then(() => evicted.resolve(error));
   };
   const watch = new ReplicaWatch({
-    ...{ id, isNew, onCluster: () => admission?.update() },
+    ...{ id, isNew, onChange: () => admission?.update() },
     send: (line) => queueMicrotask(() => receive(line)),
     print: (text) => void log("info", text),
   });

@@ -4,8 +4,8 @@
  */
 import type { Settings } from "../raft/settings.ts";
 import type { RaftState, ReplicaStatus } from "../raft/status.ts";
-import type { Source } from "../raft/successor.ts";
 import type { Connection } from "./connection.ts";
+import type { RecoverValue, Spent } from "./recover_value.ts";
 import type { Subjects } from "./subjects.ts";
 
 /** The time between two announcements of a node, in ms. */
@@ -30,6 +30,8 @@ export interface NodeState {
   recovery?: RecoveryWait | undefined;
   /** The state in a journal that `--recover` may set aside, until the replica reports. */
   journal?: RaftState | undefined;
+  /** The spent values of `--recover` that it knows. */
+  spent?: Spent | undefined;
 }
 
 /** The nodes that `--recover` waits for. */
@@ -64,7 +66,8 @@ export interface Presence extends NodeState, Settings {
   isStarting: boolean;
   /** Whether it was started with `--new`. */
   isNew: boolean;
-  source?: Source | undefined;
+  /** Its value of `--recover`. */
+  source?: RecoverValue | undefined;
   standoff?: Standoff | undefined;
 }
 
@@ -108,7 +111,8 @@ export async function listen(
 function parse(text: string): Presence | undefined {
   try {
     const presence: Presence = { ...DEFAULTS, ...JSON.parse(text) };
-    const { owner, nodeIds, heard } = presence;
+    const { owner, nodeIds, heard, source } = presence;
+    if (source) source.number ??= 1; // earlier versions have no numbers
     const isValid = typeof owner === "string" && Array.isArray(nodeIds) &&
       Array.isArray(heard);
     return isValid ? presence : undefined;

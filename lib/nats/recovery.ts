@@ -1,15 +1,16 @@
 /**
  * `gyre up --recover`: a cluster that can't elect a leader continues from one
- * journal, under a new id. The option names the old id, so it works only once.
+ * journal, under a new id. `spent_values.ts` keeps a value from acting later.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { journalsIn } from "../raft/file_journal.ts";
 import { nameOf, stateIn, storageIn } from "../raft/journal_contents.ts";
 import type { RaftStorage } from "../raft/storage.ts";
-import { continued, type Source, sourceIn } from "../raft/successor.ts";
+import { continued, sourceIn } from "../raft/successor.ts";
 import { listed } from "../util/listed.ts";
 import { clusterOf, clustersOf, sourceOf } from "./election.ts";
 import type { NodeState, Presence, RecoveryWait } from "./presence.ts";
+import { isSpent, type RecoverValue } from "./recover_value.ts";
 
 /** The time between two looks at the other nodes, in ms. */
 const POLL_MS = 100;
@@ -19,7 +20,7 @@ const GRACE_MS = 2000;
 /** A node that is about to start, and its surroundings. */
 export interface RecoveryOptions {
   id: string;
-  source: Source;
+  source: RecoverValue;
   /** The directory of the journals. */
   directory: string;
   nodeIds: readonly string[];
@@ -45,7 +46,7 @@ export function describeWait(
 }
 
 /** Examines the old cluster as if the waiting nodes had started with their journals. */
-function oldCluster({ cluster }: Source, running: readonly Presence[]) {
+function oldCluster({ cluster }: RecoverValue, running: readonly Presence[]) {
   const started = running.map(({ journal: raft, ...one }) =>
     raft ? { ...one, replica: { raft, pendingRpcs: 0, ageMs: 0 } } : one
   );
@@ -57,16 +58,19 @@ function oldCluster({ cluster }: Source, running: readonly Presence[]) {
  * cluster, or the source without data.
  *
  * @returns "keep": the old cluster can elect a leader. "join": its successor runs.
+ * "spent": the value was for an earlier failure.
  * "recover": the source may continue; "soon" if further nodes may still start.
  * "fail": all nodes run, and neither the source's data nor a successor exists.
  */
 export function stepOf(
-  { id, nodeIds, journal }: Presence,
-  source: Source,
+  own: Presence,
+  source: RecoverValue,
   running: readonly Presence[],
-): "keep" | "join" | "recover" | "soon" | "fail" | RecoveryWait {
-  const { cluster } = source;
+): "keep" | "join" | "spent" | "recover" | "soon" | "fail" | RecoveryWait {
+  const { id, nodeIds, journal } = own;
+  const { cluster, number } = source;
   if (oldCluster(source, running)?.canElect) return "keep";
+  if (isSpent(source, [own])) return "spent";
   if (running.some((one) => sourceOf(one)?.cluster === cluster)) return "join";
   const without = (holds: (one: Presence) => unknown) =>
     nodeIds.filter((id) => !running.some((one) => one.id === id && holds(one)));
@@ -83,7 +87,7 @@ export function stepOf(
   }
   const awaited = without((one) =>
     one.journal
-      ? one.source?.cluster === cluster
+      ? one.source?.cluster === cluster && one.source.number === number
       : one.id !== source.id && one.replica?.waiting
   );
   if (awaited.includes(source.id)) {
@@ -126,7 +130,7 @@ export class Recovery {
     if (this.#stored && !state.journal) {
       const advice = sourceIn(this.#stored.founders)?.cluster === source.cluster
         ? ": the recovery is done, so leave it out"
-        : isSource
+        : isSource || isSpent(source, running())
         ? ""
         : `: to give up its data for that of ${source.id}, start ${id} with a new directory and the same --recover`;
       const cluster = nameOf(this.#stored.cluster);
@@ -151,6 +155,8 @@ export class Recovery {
         throw new Error(`${noData}: ${fix}`);
       } else if (step === "keep") {
         return skip("the running nodes can elect a leader: leave it out");
+      } else if (step === "spent") {
+        return; // `SpentValues` has logged it
       } else if (step === "join") {
         if (!state.journal) {
           return skip("the cluster has a new id: leave it out");
@@ -168,10 +174,7 @@ export class Recovery {
   #continue(newest: string | undefined): void {
     const { id, directory, nodeIds, print } = this.#options;
     const old = this.#read();
-    const journal = journalsIn(directory)(id);
-    const line = continued(old, id, nodeIds);
-    journal.setAside(print);
-    journal.replace(line);
+    journalsIn(directory)(id).setAside(print, continued(old, id, nodeIds));
     this.state.journal = stateIn(this.#read());
     const { lastIndex, lastTerm } = old.stored.log;
     const [other = id] = newest?.split("@") ?? [];

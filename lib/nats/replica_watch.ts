@@ -20,8 +20,8 @@ export interface ReplicaWatchOptions extends Launch {
   send(line: string): void;
   /** Prints a line about the node. */
   print(text: string): void;
-  /** Called when the replica reports a cluster for the first time, or another one. */
-  onCluster(): void;
+  /** Called when the replica reports a new cluster or leader. */
+  onChange(): void;
 }
 
 /** Keeps the latest status of the replica of one process, and logs its changes. */
@@ -47,7 +47,7 @@ export class ReplicaWatch {
 
   /** Handles the body of a `raft_status`. */
   take(body: Body): void {
-    const { id, isNew, workload, send, print, onCluster } = this.#options;
+    const { id, isNew, workload, send, print, onChange } = this.#options;
     const status = body as unknown as ReplicaStatus;
     const before = this.#latest?.status;
     this.#latest = { status, atMs: performance.now() };
@@ -55,13 +55,14 @@ export class ReplicaWatch {
       const body = { type: "raft_launch", isNew, workload };
       send(JSON.stringify({ src: LAUNCHER, dest: id, body }));
     }
+    const keyOf = (raft?: RaftState) => `${raft?.founders} ${raft?.leader}`;
+    if (keyOf(status.raft) !== keyOf(before?.raft)) onChange();
     // The node logs the journal's errors itself.
     if (before?.journalError && !status.journalError) {
       print("can use its journal again");
     }
     this.#logWait(status.waiting ?? "");
     if (status.raft) this.#logRaft(status.raft, before?.raft);
-    if (`${status.raft?.founders}` !== `${before?.raft?.founders}`) onCluster();
   }
 
   #logWait(reason: string): void {

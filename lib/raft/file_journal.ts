@@ -5,6 +5,7 @@
  */
 import {
   closeSync,
+  copyFileSync,
   existsSync,
   fsyncSync,
   mkdirSync,
@@ -92,13 +93,21 @@ export class FileJournal implements Journal {
    * suffix `.old`, `.old.2`, `.old.3` and so on.
    *
    * @param log Gets a line with that name, and with the cluster and length of a Raft log. The default prints it to stderr.
+   * @param line A line that replaces the old ones. After a crash, the journal has either the old lines or this one, and is never empty.
    */
-  setAside(log: (text: string) => void = console.error): void {
-    if (this.#versionNow() === undefined) return;
+  setAside(log: (text: string) => void = console.error, line?: string): void {
+    if (this.#versionNow() === undefined) {
+      return line === undefined ? undefined : this.replace(line);
+    }
     const first = `${this.#path}.old`;
     let copy = first;
     for (let n = 2; existsSync(copy); n++) copy = `${first}.${n}`;
-    permitted(() => renameSync(this.#path, copy));
+    if (line === undefined) permitted(() => renameSync(this.#path, copy));
+    else {
+      permitted(() => copyFileSync(this.#path, copy));
+      keep(copy, "r+");
+      this.replace(line);
+    }
     const raft = contentsOf(new FileJournal(copy));
     const about = raft
       ? ` (cluster ${raft.cluster}, last entry ${raft.entries})`

@@ -18,6 +18,7 @@ export class LauncherLink {
   readonly #member: JournaledRaft;
   readonly #founding: Founding;
   #isAnswered = false;
+  #leader: string | undefined;
   #last: { summary: string; atMs: number } | undefined;
 
   /** Registers the handler of `raft_launch`. */
@@ -31,6 +32,17 @@ export class LauncherLink {
       founding.launch = { isNew, workload };
       this.#isAnswered = true;
     });
+  }
+
+  /**
+   * Reports a new leader at once. Call it before sending Raft's messages: the
+   * launcher must spend a value of `--recover` before a write is acknowledged.
+   */
+  reportLeader(): void {
+    const { leader } = this.#member.raft;
+    if (!this.#isAnswered || leader === this.#leader) return;
+    this.#leader = leader;
+    this.report();
   }
 
   /** Sends the status if it has changed, or if the last report is old. */

@@ -267,6 +267,7 @@ export class Replica<Command, Query> {
     this.#requests.updateLeadership();
     // Raft requires this before the rest. If it throws, the rest waits.
     this.#member.save();
+    this.#launcher.reportLeader();
     const { snapshot, committed, reads, messages } = this.#member.raft.ready();
     if (snapshot) this.#restore(snapshot);
     for (const { entry } of committed) this.#apply(entry);

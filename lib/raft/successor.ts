@@ -6,7 +6,7 @@ import { Log } from "./log.ts";
 import { type Member, memberOf, serverOf } from "./messages.ts";
 import { RaftStorage } from "./storage.ts";
 
-/** The journal that a successor continues from: the value of `--recover`. */
+/** The journal that a successor continues from. */
 export interface Source {
   /** The id of its node. */
   id: string;

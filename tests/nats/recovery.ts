@@ -132,6 +132,38 @@ test("--recover sets no journal aside if the running nodes can elect a leader", 
   }
 });
 
+test("an unneeded --recover is spent once the cluster serves, and the next failure has a new value", async () => {
+  await using at = await site();
+  await using crashed = await at.up("--only n2");
+  await using others = await at.up("--only n1,n3");
+  await at.write("n2", "x", 1);
+  const { stdout } = await output(["status", "--json", ...at.nats]);
+  const recover = `--recover n2@${JSON.parse(stdout).clusters[0].id}`;
+  await others.end("SIGTERM");
+  {
+    await using up = await at.up(`--only n1,n3 ${recover}`);
+    await up.line(/is spent.* leave it out.* gyre status prints a new value/);
+    await retry(() => Deno.stat(`${at.directory}/n2.spent`)); // n2 has no value
+    await crashed.end("SIGKILL");
+    await at.write("n1", "x", 2); // which n2 lacks
+  }
+  // n3 has a new disk, and n1 is slow to boot.
+  await using n3 = await at.up(`--only n3 ${recover}`, "/new");
+  await using n2 = await at.up(`--only n2 ${recover}`);
+  await n2.line(/is spent/);
+  const next = await at.advice(/no leader can be elected/);
+  assertEquals(next, `${recover}_2`);
+  assert(!existsSync(`${at.directory}/n2.old`));
+  await n2.end("SIGTERM");
+  // n1 doesn't come back in time, so the operator gives up its write.
+  await using _n2 = await at.up(`--only n2 ${next}`);
+  await n3.line(/has rejoined/);
+  assertEquals(await at.read("n3", "x"), 1);
+  const { stderr } = await output(["up", ...at.args(`--only n1 ${recover}`)]);
+  assertMatch(stderr, RegExp(`is spent[^]*: add ${next},`));
+  assert(!existsSync(`${at.directory}/n1.old`));
+});
+
 test("an old majority that comes back refuses clients while any member of its successor runs", async () => {
   await using at = await site();
   await using old = await at.up("--only n1,n3");

@@ -4,16 +4,25 @@ import type { Presence } from "../../lib/nats/presence.ts";
 import { stepOf } from "../../lib/nats/recovery.ts";
 import { announced } from "./announcements.ts";
 
-const source = { id: "n1", cluster: "old" };
+const source = { id: "n1", cluster: "old", number: 1 };
 
 /** Returns the announcement of a node in one of the states that `CASES` names. */
 function nodeIn(state: string, ids: string, all: string): Presence[] {
+  if (state.endsWith("*")) {
+    return nodeIn(state.slice(0, -1), ids, all)
+      .map((one) => ({ ...one, spent: { old: 1 } }));
+  }
   const [old] = announced({ ids, all, cluster: "old" }) as [Presence];
   const starting = { ...old, source, replica: undefined };
   const blank = { waiting: "no data", pendingRpcs: 0, ageMs: 0 };
   return {
     absent: [],
     journal: [{ ...starting, journal: old.replica!.raft }],
+    earlier: [{
+      ...starting,
+      journal: old.replica!.raft,
+      source: { ...source, number: 0 },
+    }],
     empty: [starting],
     blank: [{ ...starting, replica: blank }],
     member: [old],
@@ -23,7 +32,8 @@ function nodeIn(state: string, ids: string, all: string): Presence[] {
 
 /**
  * The states of n1, n2 and so on, and the steps of those that have not started:
- * "journal" with one of the old cluster, and "empty" without one.
+ * "journal" with one of the old cluster, and "empty" without one. An "earlier" node
+ * has a journal and an earlier value. A node with `*` knows that the value is spent.
  */
 const CASES: Record<string, string> = {
   "journal journal journal": "keep, keep, keep",
@@ -44,6 +54,11 @@ const CASES: Record<string, string> = {
   "empty successor absent": "join",
   "empty member member": "keep",
   "empty journal blank": "fail, 1 of n1",
+  "journal* blank absent": "spent",
+  "empty* journal* blank": "spent, spent",
+  "successor* journal absent": "join",
+  "successor journal* absent": "spent",
+  "journal earlier blank absent absent": "1 of n2,n4,n5, 1 of n2,n4,n5",
 };
 
 for (const [states, expected] of Object.entries(CASES)) {

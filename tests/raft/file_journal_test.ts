@@ -79,3 +79,17 @@ Deno.test("file journal: `setAside` keeps every copy, and logs its name", () => 
   assertEquals(logged.map((text) => text.split(/[\\/]/).at(-1)), names);
   Deno.removeSync(dir, { recursive: true });
 });
+
+Deno.test("file journal: `setAside` keeps the old lines until the new one is written", () => {
+  const dir = Deno.makeTempDirSync();
+  const read = (name: string) => new FileJournal(`${dir}/${name}`).read();
+  const journal = new FileJournal(`${dir}/n1`);
+  journal.setAside(() => {}, "old");
+  Deno.mkdirSync(`${dir}/n1.new`); // the next write fails
+  assertThrows(() => journal.setAside(() => {}, "new"));
+  assertEquals(read("n1"), ["old"]);
+  Deno.removeSync(`${dir}/n1.new`);
+  journal.setAside(() => {}, "new");
+  assertEquals([read("n1"), read("n1.old.2")], [["new"], ["old"]]);
+  Deno.removeSync(dir, { recursive: true });
+});

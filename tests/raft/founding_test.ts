@@ -1,5 +1,6 @@
 /** Nodes that start independently, and are never told that they have restarted. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import type { RaftState } from "../../lib/raft/status.ts";
 import { Cluster, NODE_IDS } from "./cluster.ts";
 
 const SEEDS = Array.from({ length: 5 }, (_, seed) => seed);
@@ -204,4 +205,19 @@ Deno.test("founding: one peer of another cluster makes no member refuse", async 
   cluster.resume("n3"); // it still believes in its leader
   await cluster.advance(1000);
   assertEquals([...refusals], [undefined]);
+});
+
+Deno.test("a replica reports its leader to the launcher before it replicates", async () => {
+  const cluster = new Cluster({ seed: 0 });
+  const reported = new Set<unknown>();
+  const isReported = new Set<boolean>();
+  cluster.loses = ({ type, raft, from }) => {
+    const { leader, member } = (raft ?? {}) as Partial<RaftState>;
+    if (leader) reported.add(member);
+    if (type.startsWith("appendEntries")) isReported.add(reported.has(from));
+    return false;
+  };
+  for (const id of NODE_IDS) cluster.start(id, UP, { isNew: false });
+  await cluster.advance(1500);
+  assertEquals([...isReported], [true]);
 });

@@ -1,0 +1,43 @@
+/** The values of `gyre up --recover`: `n2@k3x9` for the first failure of a cluster, then `n2@k3x9_2` and so on. */
+import type { Source } from "../raft/successor.ts";
+
+/** A value of `--recover`. */
+export interface RecoverValue extends Source {
+  /** The number of the failure, from 1. */
+  number: number;
+}
+
+/** The highest number of a spent value, by the id of its cluster. */
+export type Spent = Record<string, number>;
+
+/** Nodes, with the spent values that they know. */
+type Witnesses = readonly { spent?: Spent | undefined }[];
+
+/** Returns `undefined` if the text is not a value. */
+export function parseValue(text: string): RecoverValue | undefined {
+  const [, id, cluster, number = 1] =
+    /^([\w-]+)@(\w+?)(?:_([1-9]\d{0,8}))?$/.exec(text) ?? [];
+  return id && cluster ? { id, cluster, number: Number(number) } : undefined;
+}
+
+/** Returns a value as the user types it. */
+export function showValue({ id, cluster, number }: RecoverValue): string {
+  return `${id}@${cluster}${number > 1 ? `_${number}` : ""}`;
+}
+
+/** Whether one of the nodes knows that a value is spent. */
+export function isSpent(
+  { cluster, number }: RecoverValue,
+  nodes: Witnesses,
+): boolean {
+  return number <= lastSpent(cluster, nodes);
+}
+
+/** Returns the first value for a journal that is not spent, as far as the nodes know. */
+export function nextValue(source: Source, nodes: Witnesses): string {
+  return showValue({ ...source, number: lastSpent(source.cluster, nodes) + 1 });
+}
+
+function lastSpent(cluster: string, nodes: Witnesses): number {
+  return Math.max(0, ...nodes.map(({ spent }) => spent?.[cluster] ?? 0));
+}
