@@ -376,10 +376,13 @@ function help(program: Program): string {
     ? [version === undefined ? name : `${name} ${version}`, does]
     : [`${name} ${named}`, workload.does];
   const selector = workloads === undefined ? "" : ` ${named ?? "[WORKLOAD]"}`;
+  const withCommand = program.commands && named === undefined
+    ? `\n       ${name} COMMAND [options]`
+    : "";
   return [
     title.filter((part) => part !== undefined).join(": "),
     "Reads messages from stdin and writes messages to stdout, one JSON object per\nline. Logs to stderr.",
-    `Usage: ${name}${selector} [options]`,
+    `Usage: ${name}${selector} [options]${withCommand}`,
     ...workloads === undefined || named !== undefined
       ? [flagsHelp(flagsOf(program))]
       : overview(program),
