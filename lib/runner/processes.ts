@@ -82,12 +82,8 @@ export class Processes {
     return this.#starts.get(node) ?? 0;
   }
 
-  /**
-   * Starts a node, once its previous process has ended.
-   *
-   * @param delayMs How long its first input waits, as if it were slow to start.
-   */
-  async start(node: string, delayMs = 0): Promise<void> {
+  /** Starts a node, once its previous process has ended. */
+  async start(node: string): Promise<void> {
     const { bin, args } = this.#options;
     const { machine, network, logDirectory, onLog, failed, unsupported } =
       this.#context;
@@ -109,8 +105,8 @@ export class Processes {
       ...logDirectory && { logFile: join(logDirectory, `${node}.log`) },
       onLine: (line) => {
         if (this.#isOver) return;
-        if (this.starts(node) === 1) this.#heldBack ??= gate.firstOfOthers;
-        gate.openToOthers();
+        if (this.starts(node) === 1) this.#heldBack ??= gate.firstWaiting;
+        gate.open();
         network.fromNode(node, line);
       },
       onLongLine: (start) => network.lineTooLong(node, start),
@@ -132,7 +128,6 @@ export class Processes {
     if (this.#isOver) return void process.stop();
     this.#starts.set(node, this.starts(node) + 1);
     network.started(node, (line, src) => gate.write(line, src));
-    machine.time.sleep(delayMs).then(() => gate.openToClients());
   }
 
   kill(node: string): void {

@@ -20,16 +20,9 @@ import type { TestResult } from "./result.ts";
 import { checkSamples } from "./samples.ts";
 import type { ScriptedRequest } from "./script.ts";
 import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
-import { askOnce, SetUpFailure } from "./set_up.ts";
+import { askOnce, SetUpFailure, startNodes } from "./set_up.ts";
 import { silentNodes } from "./threads/evidence.ts";
 import { unansweredOf } from "./unanswered.ts";
-
-/**
- * Maelstrom takes about this long to start each node, in ms, so their tickers are out
- * of step. In step, each message would just miss its receiver's tick.
- */
-const START_MS = 10;
-const MAX_SPREAD_MS = 500;
 
 /** A test can't go on; the message says why. */
 class TestFailure extends Error {}
@@ -270,11 +263,10 @@ export class TestRun {
     const { nodeIds, topology: shape } = this.#options;
     const { prepare, replies } = this.#workload;
     const random = new Random(this.#options.seed, "start");
-    const spreadMs = Math.min(START_MS * nodeIds.length, MAX_SPREAD_MS);
-    await Promise.all(
-      nodeIds.map((node) => this.#processes.start(node, random.int(spreadMs))),
-    );
-    await Promise.all(nodeIds.map((node) => this.#init(node)));
+    await startNodes(nodeIds, this.#time, random, {
+      start: (node) => this.#processes.start(node),
+      init: (node) => this.#init(node),
+    });
     const request = prepare?.(topology(shape, nodeIds));
     await Promise.all(
       nodeIds.map((node) =>

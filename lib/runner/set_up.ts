@@ -1,8 +1,10 @@
-/** The requests before a test's first operation: `init`, and the workload's own, such as `topology`. */
+/** The steps before a test's first operation: starts, `init`, and the workload's own request, such as `topology`. */
 import { malformed, type ReplySchema } from "../maelstrom/reply_schema.ts";
 import type { SendBody } from "../node/node.ts";
+import type { TestTime } from "../process/machine.ts";
 import type { Body } from "../rpc/message.ts";
 import { ErrorCode } from "../util/errors.ts";
+import type { Random } from "../util/random.ts";
 import type { Timeline } from "../util/timeline.ts";
 import type { TestNetwork } from "./network.ts";
 
@@ -11,6 +13,10 @@ const INIT_MS = 10_000;
 const REQUEST_MS = 5000;
 /** The `msg_id` of a client's first request. */
 const MSG_ID = 1;
+/** The time for each node in the two steps of a start, in ms. Maelstrom starts 25 processes in about 80 ms. */
+const STEP_MS = { start: 3, init: 10 };
+/** The maximum duration of a step, in ms. */
+const MAX_STEP_MS = 500;
 
 /** A node has failed a request of the set-up. */
 export class SetUpFailure extends Error {
@@ -20,6 +26,26 @@ export class SetUpFailure extends Error {
   constructor(message: string, silent?: string) {
     super(message);
     this.silent = silent;
+  }
+}
+
+/**
+ * Starts all processes, and then sends `init` to all. As in Maelstrom, each node has its
+ * own time in both steps. Otherwise the nodes' tickers would be in step, which changes
+ * the latencies of gossip.
+ */
+export async function startNodes(
+  nodeIds: readonly string[],
+  time: TestTime,
+  random: Random,
+  steps: Record<keyof typeof STEP_MS, (node: string) => Promise<void>>,
+): Promise<void> {
+  for (const step of ["start", "init"] as const) {
+    const spreadMs = Math.min(STEP_MS[step] * nodeIds.length, MAX_STEP_MS);
+    await Promise.all(nodeIds.map(async (node) => {
+      await time.sleep(random.fraction() * spreadMs);
+      await steps[step](node);
+    }));
   }
 }
 

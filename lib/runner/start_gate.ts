@@ -7,32 +7,24 @@ import { isClient } from "../explain/traffic.ts";
  */
 export class StartGate {
   readonly #send: (line: string) => void;
-  /** The waiting lines of clients, and those of all others; `undefined` once they may pass. */
-  #ofClients: string[] | undefined = [];
-  #ofOthers: string[] | undefined = [];
+  /** The lines that wait; `undefined` once all may pass. */
+  #waiting: string[] | undefined = [];
 
   constructor(send: (line: string) => void) {
     this.#send = send;
   }
 
   write(line: string, src: string): void {
-    const waiting = isClient(src) ? this.#ofClients : this.#ofOthers;
-    if (waiting === undefined) this.#send(line);
-    else waiting.push(line);
+    if (this.#waiting === undefined || isClient(src)) this.#send(line);
+    else this.#waiting.push(line);
   }
 
-  openToClients(): void {
-    this.#ofClients?.forEach(this.#send);
-    this.#ofClients = undefined;
+  get firstWaiting(): string | undefined {
+    return this.#waiting?.[0];
   }
 
-  /** The first line of another node that waits. */
-  get firstOfOthers(): string | undefined {
-    return this.#ofOthers?.[0];
-  }
-
-  openToOthers(): void {
-    this.#ofOthers?.forEach(this.#send);
-    this.#ofOthers = undefined;
+  open(): void {
+    this.#waiting?.forEach(this.#send);
+    this.#waiting = undefined;
   }
 }

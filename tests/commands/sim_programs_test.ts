@@ -217,7 +217,7 @@ Deno.test("sim --bin: a data race hides no failed check, and fails on its own", 
 
 Deno.test("sim --bin: a search that time has ended after few seeds says so", async () => {
   const { code, text } = await sim(
-    "4 --bin BIN --minutes 0.01 --ops 3000",
+    "4 --bin BIN --minutes 0.01 --ops 1000",
     counter("cas"),
   );
   assertMatch(text, /passed.*\nThat is little .* add --minutes \d+\./);

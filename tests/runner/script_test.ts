@@ -97,13 +97,11 @@ Deno.test("script: faults of messages last for their time, and spare clients", a
 
 Deno.test("script: a paused node replies later, and a crashed one gets requests after its restart", async () => {
   const paused = await play(TWO, { kind: "pause", ...DURING, node: "n0" });
-  assertEquals(paused.history.map(({ completedAt }) => completedAt), [
-    500,
-    1001,
-  ]);
+  const ends = paused.history.map(({ completedAt }) => Math.round(completedAt));
+  assertEquals(ends, [500, 1001]);
   const crashed = await play(TWO, { kind: "crash", ...DURING, node: "n0" });
   const { invokedAt, incarnation } = crashed.history[0]!;
-  assertEquals([invokedAt, incarnation], [501, 2]);
+  assertEquals([Math.round(invokedAt), incarnation], [501, 2]);
 });
 
 Deno.test("script: clock faults end, and outlast a restart", async () => {
@@ -167,6 +165,32 @@ Deno.test("draw: seeds vary the pace, the clients and the faults, within the tes
   assert(faults.every((one) => one.kind !== "wall-clock" || one.byMs <= 0));
   assertEquals(runs[0]!.availability, undefined); // crashes fail requests
   assertEquals(drawRun({ ...space, faults: [] }, 0).availability, 1);
+});
+
+Deno.test("the seed gives each process its own start, before the first init", async () => {
+  const startsOf = async (seed: number): Promise<number[]> => {
+    const starts: number[] = [];
+    const machine = fakeMachine((node) => {
+      starts.push(machine.time.nowUs());
+      const { print } = node;
+      node.print = (message) => {
+        assertEquals(starts.length, 25);
+        print(message);
+      };
+      return () => ({});
+    });
+    const test = testOf("-w unique-ids --node-count 25");
+    const script = { requests: [], faults: [] };
+    const run = { ...test, seed, script, timeLimitMs: 100 };
+    await playRun(run, { strict: false }, machine);
+    return starts;
+  };
+  const starts = await startsOf(1);
+  const spreadMs = (starts.at(-1)! - starts[0]!) / 1000;
+  assert(spreadMs > 50 && spreadMs < 100, `${spreadMs} ms`);
+  assertEquals(new Set(starts).size, 25);
+  assertEquals(await startsOf(1), starts);
+  assert((await startsOf(2))[0] !== starts[0]);
 });
 
 Deno.test("nodes get init at different times, and their peers' messages after their reply", async () => {
