@@ -16,7 +16,7 @@ export const MAX_LINE = 300;
 
 /** The line of a search whose partitions had no effect. */
 export const NOTHING_CUT =
-  "The partitions never cut a message, so they tested nothing. They only separate nodes from each other, and not from clients or services.";
+  "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.";
 
 /** Returns the hints of a valid test. A second line of a hint quotes a node's output. */
 export function hintsOf(result: TestResult): string[] {

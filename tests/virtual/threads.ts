@@ -170,7 +170,9 @@ Deno.test("threads: a search that passes says what it can't see in that program"
   await project.run(["go", "build", "-o", "node", "race.go", "node.go"]);
   const search = (line: string) => `sim ${line} --seed 1 --ops 1`;
   const unseen = ({ stdout }: { stdout: string }) =>
-    /^Seed 1 passed.*\nNot checked: (.*)\.\n/.exec(stdout)?.[1]
+    /^Seed 1 passed.*\n(?:The partitions.*\n)?Not checked: (.*)\.\n/.exec(
+      stdout,
+    )?.[1]
       ?.replace(/ \(.*?\)/g, "") ?? stdout;
   project.write({ "alone.py": echoInPython("", "") });
   assertEquals(unseen(await project.gyre(search("1 --bin alone.py"))), "leaks");
