@@ -12,10 +12,14 @@ const MAX_BYTES = 1_000_000;
 const INTERPRETED = /^#!(?!.*[ /](ba|z|da|fi)?sh\b)/;
 /** Source in languages that Gyre can neither build nor start. */
 const FOREIGN =
-  /\.(c|cc|cpp|cs|fs|java|kt|scala|clj|ts|rb|exs?|erl|gleam|hs|ml|zig|nim|swift|dart|php|lua|pl|cr|jl)$/;
+  /\.(c|cc|cpp|cs|fs|java|kt|scala|clj|ts|rb|exs?|erl|gleam|hs|ml|zig|nim|swift|dart|php|lua|pl|cr|jl|roc|odin|rkt|scm|lisp)$/;
 const AT_TOP = /^(src[/\\]main\.\w+|[^/\\]+)$/;
 /** A statement that imports modules, in Python or JavaScript. */
 const IMPORT = /^\s*(?:import|from) .*|\b(?:require\(|from )["'].*/gm;
+
+/** The ways in which a script reads stdin, and the names of libraries that do so for it. */
+const INPUT = /stdin|\binput\(|fileinput|\b(open|read\w*)\(0\b/i;
+const NODE_LIBRARY = /^node$|maelstrom|gyre/i;
 
 /** A file or package that could be a node. */
 export interface Found {
@@ -31,6 +35,13 @@ export interface Found {
   kind: "program" | "script" | "module" | "foreign" | "other";
   /** Whether it is compiled source at the top of the folder, so that the folder may be its package. */
   isAtTop?: boolean;
+  /** Whether it is Python or JavaScript that doesn't seem to read stdin, not even through its imports. */
+  ignoresInput?: boolean;
+}
+
+/** A file, and the words of its imports. */
+interface SourceFile extends Found {
+  imports: Set<string>;
 }
 
 /** Returns the possible nodes below a folder, sorted by their paths. */
@@ -52,11 +63,33 @@ export function programsIn(folder: string): Found[] {
     importers.some((other) =>
       other.path !== path && other.imports.has(parse(path).name)
     );
-  return files.map(({ path, kind }): Found => ({
+  const readers = readersAmong(files);
+  return files.map(({ path, kind, ignoresInput }): Found => ({
     path: kind === "program" ? shortened(path) : path,
     kind: kind === "script" && isImported(path) ? "module" : kind,
+    ignoresInput: Boolean(ignoresInput) && !readers.has(path),
     isAtTop: isCompiled(path) && AT_TOP.test(relative(folder, path)),
   })).sort((a, b) => a.path < b.path ? -1 : 1);
+}
+
+/** Returns the paths of the scripts that read stdin, or import one that does. */
+function readersAmong(files: readonly SourceFile[]): Set<string> {
+  const readers = new Set(
+    files.filter(({ path, ignoresInput }) => isScript(path) && !ignoresInput)
+      .map(({ path }) => path),
+  );
+  // The loop also visits the paths that it adds.
+  for (const reader of readers) {
+    const { name } = parse(reader);
+    for (const { path, imports } of files) {
+      if (imports.has(name)) readers.add(path);
+    }
+  }
+  return readers;
+}
+
+function isScript(path: string): boolean {
+  return all("scripts").some(({ files, main }) => main && files.test(path));
 }
 
 function isCompiled(path: string): boolean {
@@ -77,8 +110,7 @@ function filesIn(folder: string, depth: number): string[] {
   }
 }
 
-/** Returns a file's kind, and the words of its imports. */
-function read(path: string): (Found & { imports: Set<string> }) | undefined {
+function read(path: string): SourceFile | undefined {
   const language = [...all("compiler"), ...all("scripts")]
     .find(({ files }) => files.test(path));
   let text = "";
@@ -93,14 +125,22 @@ function read(path: string): (Found & { imports: Set<string> }) | undefined {
   } catch {
     return undefined; // it is a broken link, or can't be read
   }
-  const isScript = language?.main !== undefined && !isCompiled(path);
-  const statements = isScript && text.match(IMPORT) || [];
-  const imports = new Set(statements.flatMap((line) => line.split(/[^\w-]+/)));
-  const found = (kind: Found["kind"]) => ({ path, kind, imports });
+  const statements = isScript(path) && text.match(IMPORT) || [];
+  const imports = new Set(
+    statements.flatMap((line) => line.split(/node:|[^\w-]+/)),
+  );
+  const ignoresInput = isScript(path) && !INPUT.test(text) &&
+    ![...imports].some((word) => NODE_LIBRARY.test(word));
+  const found = (kind: Found["kind"]) => ({
+    path,
+    kind,
+    imports,
+    ignoresInput,
+  });
   if (language?.main?.test(text) || isExecutable && INTERPRETED.test(text)) {
     return found("program");
   }
-  if (isScript) return found("script");
+  if (isScript(path)) return found("script");
   if (FOREIGN.test(path)) return found("foreign");
   // Some file systems make every file executable.
   const isBinary = isExecutable && parse(path).ext === "";

@@ -170,7 +170,7 @@ Deno.test("a file that is named after a challenge is run or listed", async () =>
 
 Deno.test("a script that may start no node gives way to the programs around it", async () => {
   assertEquals(
-    await choices("3c 3d", { "broadcast/main.go": GO, "3d_graph.py": "" }),
+    await choices("3c 3d", { "broadcast/main.go": GO, "3d.py": "" }),
     "3c=broadcast 3d=broadcast",
   );
   assertEquals(
@@ -179,4 +179,21 @@ Deno.test("a script that may start no node gives way to the programs around it",
   );
   const handlers = { "main.py": `import echo\n${PYTHON}`, "echo.py": "" };
   assertEquals(await choices("1", handlers), "main.py");
+});
+
+Deno.test("a script with further words in its name runs only if it reads stdin", async () => {
+  const files = {
+    "broadcast.py": UNSEEN,
+    "broadcast_latency.py": PYTHON,
+    "sum_up_3c.py": PYTHON,
+    "fast_echo.py": "import loop",
+    "loop.py": "from .wire import lines",
+    "wire.py": "lines = sys.stdin",
+    "kafka-timings.js": 'import fs from "node:fs";\nmain();',
+    "txn_checker.py": `import sys\n${PYTHON}    print(sys.stdin.read())`,
+  };
+  assertEquals(
+    await choices("1 3c 3d 5a 6a", files),
+    "1=fast_echo.py 3c=broadcast.py 3d=broadcast.py 5a?kafka-timings.js 6a?txn_checker.py",
+  );
 });

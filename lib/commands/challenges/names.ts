@@ -32,7 +32,10 @@ const SERIES =
 const OTHER_WORKLOAD = /\b(\d[f-z]|raft|datomic|pn\w*|g?set|lin|append)\b/;
 /** Words for tools, and for discarded code. */
 const TOOL =
-  /\b(tests?|spec|bench\w*|plots?|client|check|run|lib|utils?|tools?|scripts?|old|archived?|backup)\b/;
+  /\b(tests?|spec|bench\w*|plots?|analy[sz]\w*|visuali\w*|stats|report|client|check(er)?|run|lib|utils?|tools?|scripts?|old|archived?|backup)\b/;
+/** The words of the challenges' own names, and of their numbers. */
+const USUAL_WORD =
+  /^(\d*[a-e]*|challenge|ch|part|maelstrom|node|to|and|echo|unique|[ug]?u?ids?|broadcast|g|grow|only|g?counter|kafka|style|log|txn?|transactions?|single|multi|fault|tolerant|efficient|read|(un)?committed)$/;
 /** The end of a path that any node could have, such as "main", "src / app" or "cmd / anything". */
 const GENERIC =
   /( \/ (maelstrom )?(main|index|node|app|server|service|solution|program|src|go|rust|python|js|(cmd|bin)( \/ [^/]+$)?))+$/;
@@ -50,6 +53,8 @@ export interface Name {
   hasWorkload: boolean;
   /** Whether its last part says nothing, and is not generic either: 3d/tree.py is no node. */
   isSilent: boolean;
+  /** Whether its last part has no words but those of challenges, unlike broadcast_latency.py. */
+  isPlain: boolean;
   isTool: boolean;
   /** Whether it may also mean something else than these challenges. */
   isDoubtful: boolean;
@@ -67,7 +72,8 @@ export function nameOf(path: string, folder: string): Name {
   const parts = letters ? [...letters].map((one) => number + one) : title;
   const ids = series ?? [...digits ? [digits] : [], ...parts ?? []]
     .filter((id) => id[0] === number && CHALLENGES.has(id));
-  const isSilent = !saysSomething(text.split(" / ").at(-1)!);
+  const last = text.split(" / ").at(-1)!;
+  const isSilent = !saysSomething(last);
   const isTool = TOOL.test(whole);
   const numbers = series?.map((id) => id[0]!) ??
     [number ?? [], workloads].flat();
@@ -78,6 +84,7 @@ export function nameOf(path: string, folder: string): Name {
     onlyCounts: !series && !isTool && Number(digits) < 100 && digits !== number,
     hasWorkload: workloads.length > 0,
     isSilent,
+    isPlain: last.split(" ").every((word) => USUAL_WORD.test(word)),
     isTool,
     isDoubtful: isSilent || isTool || OTHER_WORKLOAD.test(whole) ||
       workloads.some((one) =>

@@ -18,7 +18,12 @@ export function withNames(
   found: readonly Found[],
   folder: string,
 ): NamedFile[] {
-  return found.map((file) => ({ ...file, ...nameOf(file.path, folder) }))
+  return found.map((file) => {
+    const name = nameOf(file.path, folder);
+    // A name with further words may be that of a helper, so the script must look like a node.
+    const mayBeHelper = !name.isPlain && file.ignoresInput === true;
+    return { ...file, ...name, isDoubtful: name.isDoubtful || mayBeHelper };
+  })
     .filter(({ kind, numbers, isSilent }) =>
       kind === "program" || numbers.length > 0 && !isSilent
     );
@@ -62,7 +67,7 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
     ({ kind }: Found) => kind === "program",
   ].reduce(preferring, sure);
   // Beside kafka-5b, kafka is the earlier part or the later one, but not both.
-  const [taken] = files.flatMap(({ ids }) => ids)
+  const [taken] = files.flatMap(({ ids, isDoubtful }) => isDoubtful ? [] : ids)
     .filter((other) => other[0] === id[0]).sort();
   const isUnclear = !sure.some(isExact) && taken! < id && taken !== `${id[0]}a`;
   return {
