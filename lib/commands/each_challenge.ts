@@ -6,6 +6,7 @@ import { runOne } from "./challenges/run_one.ts";
 import { runTable } from "./challenges/run_table.ts";
 import {
   leadingChallenges,
+  malformedChallenges,
   misplacedChallenge,
   requestOf,
   unknownChallenge,
@@ -22,6 +23,12 @@ export function eachChallenge<T extends Flags, Options>(
     if (misplaced !== undefined) {
       console.error(
         `${line.name}: ${misplaced} is an argument for the program. To run it as a challenge, name it before the options`,
+      );
+    }
+    const malformed = malformedChallenges(parsed, args);
+    if (malformed !== undefined) {
+      console.error(
+        `${line.name}: ${malformed} is no challenge, so it is an argument for the program. Write all, or a list such as 3a 3b 3c`,
       );
     }
     const named = leadingChallenges(parsed, args);

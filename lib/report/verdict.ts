@@ -11,7 +11,7 @@ import { causeLines, seconds } from "./cause_lines.ts";
 import type { Figures } from "./figures.ts";
 import { firstMistakeLines } from "./first_mistakes.ts";
 import { gapText, shownText } from "./gap_words.ts";
-import { MAX_LINE, MAX_SHOWN, rejectionsOf } from "./hints.ts";
+import { cautionsOf, MAX_LINE, MAX_SHOWN, rejectionsOf } from "./hints.ts";
 import { lagText } from "./lag.ts";
 import { limitLines } from "./limits.ts";
 import { type CheckedLimit, gradeOf, type Summary } from "./summary.ts";
@@ -90,6 +90,9 @@ export function shortVerdict(result: TestResult, summary: Summary): string {
   const { verdict, passed, hints, limits } = summary;
   const count = plural(hints.length, "hint");
   if (passed && summary.gap) return `passed, but ${gapText(summary.gap)}`;
+  if (passed && cautionsOf(result).has("stuck")) {
+    return `passed, with ${count}: a request got no reply`;
+  }
   if (passed) return hints.length > 0 ? `passed, with ${count}` : "passed";
   if (summary.undecided) {
     return "no verdict on the limits: Gyre lacked CPU time";

@@ -87,6 +87,7 @@ Deno.test("all challenges before the options run, and the worst result counts", 
   assertEquals(await called("1 2 -w kafka"), [0, "1 2 -w kafka"]);
   assertEquals(await called("all -w kafka"), [0, "all -w kafka"]);
   assertEquals((await runs("all --bin x")).calls.length, CHALLENGES.size);
+  match((await runs("3a-3c --bin x")).stderr, /3a-3c is no challenge/);
 });
 
 const REPOSITORY = Object.fromEntries([

@@ -162,12 +162,12 @@ Deno.test("after an interruption, the running rows end and no other starts", asy
 Deno.test("on a terminal, the table fills in, fits the screen, and leaves only notes behind", () => {
   let screen: string[] = [];
   const write = (text: string) => {
-    const [, up = "0", rest] = /^\r(?:\p{Cc}\[(\d+)A)?\p{Cc}\[J([^]*)/u.exec(
+    const [, up = "0", rest] = /^\r(?:\p{Cc}\[(\d+)A)?([^]*)\p{Cc}\[J$/u.exec(
       text,
     )!;
     screen = screen.slice(0, screen.length - Number(up));
     screen.push(
-      ...rest!.replace(/\p{Cc}\[\d+m/gu, "").split("\n").slice(0, -1),
+      ...rest!.replace(/\p{Cc}\[(\d+m|K)/gu, "").split("\n").slice(0, -1),
     );
   };
   const rows: Row[] = ["1", "2", "4"].map((id) => ({ id, program: "x" }));

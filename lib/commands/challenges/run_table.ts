@@ -8,7 +8,7 @@ import {
 } from "../../runtimes/shared/toolchain.ts";
 import type { Arguments, Flags } from "../../util/command_line.ts";
 import { builder } from "../build.ts";
-import { interruptibly } from "../interrupt.ts";
+import { interruptibly, onAbort } from "../interrupt.ts";
 import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
 import type { Picked } from "./pick_program.ts";
 import { adviceOn, programsFor } from "./programs.ts";
@@ -27,6 +27,8 @@ const RANKS: readonly Grade[] = [
   "refused",
   "interrupted",
 ];
+const STOPPING =
+  "Stopping the nodes, and storing their runs. Press Ctrl-C again to skip that.";
 const NOT_RUN: CommandResult = {
   grade: "interrupted",
   summary: "no verdict: interrupted",
@@ -51,8 +53,9 @@ export async function runTable<T extends Flags, Options>(
   const view = viewOf(rows);
   const printJson = values["json"] ? jsonPrinter(rows) : () => {};
   try {
-    await interruptibly((signal) =>
-      runRows(tasks, {
+    await interruptibly((signal) => {
+      onAbort(signal, () => view.print(() => console.error(STOPPING)));
+      return runRows(tasks, {
         command,
         signal,
         view,
@@ -61,8 +64,8 @@ export async function runTable<T extends Flags, Options>(
         capacity: capacityOfMachine(),
         cores: availableParallelism(),
         maxJobs: Number(values["jobs"] ?? Infinity),
-      })
-    );
+      });
+    });
   } finally {
     view.close();
   }

@@ -126,8 +126,9 @@ export class LiveTable implements TableView {
 
   #replace(lines: readonly string[]): void {
     const up = this.#height > 0 ? `\x1b[${this.#height}A` : "";
-    const text = lines.map((line) => `${line}\n`).join("");
-    this.#terminal.write(`\r${up}\x1b[J${text}`);
+    // Clearing the screen first would push it into the history of some terminals.
+    const text = lines.map((line) => `${line}\x1b[K\n`).join("");
+    this.#terminal.write(`\r${up}${text}\x1b[J`);
     this.#height = lines.length;
   }
 }

@@ -55,6 +55,15 @@ export function misplacedChallenge<T extends Flags>(
   );
 }
 
+/** Returns the first argument if it only looks like several challenges, as "3a-3c" does. */
+export function malformedChallenges<T extends Flags>(
+  { given }: Arguments<T>,
+  [first = ""]: readonly string[],
+): string | undefined {
+  const isSimilar = /^(\d[a-z]?[-,.]+\d?[a-z]?\b|ALL$|All$)/.test(first);
+  return isSimilar && !given.includes("workload") ? first : undefined;
+}
+
 /** Beside `-w`, Maelstrom passes numbers and words to the program. */
 function isChallenge<T extends Flags>(
   { given }: Arguments<T>,
