@@ -1,12 +1,7 @@
 /** The timeline of a run: its faults, requests, messages and log lines, with repetition folded. */
 import { stripVTControlCharacters } from "node:util";
 import type { HistoryEntry } from "../checkers/history.ts";
-import {
-  clientOf,
-  isClient,
-  type TracedMessage,
-  Traffic,
-} from "../explain/traffic.ts";
+import { clientOf, type TracedMessage, Traffic } from "../explain/traffic.ts";
 import { isSetUpClient } from "../maelstrom/clients.ts";
 import type { CausedFault } from "../runner/nemesis.ts";
 import type { Fault } from "../runner/network.ts";
@@ -241,15 +236,16 @@ function operationsOf(
   history: readonly HistoryEntry[],
   { messages }: Traffic,
 ): Map<number, HistoryEntry> {
-  const keyOf = (client: string, ms: number) =>
-    `${client} ${Math.round(ms * 1000)}`;
   const waiting = new Map<string, HistoryEntry[]>();
   for (const entry of history) {
-    const key = keyOf(clientOf(entry), entry.invokedAt);
-    waiting.set(key, [...waiting.get(key) ?? [], entry]);
+    const client = clientOf(entry);
+    if (!waiting.get(client)?.push(entry)) waiting.set(client, [entry]);
   }
   return new Map(messages.flatMap(({ m, src, sentMs }) => {
-    const entry = isClient(src) && waiting.get(keyOf(src, sentMs))?.shift();
+    const entries = waiting.get(src) ?? [];
+    // In real time, a request leaves a little after its operation has begun. Times are whole µs.
+    const hasBegun = entries[0] && entries[0].invokedAt < sentMs + 0.0005;
+    const entry = hasBegun && entries.shift();
     return entry ? [[m, entry] as const] : [];
   }));
 }

@@ -1,6 +1,7 @@
 /** The timeline of a failing run of `gyre sim`, and the notes below it. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { changeLines } from "../../lib/report/short_run.ts";
+import { timelineOf } from "../../lib/report/timeline.ts";
 import { assertMatch, sim } from "../commands/fake_sim.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testOn } from "./test_on.ts";
@@ -116,6 +117,16 @@ Deno.test("timeline: a folded line counts other nodes apart, and a node that sta
   assertMatch(text, /sent read to n\d+, .*\d+ at other nodes/);
   const silences = [...text.matchAll(/(n\d+) sent nothing, while other/g)];
   assertEquals(silences.map(([, node]) => node), ["n1"]);
+});
+
+Deno.test("timeline: a request in real time, which leaves a little late, is shown as its operation", () => {
+  const [src, dest, body] = ["c1", "n0", { type: "echo", msg_id: 1 }];
+  const line = JSON.stringify({ src, dest, body });
+  const { result } = testOn(["1"], [{ f: "echo", value: 1, result: 2 }], {
+    messages: [{ sentUs: 40, src, dest, line }],
+    messageCount: 1,
+  });
+  assertStringIncludes(timelineOf(result, [], 9)[0]!, "operation 0: c1 sent");
 });
 
 Deno.test("timeline: a storm shows the error replies that feed it", async () => {
