@@ -79,12 +79,14 @@ async function play(
     view: { print() {}, began() {}, progress() {}, ended() {} },
     onEnded() {},
     signal: controller.signal,
-    cores: 2,
     maxJobs,
-    capacity: {
-      processes,
-      load: () => setImmediate(running.size < freeUpTo ? "free" : "busy"),
-    },
+    machine: () => ({
+      cores: 2,
+      capacity: {
+        processes,
+        load: () => setImmediate(running.size < freeUpTo ? "free" : "busy"),
+      },
+    }),
   });
   assertEquals(running.size, 0);
   const peaks = runs.map(({ name, peak }) => `${name}: ${peak}`);

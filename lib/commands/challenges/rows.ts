@@ -13,7 +13,9 @@ import { type Room, sideBySide } from "./side_by_side.ts";
 import type { Row } from "./table.ts";
 import type { TableView } from "./table_view.ts";
 
-export interface RowsContext<Options> extends Room {
+export interface RowsContext<Options> extends Pick<Room, "maxJobs" | "signal"> {
+  /** Measures the machine. That needs a permission, so it is called only if rows can share it. */
+  machine(): Pick<Room, "capacity" | "cores">;
   command: Pick<ChallengeCommand<Flags, Options>, "run">;
   threads: RowRunner<Options>;
   view: Omit<TableView, "close">;
@@ -60,7 +62,8 @@ export async function runRows<Options>(
     return { work, needs, processes, run };
   });
   if (maxJobs > 1 && jobs.length > 1) {
-    await sideBySide(jobs, context, ({ work }) => work.hasShared = true)
+    const room = { ...context.machine(), maxJobs, signal };
+    await sideBySide(jobs, room, ({ work }) => work.hasShared = true)
       .finally(() => threads.end());
   }
   for (const work of works) {

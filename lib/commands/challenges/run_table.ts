@@ -61,8 +61,10 @@ export async function runTable<T extends Flags, Options>(
         view,
         onEnded: () => view.print(printJson),
         threads: new RowThreads(command.line.name),
-        capacity: capacityOfMachine(),
-        cores: availableParallelism(),
+        machine: () => ({
+          capacity: capacityOfMachine(),
+          cores: availableParallelism(),
+        }),
         maxJobs: Number(values["jobs"] ?? Infinity),
       });
     });
