@@ -3,7 +3,7 @@ import { clientOf, isInternal } from "../explain/traffic.ts";
 import type { TestResult } from "../runner/result.ts";
 import { allAdvice } from "../runtimes/runtimes.ts";
 import { ErrorCode } from "../util/errors.ts";
-import { problemsOf } from "./test_causes.ts";
+import { causesOfTest, problemsOf } from "./test_causes.ts";
 
 /** Returns the lines with the fix, if a run shows one of them. */
 export function firstMistakeLines(result: TestResult): string[] {
@@ -26,7 +26,8 @@ export function firstMistakeLines(result: TestResult): string[] {
   const late = history.findLast((one) =>
     clientOf(one) === faults[0]?.goneClient
   );
-  if (late?.unanswered && late.f === "add") {
+  const hasFix = causesOfTest(result).some(({ kind }) => kind === "late-input");
+  if (late?.unanswered && late.f === "add" && !hasFix) {
     return ["  Fix: reply to the client first, and retry in the background."];
   }
   const [index] = problemsOf(result)[0]?.operations ?? [];

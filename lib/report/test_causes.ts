@@ -1,5 +1,7 @@
 /** Passes the result of `gyre test` to the explainer. */
 import type { Finding } from "../checkers/history.ts";
+import { subjectOf } from "../explain/explain.ts";
+import { lateInput } from "../explain/late_input.ts";
 import { explainPrograms } from "../explain/programs.ts";
 import { contains, nameIn, valuesOf } from "../explain/relevance.ts";
 import { STORM_PER_REQUEST } from "../explain/storm.ts";
@@ -68,6 +70,29 @@ function isUnrelated(
     );
 }
 
+/** Explains a reply that was rejected because its client had gone. The trace is complete up to that line. */
+function overdueCauses(result: TestResult): AnyCause[] {
+  const { history, messages, messageCount, causedFaults, faults } = result;
+  const { goneClient: dest, nodes, atUs: sentUs = 0, line = "" } = faults[0] ??
+    {};
+  if (dest === undefined || result.outcome === "valid") return [];
+  const before = messages.filter((one) => one.sentUs <= sentUs);
+  const overdue = { sentUs, src: nodes![0]!, dest, line };
+  let trace;
+  try {
+    trace = eventsOf([...before, overdue], causedFaults);
+  } catch {
+    return []; // a fault has only the start of a long line
+  }
+  const isTruncated = messages.length < messageCount;
+  const cause = lateInput(
+    subjectOf({ findings: [], history, trace, isTruncated }),
+  );
+  // The rejected line is not among the test's messages, so a cause can't show it.
+  const shown = cause?.messages.filter(({ m }) => m < before.length) ?? [];
+  return cause ? [{ ...cause, messages: shown }] : [];
+}
+
 function explainTest(result: TestResult): AnyCause[] {
   const {
     outcome,
@@ -93,7 +118,7 @@ function explainTest(result: TestResult): AnyCause[] {
       ? nodes![0] === node
       : operations?.includes(operation!))
   );
-  if (isRejected) return [];
+  if (isRejected) return overdueCauses(result);
   const isTruncated = searched.length < messageCount;
   const perRequest = Math.round(messagesPerRequest(result));
   return explainPrograms({

@@ -545,6 +545,11 @@ Deno.test("a reply right after the next input is pointed out, unless the node ma
   const after = (first: SentMessage) => isSaid([first, next, reply, fast]);
   const causedFaults = [fault("kill", 2, 9000, "n0")];
   assertEquals(isSaid([next, reply, fast]), true);
+  const faults = [{
+    ...{ kind: "invalid-output", nodes: ["n0"], text: "gone" },
+    ...{ goneClient: "c1", atUs: reply.sentUs, line: reply.line },
+  }];
+  assertEquals(isSaid([...pair(1, 2, "c3"), next], { faults }), true);
   assertEquals([
     isSaid([next, reply]), // it is always slow
     isSaid([...pair(2000, 2001, "c2"), reply]), // no input woke it
