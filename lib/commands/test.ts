@@ -19,7 +19,6 @@ import { shortVerdict, verdictLines } from "../report/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
-import { mayBeDelay } from "../search/judge.ts";
 import { givenValues, UsageError } from "../util/command_line.ts";
 import { quoted } from "../util/shell.ts";
 import type {
@@ -32,6 +31,7 @@ import type {
 } from "./challenges/command.ts";
 import { eachChallenge } from "./each_challenge.ts";
 import { onAbort } from "./interrupt.ts";
+import { mayBeDelayed } from "./test_delays.ts";
 import {
   randomSeed,
   TEST,
@@ -149,10 +149,8 @@ async function run(
     saveTest(directory, stored, result, options.nodeIds);
     return context.isRow ? directory : shown;
   });
-  // A run that Maelstrom accepts may still fail because of a hint, such as on a late reply.
-  const isDoubtful = !summary.passed && !options.pace &&
-    grade !== "interrupted" &&
-    (result.outcome === "valid" || mayBeDelay(result));
+  const isDoubtful = !options.pace && grade !== "interrupted" &&
+    mayBeDelayed(result, summary, options);
   return { ...verdict, ...isDoubtful && { retry: { test: options, grading } } };
 }
 

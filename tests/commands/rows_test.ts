@@ -137,6 +137,18 @@ Deno.test("a failure that a delay could explain is repeated alone, and the table
   ]);
 });
 
+Deno.test("a pass with unanswered requests is not repeated, but says that other rows ran", async () => {
+  for (const [maxJobs, notes] of [[2, 1], [1, undefined]]) {
+    const plans = { a: { grades: ["valid?" as const] }, b: {} };
+    const { runs, rows } = await play(plans, { maxJobs: maxJobs! });
+    const text = tableLines(rows).join("\n");
+    assertEquals([runs.length, text.match(/at the same time/g)?.length], [
+      2,
+      notes,
+    ]);
+  }
+});
+
 Deno.test("a failure is not repeated if its row had the machine to itself", async () => {
   const plans = { a: { grades: ["invalid?" as const] }, b: {} };
   const { peaks, rows } = await play(plans, { freeUpTo: 0 });

@@ -60,7 +60,7 @@ export interface Task<Options> {
 }
 
 export interface TaskResult<Options> extends CommandResult {
-  /** The options that repeat the run, if it did not pass and a busy machine could be the reason. */
+  /** The options that repeat the run, if a busy machine could be the reason for its failure or its hints. */
   retry?: Options | undefined;
 }
 

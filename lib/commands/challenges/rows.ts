@@ -92,9 +92,10 @@ async function play<Options>(
   do {
     const options = work.retry ?? task.options;
     result = await run({ ...task, options }, context);
-    work.retry = result.retry;
+    work.retry = result.grade === "valid" ? undefined : result.retry;
   } while (result.grade === "valid" && --work.left > 0 && !signal.aborted);
-  if (work.hasShared && result.retry) row.unconfirmed = result;
+  row.mayBeDelayed = work.hasShared && result.retry !== undefined;
+  if (work.hasShared && work.retry) row.unconfirmed = result;
   else settle(row, result);
   view.ended(row);
   onEnded();

@@ -16,6 +16,8 @@ export interface Row {
   isOptional?: boolean;
   /** A failure beside other rows that is not confirmed: the row's repeat has passed, or has not ended. */
   unconfirmed?: CommandResult | undefined;
+  /** Whether other rows may be the reason for its unanswered requests. */
+  mayBeDelayed?: boolean | undefined;
   /** The verdict for programs, if nothing has run. */
   verdict?: "no-program" | "ambiguous" | "not-started";
   candidates?: readonly string[];
@@ -58,11 +60,16 @@ export function tableLines(rows: readonly EndedRow[]): string[] {
   ];
 }
 
-function detailsOf({ result, unconfirmed }: EndedRow): string[] {
+function detailsOf({ result, unconfirmed, mayBeDelayed }: EndedRow): string[] {
   const { grade, lines, error } = result;
   return [
     ...grade === "valid" ? lines.slice(1) : [...lines, ...detailsLines(result)],
     ...error === undefined ? [] : [error],
+    ...grade === "valid" && mayBeDelayed
+      ? [
+        "Other challenges ran at the same time, so a busy machine may be the reason for the unanswered requests. To be sure, run this challenge alone.",
+      ]
+      : [],
     ...unconfirmed
       ? [
         "An earlier run beside other challenges did not pass. The cause is a busy machine or a rare bug:",
