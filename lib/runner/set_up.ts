@@ -13,8 +13,8 @@ const INIT_MS = 10_000;
 const REQUEST_MS = 5000;
 /** The `msg_id` of a client's first request. */
 const MSG_ID = 1;
-/** The time for each node in the two steps of a start, in ms. Maelstrom starts 25 processes in about 80 ms. */
-const STEP_MS = { start: 3, init: 10 };
+/** The time for each node in each step of a start, in ms. Maelstrom takes 50 to 320 ms to start 25 processes. */
+const STEP_MS = 10;
 /** The maximum duration of a step, in ms. */
 const MAX_STEP_MS = 500;
 
@@ -38,13 +38,13 @@ export async function startNodes(
   nodeIds: readonly string[],
   time: TestTime,
   random: Random,
-  steps: Record<keyof typeof STEP_MS, (node: string) => Promise<void>>,
+  steps: Record<"start" | "init", (node: string) => Promise<void>>,
 ): Promise<void> {
-  for (const step of ["start", "init"] as const) {
-    const spreadMs = Math.min(STEP_MS[step] * nodeIds.length, MAX_STEP_MS);
+  const spreadMs = Math.min(STEP_MS * nodeIds.length, MAX_STEP_MS);
+  for (const step of [steps.start, steps.init]) {
     await Promise.all(nodeIds.map(async (node) => {
       await time.sleep(random.fraction() * spreadMs);
-      await steps[step](node);
+      await step(node);
     }));
   }
 }
