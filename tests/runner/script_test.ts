@@ -187,7 +187,7 @@ Deno.test("the seed gives each process its own start, before the first init", as
   };
   const starts = await startsOf(1);
   const spreadMs = (starts.at(-1)! - starts[0]!) / 1000;
-  assert(spreadMs > 50 && spreadMs < 100, `${spreadMs} ms`);
+  assert(spreadMs > 150 && spreadMs < 250, `${spreadMs} ms`);
   assertEquals(new Set(starts).size, 25);
   assertEquals(await startsOf(1), starts);
   assert((await startsOf(2))[0] !== starts[0]);
