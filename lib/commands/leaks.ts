@@ -99,7 +99,7 @@ interface Experiment {
   args: readonly string[];
 }
 
-export const LEAKS_COMMAND: ChallengeCommand<typeof FLAGS, Experiment> = {
+export const LEAKS_COMMAND: ChallengeCommand<Flags, Experiment> = {
   line: LEAKS,
   exitCodes: {
     valid: 0,

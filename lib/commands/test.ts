@@ -19,7 +19,7 @@ import { shortVerdict, verdictLines } from "../report/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
-import { givenValues, UsageError } from "../util/command_line.ts";
+import { type Flags, givenValues, UsageError } from "../util/command_line.ts";
 import { quoted } from "../util/shell.ts";
 import type {
   ChallengeCommand,
@@ -48,7 +48,7 @@ interface GradedTest {
   grading: Grading;
 }
 
-export const TEST_COMMAND: ChallengeCommand<typeof TEST.flags, GradedTest> = {
+export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
   line: TEST,
   // As in Maelstrom.
   exitCodes: {

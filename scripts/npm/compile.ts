@@ -28,12 +28,12 @@ function filesOf(dir: string): string[] {
     .map((entry) => join(entry.parentPath, entry.name));
 }
 
-/** Runs a program, and throws its stderr if it fails. */
+/** Runs a program. Returns its stderr, or throws that if the program fails. */
 export async function runTool(
   program: string,
   args: string[],
   cwd: string,
-): Promise<void> {
+): Promise<string> {
   const { success, stderr } = await new Deno.Command(program, {
     args,
     cwd,
@@ -42,7 +42,9 @@ export async function runTool(
     stdout: "null",
     stderr: "piped",
   }).output();
-  if (!success) throw new Error(new TextDecoder().decode(stderr).trim());
+  const text = new TextDecoder().decode(stderr).trim();
+  if (!success) throw new Error(text);
+  return text;
 }
 
 /** Writes the sources: `lib/`, a module per export that refers to it, and the command. */
@@ -123,10 +125,14 @@ export async function compilePackage(assets: readonly string[]): Promise<void> {
   const stage = Deno.makeTempDirSync({ prefix: "gyre-npm-" });
   try {
     writeSources(stage);
-    const args = ["pack", "--quiet", "--allow-dirty", "--output", "packed.tgz"];
-    await runTool(Deno.execPath(), args, stage);
+    const args = ["pack", "--allow-dirty", "--output", "packed.tgz"];
+    const diagnostics = await runTool(Deno.execPath(), args, stage);
     await runTool("tar", ["-xzf", "packed.tgz"], stage);
     const compiled = join(stage, "package");
+    // If one export lacks a type, Deno leaves out all declarations and still succeeds.
+    if (!existsSync(join(compiled, "mod.d.ts"))) {
+      throw new Error(diagnostics.split("Could not generate types")[0]);
+    }
     for (const file of filesOf(compiled)) {
       if (file.endsWith(".js")) moveMap(file);
       else if (!file.endsWith(".d.ts")) Deno.removeSync(file);
