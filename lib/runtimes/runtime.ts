@@ -223,7 +223,7 @@ export interface ProbedProgram {
   readonly source: Source | undefined;
 }
 
-/** The place at which memory was allocated. Some runtimes know only a function or a class. */
+/** The line that has allocated memory. Some runtimes know a function, a class or a variable instead. */
 export interface Site {
   file?: string;
   line?: number;
@@ -231,8 +231,12 @@ export interface Site {
   name?: string;
   /** The library's function that the line has called. */
   calls?: string;
-  /** The word for its objects, if they are no memory, such as "goroutine". */
+  /** The word for its objects, if they are never data, such as "goroutine" or "task". */
   unit?: string;
+  /** The dependency inside which `calls` has allocated the memory. */
+  dependency?: string;
+  /** The variable that holds the memory. The line first assigns it, and the objects are its entries. */
+  variable?: string;
 }
 
 export type ProbeLine =

@@ -72,10 +72,10 @@ export class Probes {
 
   add(site: Site, objects: number, bytes: number): void {
     if (!(bytes > 0)) return;
-    // Only a leaky library's share of a line is worth a site of its own.
+    // Only a dependency's share of a line is worth a site of its own.
     const key = JSON.stringify({
       ...site,
-      calls: leakyLibraryOf(site) && site.calls,
+      calls: site.dependency || leakyLibraryOf(site) ? site.calls : undefined,
     });
     const sum = this.live[key] ??= [0, 0];
     sum[0] += objects;

@@ -1,8 +1,4 @@
 /** The evidence of a run with probes. */
-import { readFileSync } from "node:fs";
-import { basename } from "node:path";
-import { table } from "../../report/thread_lines.ts";
-import type { Site } from "../../runtimes/runtime.ts";
 import { probedLanguages } from "../../runtimes/runtimes.ts";
 import { listed } from "../../util/listed.ts";
 import { amount, counted, rounded } from "../amounts.ts";
@@ -15,16 +11,13 @@ import type {
 } from "../verdict.ts";
 import { spanOf } from "./conclusion.ts";
 import { type LineSample, type Question, QUESTIONS } from "./rule.ts";
+import { nextStep, siteTable } from "./site_words.ts";
 
 export const TOPICS: Readonly<Record<Question, string>> = {
   lost: "lost messages",
   healthy: "a healthy cluster",
   outage: "a long outage",
 };
-export const MAX_SITES = 5;
-const MAX_SOURCE = 60;
-/** Larger objects are tables, whose number says little. */
-const MAX_OBJECT_BYTES = 1000;
 
 /** Returns the verdict and its evidence. Without a verdict, it returns only the evidence. */
 export function lineWords(result: LeakResult, byLine: ByLine): string[] {
@@ -50,7 +43,9 @@ export function lineWords(result: LeakResult, byLine: ByLine): string[] {
     return [
       `Leak: ${claimOf(verdict, question!, samples)}.`,
       ...siteLines(sites, samples, verdict.per),
-      ...result.library ? [] : [followsText(verdict, question!, samples)],
+      ...result.library
+        ? []
+        : [followsText(verdict, question!, samples), ...nextStep(sites)],
       ...waited,
     ];
   }
@@ -150,7 +145,7 @@ function followsText(
         } between the nodes arrived meanwhile`
         : ""
     }.`;
-  return `${follows} Gyre shows where the memory was allocated: look for what still refers to it.`;
+  return follows;
 }
 
 function siteLines(
@@ -167,49 +162,5 @@ function siteLines(
     : rpcs > 0
     ? counted(rpcs, "lost RPC")
     : counted(to.unanswered - from.unanswered, "lost message");
-  const lines = new Map<string, GrownSite>();
-  for (const site of sites) {
-    const key = JSON.stringify([site.file, site.line, site.name, site.unit]);
-    const { objects = 0, bytes = 0 } = lines.get(key) ?? {};
-    lines.set(key, {
-      ...site,
-      objects: objects + site.objects,
-      bytes: bytes + site.bytes,
-    });
-  }
-  const rest = lines.size - MAX_SITES;
-  return [
-    ...table(
-      [...lines.values()].slice(0, MAX_SITES).map((site, i) => [
-        placeOf(site),
-        codeOf(site),
-        (site.unit || site.bytes < site.objects * MAX_OBJECT_BYTES
-          ? counted(site.objects, site.unit ?? "object")
-          : amount("bytes", site.bytes)) +
-        (i === 0 ? ` after ${after}` : ""),
-      ]),
-    ),
-    ...rest > 0 ? [`  and ${counted(rest, "other place")}`] : [],
-  ];
-}
-
-export function placeOf({ file, line, name }: Site): string {
-  return file
-    ? [basename(file), line ?? []].flat().join(":")
-    : name ?? "the process";
-}
-
-/** Returns the text of a site's line, or the function that starts there. */
-function codeOf({ file, line, name }: Site): string {
-  if (file === undefined) return "";
-  if (name !== undefined) return `in function ${name}`;
-  try {
-    const code = readFileSync(file, "utf8").split("\n")[line! - 1]!.trim()
-      .replace(/\p{Cc}/gu, " ");
-    return code.length > MAX_SOURCE
-      ? `${code.slice(0, MAX_SOURCE - 1)}…`
-      : code;
-  } catch {
-    return ""; // as for a program in a command line
-  }
+  return siteTable(sites, after);
 }

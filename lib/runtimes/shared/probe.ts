@@ -3,7 +3,7 @@
  * twice a second. When that has grown, it collects garbage, and writes a line for each
  * site to stderr. Tabs separate the fields:
  *
- *     gyre-probe  OBJECTS  BYTES  FILE  LINE  NAME  CALLS  UNIT
+ *     gyre-probe  OBJECTS  BYTES  FILE  LINE  NAME  CALLS  UNIT  DEPENDENCY  VARIABLE
  *     gyre-probe  end  RUNTIME
  *
  * A site is the innermost line of the user's code, or else that of a library. Memory
@@ -21,15 +21,18 @@ export const PROBE_POLL_MS = 500;
 export function probeLineOf(text: string): ProbeLine | undefined {
   const at = text.indexOf(PROBE_MARK);
   if (at === -1) return undefined;
-  const [objects, bytes = "", file, line, name, calls, unit] = text
+  const [objects, bytes = "", ...fields] = text
     .slice(at + PROBE_MARK.length).split("\t");
   if (objects === "end") return { end: bytes };
+  const [file, line, name, calls, unit, dependency, variable] = fields;
   const site = {
     ...file && { file },
     ...line && { line: Number(line) },
     ...name && { name },
     ...calls && { calls },
     ...unit && { unit },
+    ...dependency && { dependency },
+    ...variable && { variable },
   };
   return { site, objects: Number(objects), bytes: Number(bytes) };
 }

@@ -31,7 +31,7 @@ Deno.test("leaks: a leak has its evidence, a chart, and a row among the stored r
   );
   match(
     stdout,
-    /^Leak: each RPC that gets no reply leaves \d+ bytes behind, even after .*\n( {2}main\.py:\d+ .* (objects|kB).*\n)+It follows the lost messages.*\nDetails: store\/latest\/index.html {4}Repeat: add --seed 7 --date 2024-05-06\n$/,
+    /^Leak: each RPC that gets no reply leaves \d+ bytes behind, even after .*\n( {2}main\.py:\d+ .* (objects|kB).*\n)+It follows the lost messages.*\n(Gyre shows.*\n)?Details: store\/latest\/index.html {4}Repeat: add --seed 7 --date 2024-05-06\n$/,
   );
   assertEquals(code, 1);
   const report = project.read("store/latest/index.html");

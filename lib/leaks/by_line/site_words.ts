@@ -1,0 +1,89 @@
+/** The growing sites in the text of a verdict. */
+import { readFileSync } from "node:fs";
+import { basename } from "node:path";
+import { table } from "../../report/thread_lines.ts";
+import type { Site } from "../../runtimes/runtime.ts";
+import { amount, counted, rounded } from "../amounts.ts";
+import type { GrownSite } from "../verdict.ts";
+
+export const MAX_SITES = 5;
+const MAX_SOURCE = 60;
+/** Larger objects are tables, whose number says little. */
+const MAX_OBJECT_BYTES = 1000;
+
+/**
+ * Returns a row for each of the first sites.
+ *
+ * @param after The events during which they have grown, such as "224 lost RPCs".
+ */
+export function siteTable(
+  sites: readonly GrownSite[],
+  after: string,
+): string[] {
+  const lines = new Map<string, GrownSite>();
+  for (const site of sites) {
+    const key = JSON.stringify([
+      site.file,
+      site.line,
+      site.name,
+      site.unit,
+      site.variable,
+    ]);
+    const { objects = 0, bytes = 0 } = lines.get(key) ?? {};
+    lines.set(key, {
+      ...site,
+      objects: objects + site.objects,
+      bytes: bytes + site.bytes,
+    });
+  }
+  const rest = lines.size - MAX_SITES;
+  return [
+    ...table(
+      [...lines.values()].slice(0, MAX_SITES).map((site, i) => [
+        placeOf(site),
+        codeOf(site),
+        growthOf(site) +
+        (i === 0 ? ` after ${after}` : ""),
+      ]),
+    ),
+    ...rest > 0 ? [`  and ${counted(rest, "other place")}`] : [],
+  ];
+}
+
+export function placeOf({ file, line, name }: Site): string {
+  return file
+    ? [basename(file), line ?? []].flat().join(":")
+    : name ?? "the process";
+}
+
+/** Returns the text of a site's line, or the function that starts there. */
+function codeOf({ file, line, name, variable }: Site): string {
+  if (variable !== undefined) return variable;
+  if (file === undefined) return "";
+  if (name !== undefined) return `in function ${name}`;
+  try {
+    const code = readFileSync(file, "utf8").split("\n")[line! - 1]!.trim()
+      .replace(/\p{Cc}/gu, " ");
+    return code.length > MAX_SOURCE
+      ? `${code.slice(0, MAX_SOURCE - 1)}…`
+      : code;
+  } catch {
+    return ""; // as for a program in a command line
+  }
+}
+
+/** Says where to look for the cause of a leak, unless a leaky library is known to be it. */
+export function nextStep(sites: readonly GrownSite[]): string[] {
+  return sites[0]?.variable ? [] : [
+    "Gyre shows where the memory was allocated: look for what still refers to it.",
+  ];
+}
+
+function growthOf({ objects, bytes, unit, variable }: GrownSite): string {
+  if (variable && !unit && objects > 0) {
+    return `${rounded(objects)} ${objects === 1 ? "entry" : "entries"}`;
+  }
+  return unit || bytes < objects * MAX_OBJECT_BYTES
+    ? counted(objects, unit ?? "object")
+    : amount("bytes", bytes);
+}
