@@ -8,7 +8,7 @@ import { haskell } from "./haskell.ts";
 import { javascript } from "./javascript/javascript.ts";
 import { jvm } from "./jvm.ts";
 import { otherInterpreter } from "./other_interpreter.ts";
-import { python } from "./python.ts";
+import { python } from "./python/python.ts";
 import type {
   Advice,
   ProgramFile,

@@ -3,63 +3,14 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import process from "node:process";
-import type { Frame, Runtime, Wait } from "./runtime.ts";
-import { betweenThreads } from "./shared/blind_spots.ts";
-import { PROBE_MARK, PROBE_POLL_MS, PROBE_VARIABLE } from "./shared/probe.ts";
-import { borderOf, findCrash, placesOf } from "./shared/stacks.ts";
+import type { Frame, Runtime, Wait } from "../runtime.ts";
+import { betweenThreads } from "../shared/blind_spots.ts";
+import { borderOf, findCrash, placesOf } from "../shared/stacks.ts";
+import { LIBRARY, PROBE } from "./probe.ts";
 
 /** A frame of a traceback, or of `faulthandler`. */
 const FRAME = /^ *File "(.*)", line (\d+)(?:,? in (.*))?$/;
-const LIBRARY =
-  /[/\\]lib(64)?[/\\](python|pypy)\d|Python\d*\\Lib\\|(site|dist)-packages|^<frozen/;
 const LOCK = /^with [\w.[\], ]+:|[\w.[\]]+\.acquire\(\)/;
-
-/** Python loads this from `PYTHONPATH`. It takes the place of the user's own, and then loads that. */
-const PROBE = `
-import gc, os, re, sys, threading, time, tracemalloc
-
-def site_of(frames):
-    site = None
-    for file, line in frames:
-        if file == __file__:
-            return None
-        if not re.search(r"${LIBRARY.source}", file):
-            return file, line
-        if site is None and "-packages" in file:
-            site = file, line
-    return site
-
-def report():
-    gc.collect()
-    stacks, live = {}, {}
-    for _, size, frames, *_ in tracemalloc._get_traces():
-        stacks.setdefault(frames, []).append(size)
-    for frames, sizes in stacks.items():
-        live.setdefault(site_of(frames), []).extend(sizes)
-    live.pop(None, None)
-    for site, sizes in live.items():
-        os.write(2, os.fsencode("${PROBE_MARK}%d\\t%d\\t%s\\t%d\\n" % (len(sizes), sum(sizes), *site)))
-    os.write(2, b"${PROBE_MARK}end\\tPython\\n")
-
-def watch(path, done=0):
-    while True:
-        time.sleep(${PROBE_POLL_MS / 1000})
-        if os.stat(path).st_size > done:
-            done = os.stat(path).st_size
-            report()
-        # Imports are slow to trace, and leak nothing.
-        tracemalloc.is_tracing() or tracemalloc.start(10)
-
-threading.Thread(target=watch, args=[os.environ["${PROBE_VARIABLE}"]], daemon=True).start()
-sys.path.remove(os.path.dirname(__file__))
-this = sys.modules.pop("sitecustomize")
-try:
-    import sitecustomize
-except ImportError as error:
-    sys.modules["sitecustomize"] = this
-    if error.name != "sitecustomize":
-        raise
-`;
 
 export const python: Runtime = {
   name: "Python",

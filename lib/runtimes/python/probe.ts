@@ -1,0 +1,531 @@
+/**
+ * The probe for Python. It traces nothing: for a report, it walks the heap from the
+ * variables of the program, and counts each object for one of them.
+ *
+ * The walk runs beside the node's threads. It copies each container in a single call
+ * into C, which the global interpreter lock makes atomic. It calls only methods of
+ * built-in types, as `isinstance`, `len`, `getattr` and the hash of a class can all
+ * run the user's code.
+ */
+import { PROBE_MARK, PROBE_POLL_MS, PROBE_VARIABLE } from "../shared/probe.ts";
+
+/** Matches the files of the standard library and of installed packages. */
+export const LIBRARY: RegExp =
+  /[/\\]lib(64)?[/\\](python|pypy)\d|Python\d*\\Lib\\|(site|dist)-packages|^<frozen/;
+
+/** Finds the line that first assigns a variable. */
+const SOURCES = String.raw`
+# The kind of a scope is "module", "class" or "function". Only a function has a line.
+Scope = namedtuple("Scope", "kind file name line", defaults=[None])
+OWN, DEPENDENCY, STANDARD = range(3)
+
+
+def dependency_of(file):
+    match = re.search(r"-packages[/\\](\w+)", file)
+    return match[1] if match else ""
+
+
+@functools.lru_cache(maxsize=None)
+def origin_of(file):
+    if dependency_of(file):
+        return DEPENDENCY
+    return STANDARD if not file or re.search(r"${LIBRARY.source}", file) else OWN
+
+
+def module_scope(namespace):
+    name, file = namespace.get("__name__"), namespace.get("__file__")
+    if type(name) is not str:
+        name = ""
+    if type(file) is not str:
+        file = "<string>" if name == "__main__" else ""
+    return Scope("module", file, name)
+
+
+def function_scope(code):
+    return Scope("function", code.co_filename, code.co_name, code.co_firstlineno)
+
+
+@functools.lru_cache(maxsize=None)
+class Source:
+    """The assignments in a file. The scope None stands for its module."""
+
+    def __init__(self, file):
+        self.file = file
+        self.lines = {}
+        self.outer_scopes = {}
+        try:
+            with open(file, "rb") as source:
+                self.visit(ast.parse(source.read()), None, None, set())
+        except (OSError, SyntaxError, ValueError, RecursionError):
+            pass  # Its variables have no lines, as with python -c.
+
+    def visit(self, node, scope, owner, declared):
+        """Methods assign attributes of the class "owner". The names in "declared" are global or nonlocal."""
+        if isinstance(node, (ast.Global, ast.Nonlocal)):
+            declared.update(node.names)
+        elif isinstance(node, ast.arg):
+            self.lines.setdefault((scope, node.arg), node.lineno)
+        elif isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
+            self.lines.setdefault(("anywhere" if node.id in declared else scope, node.id), node.lineno)
+        elif isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store):
+            is_of_self = getattr(node.value, "id", None) in ("self", "cls")
+            self.lines.setdefault((owner if is_of_self else "anywhere", node.attr), node.lineno)
+        elif isinstance(node, ast.ClassDef):
+            self.lines.setdefault((scope, node.name), node.lineno)
+            scope = owner = Scope("class", self.file, node.name)
+        elif isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef, ast.Lambda)):
+            name = getattr(node, "name", "<lambda>")
+            self.lines.setdefault((scope, name), node.lineno)
+            first_line = min(part.lineno for part in [node, *getattr(node, "decorator_list", [])])
+            function = Scope("function", self.file, name, first_line)
+            self.outer_scopes[function] = scope
+            scope, declared = function, set()
+        for child in ast.iter_child_nodes(node):
+            self.visit(child, scope, owner, declared)
+
+
+@functools.lru_cache(maxsize=None)
+def place_of(scopes, name):
+    """Returns the file, the line and the full name of a variable. An attribute has the scopes of a class and its bases."""
+    scope = scopes[0]
+    source = Source(scope.file)
+    elsewhere = source.lines.get(("anywhere", name))
+    if scope.kind == "module":
+        prefix = "" if origin_of(scope.file) == OWN else scope.name + "."
+        return scope.file, source.lines.get((None, name), elsewhere), prefix + name
+    if scope.kind == "class":
+        for base in reversed(scopes):
+            written = name.replace(f"_{base.name}__", "__", 1)  # Python renames private attributes.
+            line = Source(base.file).lines.get((base, written))
+            if line:
+                return base.file, line, f"{base.name}.{written}"
+        return scope.file, elsewhere, f"{scope.name}.{name}"
+    if name is None:
+        return scope.file, scope.line, f"calls of {scope.name}"
+    outer = scope
+    while outer and (outer, name) not in source.lines:
+        outer = source.outer_scopes.get(outer)
+    return scope.file, source.lines.get((outer, name), scope.line), f"{name} in {(outer or scope).name}"
+`;
+
+/** Reads the size and the contents of an object. */
+const OBJECTS = String.raw`
+OBJECT_BYTES = 64
+# The length of each container, and the bytes of one entry. Its real size would jump
+# when it grows, and stay when its entries leave.
+CONTAINERS = [
+    (dict, dict.__len__, 40),
+    (set, set.__len__, 40),
+    (frozenset, frozenset.__len__, 40),
+    (list, list.__len__, 8),
+    (tuple, tuple.__len__, 8),
+    (deque, deque.__len__, 8),
+    (SimpleQueue, SimpleQueue.qsize, 8),
+]
+TEXTS = [
+    (str, str.__len__, 1),
+    (bytes, bytes.__len__, 1),
+    (bytearray, bytearray.__len__, 1),
+    (io.StringIO, io.StringIO.tell, 1),
+]
+NUMBERS = (int, float)
+CODE = (
+    type, type(None), types.ModuleType, types.CodeType, types.GetSetDescriptorType,
+    types.MemberDescriptorType, types.MethodDescriptorType, types.WrapperDescriptorType,
+)
+# Many variables lead to an event loop or a logging handler, so their attributes are variables of their own.
+SERVICES = {"AbstractEventLoop", "Handler"}
+
+
+def is_a(thing, classes):
+    return issubclass(type(thing), classes)
+
+
+def class_field(cls, name):
+    return type.__dict__[name].__get__(cls)
+
+
+def namespace_of(module):
+    return types.ModuleType.__dict__["__dict__"].__get__(module) if is_a(module, types.ModuleType) else {}
+
+
+def named_items(namespace):
+    return [(name, value) for name, value in list(namespace.items()) if type(name) is str and name[:2] != "__"]
+
+
+def class_scope(cls):
+    name = class_field(cls, "__dict__").get("__module__")
+    module = sys.modules.get(name) if type(name) is str else None
+    return Scope("class", module_scope(namespace_of(module)).file, class_field(cls, "__name__"))
+
+
+def contents_of(thing):
+    if is_a(thing, dict):  # The collector leaves out keys that are strings.
+        return [*dict.keys(thing), *dict.values(thing)]
+    return gc.get_referents(thing)
+
+
+class Layout:
+    """The facts about a class that a walk needs."""
+
+    def __init__(self, cls):
+        self.cls = cls
+        bases = class_field(cls, "__mro__")
+        self.namespaces = [class_field(base, "__dict__") for base in bases]
+        self.scopes = tuple(map(class_scope, bases))
+        self.services = SERVICES & {base.name for base in self.scopes if origin_of(base.file) == STANDARD}
+        self.has_variables = bool(self.services) or origin_of(self.scopes[0].file) != STANDARD
+        self.is_code = issubclass(cls, CODE)
+        self.is_number = cls is int or cls is float or cls is bool
+        self.is_text = any(issubclass(cls, row[0]) for row in TEXTS)
+        self.length, self.entry_bytes = next((row[1:] for row in CONTAINERS + TEXTS if issubclass(cls, row[0])), (None, 0))
+        methods = [namespace.get("__sizeof__") for namespace in self.namespaces]
+        self.size = next(method for method in methods if type(method) is types.MethodDescriptorType)
+
+    def descriptors(self):
+        """Returns the built-in readers of the slots and of the __dict__ of an instance."""
+        return [
+            (name, descriptor)
+            for namespace in self.namespaces
+            for name, descriptor in list(namespace.items())
+            if (name == "__dict__" or "__slots__" in namespace and name != "__weakref__")
+            and is_a(descriptor, (types.MemberDescriptorType, types.GetSetDescriptorType))
+        ]
+`;
+
+/** Finds the variables, and counts what they hold. */
+const WALK = String.raw`
+# A cluster has at most 25 nodes, so more entries or calls than this aren't one for each peer.
+FEW = 32
+STACK_BYTES, CALL_BYTES = 1000, 200
+# An object counts for the first variable in this order that holds it. Variables that live longer come first.
+GLOBAL, ATTRIBUTE, LOCAL, PARAMETER, IN_LIBRARY, ALIAS, CALL = range(7)
+Variable = namedtuple("Variable", "rank scopes name value")
+
+
+def frames_of_thread(frame):
+    """Returns the frames, outermost first, without those that start each thread."""
+    frames = []
+    while frame:
+        if frame.f_code.co_name not in ("_bootstrap", "_bootstrap_inner"):
+            frames.append(frame)
+        frame = frame.f_back
+    return frames[::-1]
+
+
+class Walk:
+    def __init__(self):
+        # The objects that are counted, or must not be. Keeping them keeps their ids unique.
+        self.seen = {}
+        self.layouts = {}
+        self.locals = {}
+        self.roots = []
+        # The frames of each thread and task, outermost first, and its unit.
+        self.stacks = []
+        # The objects and bytes of each variable, and of each line at which stacks wait.
+        self.variables = defaultdict(lambda: [0, 0])
+        self.waits = Counter()
+        # Threads have sites of their own, so the table of all threads would only repeat them.
+        self.skip(globals(), namespace_of(sys.modules.get("threading")).get("_active"))
+        self.find_stacks()
+        self.find_globals()
+        self.find_locals()
+        self.count_all()
+
+    def skip(self, *things):
+        self.seen.update(zip(map(id, things), things))
+
+    def layout_of(self, thing):
+        key = id(type(thing))
+        if key not in self.layouts:
+            self.layouts[key] = Layout(type(thing))
+        return self.layouts[key]
+
+    def locals_of(self, frame):
+        if frame not in self.locals:
+            is_function = frame.f_code.co_flags & 1  # CO_OPTIMIZED
+            view = frame.f_locals if is_function else {}
+            self.locals[frame] = dict(view)
+            self.skip(frame, view)
+        return self.locals[frame]
+
+    def find_stacks(self):
+        threads = sys._current_frames()
+        del threads[_thread.get_ident()]
+        self.stacks = [(frames_of_thread(frame), "waiting thread") for frame in threads.values()]
+        loops = {
+            id(value): value
+            for frames, _ in self.stacks for frame in frames for value in self.locals_of(frame).values()
+            if "AbstractEventLoop" in self.layout_of(value).services
+        }
+        all_tasks = namespace_of(sys.modules.get("asyncio")).get("all_tasks")
+        for loop in loops.values() if all_tasks else []:
+            self.stacks += [(self.frames_of_task(task), "task") for task in all_tasks(loop)]
+
+    def frames_of_task(self, task):
+        frames, coroutine = [], task.get_coro()
+        while type(coroutine) is types.CoroutineType:
+            frame = coroutine.cr_frame
+            if not frame or coroutine.cr_running:  # A running task is on the stack of its thread.
+                break
+            frames.append(frame)
+            self.skip(coroutine)
+            # An expression that is half done holds values without a name.
+            unnamed = gc.get_referents(coroutine, frame)
+            self.locals_of(frame)[None] = [value for value in unnamed if not is_a(value, NUMBERS)]
+            coroutine = coroutine.cr_await
+        return frames
+
+    def find_globals(self):
+        namespaces = [namespace_of(module) for module in list(sys.modules.values())]
+        namespaces += [frame.f_globals for frame in self.locals]
+        for namespace in namespaces:
+            if id(namespace) not in self.seen:
+                self.skip(namespace)
+                self.roots += self.variables_in((module_scope(namespace),), GLOBAL, named_items(namespace))
+        for reference in list(namespace_of(sys.modules.get("logging")).get("_handlerList", [])):
+            self.roots.append(Variable(CALL, (Scope("module", "", "logging"),), "_handlerList", reference()))
+
+    def find_locals(self):
+        calls = Counter(id(frame.f_code) for frame in self.locals)
+        for frames, unit in self.stacks:
+            if not frames:
+                continue
+            origins = [origin_of(frame.f_code.co_filename) for frame in frames]
+            nearest = [frame for frame, origin in zip(frames, origins) if origin == min(origins)]
+            waiting = frames[0] if min(origins) == STANDARD else nearest[-1]
+            self.waits[waiting.f_code.co_filename, waiting.f_lineno, unit] += 1
+            for frame, origin in zip(frames, origins):
+                # The frames of the standard library count for the function that has started them.
+                code = (nearest[0] if origin == STANDARD else frame).f_code
+                scopes = (function_scope(code),)
+                if code is frame.f_code:
+                    self.add(scopes, None, 1, CALL_BYTES)
+                values = self.locals_of(frame)
+                if calls[id(frame.f_code)] > FEW:
+                    self.roots.append(Variable(CALL, scopes, None, list(values.values())))
+                    continue
+                parameters = code.co_varnames[:code.co_argcount + code.co_kwonlyargcount]
+                for name, value in values.items():
+                    if origin == STANDARD or name is None:
+                        self.roots.append(Variable(CALL, scopes, None, value))
+                    else:
+                        self.roots += self.variables_in(scopes, PARAMETER if name in parameters else LOCAL, [(name, value)])
+
+    def variables_in(self, scopes, rank, items):
+        origin = origin_of(scopes[0].file)
+        if origin == STANDARD:
+            # Leaving out constants and functions saves most of the time. Weak sets hold nothing.
+            constants = (str, *NUMBERS, types.FunctionType, types.BuiltinFunctionType, property, WeakSet, *CODE[1:])
+            items = [item for item in items if not issubclass(type(item[1]), constants)]
+        return [Variable(rank if origin == OWN else IN_LIBRARY, scopes, name, value) for name, value in items]
+
+    def variables_inside(self, thing):
+        """Returns the variables of a class, of a function, or of an instance."""
+        if is_a(thing, type):
+            return self.variables_in((class_scope(thing),), GLOBAL, named_items(class_field(thing, "__dict__")))
+        if type(thing) is types.FunctionType:
+            code, defaults = thing.__code__, thing.__defaults__ or ()
+            items = [*zip(code.co_varnames[:code.co_argcount][::-1], defaults[::-1]), *(thing.__kwdefaults__ or {}).items()]
+            for name, cell in zip(code.co_freevars, thing.__closure__ or ()):
+                items += [(name, value) for value in gc.get_referents(cell)]
+            is_link = any(type(value) is types.FunctionType and value.__code__ is code and value is not thing for _, value in items)
+            return [] if is_link else self.variables_in((function_scope(code),), LOCAL, items)
+        layout, items = self.layout_of(thing), []
+        if not layout.has_variables or is_a(thing, tuple):
+            return []
+        for name, descriptor in layout.descriptors():
+            try:
+                value = descriptor.__get__(thing)
+            except AttributeError:
+                continue  # The slot is empty.
+            items += named_items(dict(dict.items(value))) if name == "__dict__" else [(name, value)]
+        # The links of a list or a tree are entries of the variable that holds the first one.
+        if any(type(value) is type(thing) and value is not thing for _, value in items):
+            return []
+        return self.variables_in(layout.scopes, ATTRIBUTE, items)
+
+    def all_variables(self, roots, entries):
+        """Adds the variables inside the values of variables. The entries of tables stay whole."""
+        variables, opened = list(roots), set(entries)
+        for variable in variables:  # The list grows during the loop.
+            if id(variable.value) not in opened:
+                opened.add(id(variable.value))
+                variables += self.variables_inside(variable.value)
+        return variables
+
+    def entries_of_tables(self, variables):
+        """Returns the objects in the user's tables by their ids, also those in nested tables."""
+        tables, entries = (dict, list, set, deque), {}
+        level = [variable.value for variable in variables if variable.rank < IN_LIBRARY]
+        while level:
+            found = [
+                entry for table in level if is_a(table, tables) and id(table) not in self.seen
+                for entry in contents_of(table)
+                if not issubclass(type(entry), (str, tuple, type, types.FunctionType, *NUMBERS))
+            ]
+            level = list({id(entry): entry for entry in found if id(entry) not in entries}.values())
+            entries.update(zip(map(id, level), level))
+        return entries
+
+    def count_all(self):
+        # A variable such as "queue" in "queue = queues[peer]" must not take an entry from its table.
+        not_in_libraries = [root for root in self.roots if root.rank != IN_LIBRARY]
+        entries = self.entries_of_tables(self.all_variables(not_in_libraries, {}))
+
+        def order(variable):
+            rank, scopes, name, value = variable
+            is_imported = rank == GLOBAL and not place_of(scopes, name)[1] and os.path.isfile(scopes[0].file)
+            if rank < ALIAS and (is_imported or id(value) in entries):
+                rank = ALIAS
+            return rank, scopes[0].file, scopes[0].name, name or ""
+
+        # Each variable takes its own value first, so that no other one reaches it through a callback.
+        owners, others = [], []
+        for key, variable in sorted(((order(one), one) for one in self.all_variables(self.roots, entries)), key=lambda pair: pair[0]):
+            if key[0] >= ALIAS:
+                others.append(variable)
+            elif self.take([variable.value]):
+                owners.append(variable)
+        for variable in owners:
+            self.count(variable)
+        for variable in others:
+            if self.take([variable.value]):
+                self.count(variable)
+
+    def take(self, things):
+        """Returns the things that no variable has yet. A number counts wherever it stands."""
+        taken, seen = [], self.seen
+        for thing in things:
+            if id(thing) not in seen:
+                layout = self.layout_of(thing)
+                if not layout.is_code:
+                    taken.append((thing, layout))
+                    if not layout.is_number:
+                        seen[id(thing)] = thing
+        return taken
+
+    def count(self, variable):
+        """Walks from the value of a variable, level by level."""
+        _, scopes, name, value = variable
+        level, size = [(value, self.layout_of(value))], 0
+        # The lengths of the containers on each level, and the number of instances of each class.
+        lengths, instances = [], Counter()
+        while level:
+            contents, here = [], []
+            for thing, layout in level:
+                if layout.is_number:
+                    size += layout.size(thing)
+                    continue
+                if layout.length:
+                    length = length_of(thing, layout)
+                    size += OBJECT_BYTES + length * layout.entry_bytes
+                    if not layout.is_text or thing is value:
+                        here.append(length)
+                else:
+                    size += max(OBJECT_BYTES, layout.size(thing))
+                    instances[layout] += 1
+                if layout.cls is not str:
+                    contents += contents_of(thing)
+            if here:
+                lengths.append(here)
+            level = self.take(contents)
+        self.add(scopes, name, entries_in(lengths, instances) if name else 0, size)
+
+    def add(self, scopes, name, entries, size):
+        total = self.variables[scopes, name]
+        total[0] += entries
+        total[1] += size
+
+
+def length_of(thing, layout):
+    try:
+        return layout.length(thing)
+    except ValueError:
+        return 0  # A StringIO is closed.
+
+
+def entries_in(lengths, instances):
+    """Chooses the number that a user would call the entries of a variable."""
+    for level in lengths:
+        if max(level) > FEW:  # the table itself, the one inside a Queue, or one for each peer
+            return sum(level)
+    links = [count for layout, count in instances.items() if layout.has_variables or layout.cls is types.FunctionType]
+    if max(links, default=0) > FEW:
+        return max(links)
+    return sum(lengths[0]) if lengths else 0
+`;
+
+/** Python loads this from `PYTHONPATH`. It takes the place of the user's own, and then loads that. */
+export const PROBE: string = String.raw`
+import _thread, ast, functools, gc, io, os, re, sys, time, types
+from _queue import SimpleQueue
+from _weakrefset import WeakSet
+from collections import Counter, defaultdict, deque, namedtuple
+${SOURCES}
+${OBJECTS}
+${WALK}
+
+# Libraries have thousands of variables. Each one reports only its growth above its smallest size.
+smallest_sizes = {}
+# Smaller variables without entries, such as numbers and functions, aren't worth a line.
+SMALL_BYTES = 500
+
+
+def report():
+    walk, sites = Walk(), defaultdict(lambda: [0, 0])
+    for (scopes, name), (entries, size) in walk.variables.items():
+        if origin_of(scopes[0].file) != OWN:
+            smallest_sizes[scopes, name] = min(size, smallest_sizes.get((scopes, name), size))
+            size -= smallest_sizes[scopes, name]
+        if size >= (OBJECT_BYTES if entries else SMALL_BYTES):
+            file, line, variable = place_of(scopes, name)
+            total = sites[file, line, "", variable]
+            total[0] += entries
+            total[1] += size
+    for (file, line, unit), count in walk.waits.items():
+        sites[file, line, unit, ""] = [count, count * STACK_BYTES]
+    return [
+        [objects, size, file, line or "", "", "", unit, dependency_of(file), variable]
+        for (file, line, unit, variable), (objects, size) in sites.items()
+    ] + [["end", "Python"]]
+
+
+def answer():
+    gc.collect()
+    # A collection would run finalizers in the middle of a copy.
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        lines = report()
+    finally:
+        if was_enabled:
+            gc.enable()
+    for fields in lines:
+        os.write(2, os.fsencode("${PROBE_MARK}" + "\t".join(map(str, fields)) + "\n"))
+
+
+def watch(path, done=0, sleep=time.sleep):
+    while True:
+        sleep(${PROBE_POLL_MS / 1000})
+        requests = os.stat(path).st_size
+        if requests > done:
+            try:
+                answer()
+                done = requests
+            except Exception:
+                print("Gyre's probe has failed, and tries again:", file=sys.stderr)
+                sys.__excepthook__(*sys.exc_info())
+
+
+# The module threading doesn't list this thread, so a node that joins all threads still ends.
+_thread.start_new_thread(watch, (os.environ["${PROBE_VARIABLE}"],))
+sys.path.remove(os.path.dirname(__file__))
+this = sys.modules.pop("sitecustomize")
+try:
+    import sitecustomize
+except ImportError as error:
+    sys.modules["sitecustomize"] = this
+    if error.name != "sitecustomize":
+        raise
+`;
