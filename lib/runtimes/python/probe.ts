@@ -21,7 +21,7 @@ OWN, DEPENDENCY, STANDARD = range(3)
 
 
 def dependency_of(file):
-    match = re.search(r"-packages[/\\](\w+)", file)
+    match = re.search(r"(?:site|dist)-packages[/\\](\w+)", file)
     return match[1] if match else ""
 
 
@@ -52,15 +52,21 @@ class Source:
     def __init__(self, file):
         self.file = file
         self.lines = {}
+        self.annotations = {}
         self.outer_scopes = {}
         try:
             with open(file, "rb") as source:
                 self.visit(ast.parse(source.read()), None, None, set())
         except (OSError, SyntaxError, ValueError, RecursionError):
             pass  # Its variables have no lines, as with python -c.
+        # An annotation stands in for a missing assignment, as for the field of a dataclass.
+        self.lines = {**self.annotations, **self.lines}
 
     def visit(self, node, scope, owner, declared):
         """Methods assign attributes of the class "owner". The names in "declared" are global or nonlocal."""
+        if isinstance(node, ast.AnnAssign) and not node.value and isinstance(node.target, ast.Name):
+            self.annotations.setdefault((scope, node.target.id), node.lineno)
+            return
         if isinstance(node, (ast.Global, ast.Nonlocal)):
             declared.update(node.names)
         elif isinstance(node, ast.arg):
@@ -129,10 +135,13 @@ TEXTS = [
     (io.StringIO, io.StringIO.tell, 1),
 ]
 NUMBERS = (int, float)
+# The program's code never counts.
 CODE = (
-    type, type(None), types.ModuleType, types.CodeType, types.GetSetDescriptorType,
+    type(None), types.ModuleType, types.CodeType, types.GetSetDescriptorType,
     types.MemberDescriptorType, types.MethodDescriptorType, types.WrapperDescriptorType,
 )
+# These hold no leak in the standard library. Leaving them out saves most of the time of a walk.
+CONSTANTS = (str, *NUMBERS, *CODE, types.FunctionType, types.BuiltinFunctionType, property, WeakSet)
 # Many variables lead to an event loop or a logging handler, so their attributes are variables of their own.
 SERVICES = {"AbstractEventLoop", "Handler"}
 
@@ -149,14 +158,23 @@ def namespace_of(module):
     return types.ModuleType.__dict__["__dict__"].__get__(module) if is_a(module, types.ModuleType) else {}
 
 
+def loaded(name):
+    """Returns the namespace of a module without importing it."""
+    return namespace_of(sys.modules.get(name))
+
+
 def named_items(namespace):
-    return [(name, value) for name, value in list(namespace.items()) if type(name) is str and name[:2] != "__"]
+    """Leaves out Python's own names, such as __builtins__, but not methods such as __call__."""
+    return [
+        (name, value) for name, value in namespace.copy().items()
+        if type(name) is str and (name[-2:] != "__" or type(value) is types.FunctionType)
+    ]
 
 
 def class_scope(cls):
     name = class_field(cls, "__dict__").get("__module__")
-    module = sys.modules.get(name) if type(name) is str else None
-    return Scope("class", module_scope(namespace_of(module)).file, class_field(cls, "__name__"))
+    module = module_scope(loaded(name) if type(name) is str else {})
+    return Scope("class", module.file, class_field(cls, "__name__"))
 
 
 def contents_of(thing):
@@ -170,12 +188,12 @@ class Layout:
 
     def __init__(self, cls):
         self.cls = cls
-        bases = class_field(cls, "__mro__")
+        bases = type.mro(cls)  # Some built-in classes have no __mro__ before this call.
         self.namespaces = [class_field(base, "__dict__") for base in bases]
         self.scopes = tuple(map(class_scope, bases))
         self.services = SERVICES & {base.name for base in self.scopes if origin_of(base.file) == STANDARD}
         self.has_variables = bool(self.services) or origin_of(self.scopes[0].file) != STANDARD
-        self.is_code = issubclass(cls, CODE)
+        self.is_code = issubclass(cls, (type, *CODE))
         self.is_number = cls is int or cls is float or cls is bool
         self.is_text = any(issubclass(cls, row[0]) for row in TEXTS)
         self.length, self.entry_bytes = next((row[1:] for row in CONTAINERS + TEXTS if issubclass(cls, row[0])), (None, 0))
@@ -187,7 +205,7 @@ class Layout:
         return [
             (name, descriptor)
             for namespace in self.namespaces
-            for name, descriptor in list(namespace.items())
+            for name, descriptor in namespace.copy().items()
             if (name == "__dict__" or "__slots__" in namespace and name != "__weakref__")
             and is_a(descriptor, (types.MemberDescriptorType, types.GetSetDescriptorType))
         ]
@@ -198,8 +216,8 @@ const WALK = String.raw`
 # A cluster has at most 25 nodes, so more entries or calls than this aren't one for each peer.
 FEW = 32
 STACK_BYTES, CALL_BYTES = 1000, 200
-# An object counts for the first variable in this order that holds it. Variables that live longer come first.
-GLOBAL, ATTRIBUTE, LOCAL, PARAMETER, IN_LIBRARY, ALIAS, CALL = range(7)
+# A value with several names belongs to the first in this order. Variables that live longer come first.
+GLOBAL, ATTRIBUTE, IN_LIBRARY, LOCAL, PARAMETER, ALIAS, CALL = range(7)
 Variable = namedtuple("Variable", "rank scopes name value")
 
 
@@ -225,8 +243,9 @@ class Walk:
         # The objects and bytes of each variable, and of each line at which stacks wait.
         self.variables = defaultdict(lambda: [0, 0])
         self.waits = Counter()
-        # Threads have sites of their own, so the table of all threads would only repeat them.
-        self.skip(globals(), namespace_of(sys.modules.get("threading")).get("_active"))
+        # Threads have sites of their own, which the tables of the module threading would only repeat.
+        threading = loaded("threading")
+        self.skip(globals(), threading.get("_active"), threading.get("_shutdown_locks"))
         self.find_stacks()
         self.find_globals()
         self.find_locals()
@@ -258,7 +277,7 @@ class Walk:
             for frames, _ in self.stacks for frame in frames for value in self.locals_of(frame).values()
             if "AbstractEventLoop" in self.layout_of(value).services
         }
-        all_tasks = namespace_of(sys.modules.get("asyncio")).get("all_tasks")
+        all_tasks = loaded("asyncio").get("all_tasks")
         for loop in loops.values() if all_tasks else []:
             self.stacks += [(self.frames_of_task(task), "task") for task in all_tasks(loop)]
 
@@ -270,9 +289,9 @@ class Walk:
                 break
             frames.append(frame)
             self.skip(coroutine)
+            values = self.locals_of(frame)
             # An expression that is half done holds values without a name.
-            unnamed = gc.get_referents(coroutine, frame)
-            self.locals_of(frame)[None] = [value for value in unnamed if not is_a(value, NUMBERS)]
+            values[None] = [value for value in gc.get_referents(coroutine, frame) if not is_a(value, NUMBERS)]
             coroutine = coroutine.cr_await
         return frames
 
@@ -283,7 +302,8 @@ class Walk:
             if id(namespace) not in self.seen:
                 self.skip(namespace)
                 self.roots += self.variables_in((module_scope(namespace),), GLOBAL, named_items(namespace))
-        for reference in list(namespace_of(sys.modules.get("logging")).get("_handlerList", [])):
+        # A handler lies deep inside a logger. As a root, it has variables of its own.
+        for reference in list(loaded("logging").get("_handlerList", [])):
             self.roots.append(Variable(CALL, (Scope("module", "", "logging"),), "_handlerList", reference()))
 
     def find_locals(self):
@@ -315,10 +335,10 @@ class Walk:
     def variables_in(self, scopes, rank, items):
         origin = origin_of(scopes[0].file)
         if origin == STANDARD:
-            # Leaving out constants and functions saves most of the time. Weak sets hold nothing.
-            constants = (str, *NUMBERS, types.FunctionType, types.BuiltinFunctionType, property, WeakSet, *CODE[1:])
-            items = [item for item in items if not issubclass(type(item[1]), constants)]
-        return [Variable(rank if origin == OWN else IN_LIBRARY, scopes, name, value) for name, value in items]
+            items = [(name, value) for name, value in items if not issubclass(type(value), CONSTANTS)]
+        if origin != OWN:
+            rank = max(rank, IN_LIBRARY)
+        return [Variable(rank, scopes, name, value) for name, value in items]
 
     def variables_inside(self, thing):
         """Returns the variables of a class, of a function, or of an instance."""
@@ -357,7 +377,7 @@ class Walk:
     def entries_of_tables(self, variables):
         """Returns the objects in the user's tables by their ids, also those in nested tables."""
         tables, entries = (dict, list, set, deque), {}
-        level = [variable.value for variable in variables if variable.rank < IN_LIBRARY]
+        level = [variable.value for variable in variables if variable.rank != CALL and origin_of(variable.scopes[0].file) == OWN]
         while level:
             found = [
                 entry for table in level if is_a(table, tables) and id(table) not in self.seen
@@ -366,31 +386,27 @@ class Walk:
             ]
             level = list({id(entry): entry for entry in found if id(entry) not in entries}.values())
             entries.update(zip(map(id, level), level))
-        return entries
+        # The only instance of its class is no entry. It may be the node, to which each record refers.
+        instances = Counter(map(self.layout_of, entries.values()))
+        return {key: entry for key, entry in entries.items() if is_a(entry, tables) or instances[self.layout_of(entry)] > 1}
 
     def count_all(self):
         # A variable such as "queue" in "queue = queues[peer]" must not take an entry from its table.
         not_in_libraries = [root for root in self.roots if root.rank != IN_LIBRARY]
         entries = self.entries_of_tables(self.all_variables(not_in_libraries, {}))
-
-        def order(variable):
-            rank, scopes, name, value = variable
-            is_imported = rank == GLOBAL and not place_of(scopes, name)[1] and os.path.isfile(scopes[0].file)
-            if rank < ALIAS and (is_imported or id(value) in entries):
-                rank = ALIAS
-            return rank, scopes[0].file, scopes[0].name, name or ""
-
-        # Each variable takes its own value first, so that no other one reaches it through a callback.
-        owners, others = [], []
-        for key, variable in sorted(((order(one), one) for one in self.all_variables(self.roots, entries)), key=lambda pair: pair[0]):
-            if key[0] >= ALIAS:
-                others.append(variable)
-            elif self.take([variable.value]):
-                owners.append(variable)
-        for variable in owners:
+        variables = [
+            variable._replace(rank=ALIAS) if variable.rank < ALIAS and (id(variable.value) in entries or is_imported(variable))
+            else variable
+            for variable in self.all_variables(self.roots, entries)
+        ]
+        variables.sort(key=lambda one: (one.rank, one.scopes[0].file, one.scopes[0].name, one.name or ""))
+        # Each variable first takes its own value, so that no other one reaches that through a callback.
+        owners = [variable for variable in variables if variable.rank < ALIAS and self.take([variable.value])]
+        # Objects that the user's variables share with a library's count for the user's.
+        for variable in sorted(owners, key=lambda one: origin_of(one.scopes[0].file)):
             self.count(variable)
-        for variable in others:
-            if self.take([variable.value]):
+        for variable in variables:
+            if variable.rank >= ALIAS and self.take([variable.value]):
                 self.count(variable)
 
     def take(self, things):
@@ -436,6 +452,12 @@ class Walk:
         total = self.variables[scopes, name]
         total[0] += entries
         total[1] += size
+
+
+def is_imported(variable):
+    """Whether a global has no assignment in its file, although the source of that is known."""
+    rank, scopes, name, _ = variable
+    return rank == GLOBAL and bool(Source(scopes[0].file).lines) and not place_of(scopes, name)[1]
 
 
 def length_of(thing, layout):
