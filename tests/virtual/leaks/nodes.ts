@@ -42,6 +42,7 @@ const PROGRAMS = {
   wasm: () => [source("go")],
   rust: () => [source("rust/main.rs")],
   python: () => [PYTHON, source("python/main.py")],
+  "python-asyncio": () => [PYTHON, source("python/tasks.py")],
   node: () => [findProgram("node")!, source("node/main.mjs")],
   deno: () => [Deno.execPath(), "run", source("node/main.mjs")],
   java: () => [
@@ -92,6 +93,12 @@ const VARIANTS: Record<keyof typeof PROGRAMS, Record<string, string>> = {
     alone: NONE,
     limited: NONE,
     recent: NONE,
+  },
+  "python-asyncio": {
+    tasks: `lost: ${CALLBACKS} at await reply`,
+    timers: `lost: ${CALLBACKS} at BaseEventLoop._scheduled`,
+    logging: `lost: ${CALLBACKS} at BufferingHandler.buffer`,
+    fixed: NONE,
   },
   node: {
     table: `lost: ${CALLBACKS} at function call`,
