@@ -140,7 +140,7 @@ CODE = (
     type(None), types.ModuleType, types.CodeType, types.GetSetDescriptorType,
     types.MemberDescriptorType, types.MethodDescriptorType, types.WrapperDescriptorType,
 )
-# These hold no leak in the standard library. Leaving them out saves most of the time of a walk.
+# These hold no leak in the standard library, so a walk leaves them out.
 CONSTANTS = (str, *NUMBERS, *CODE, types.FunctionType, types.BuiltinFunctionType, property, WeakSet)
 # Many variables lead to an event loop or a logging handler, so their attributes are variables of their own.
 SERVICES = {"AbstractEventLoop", "Handler"}
@@ -219,6 +219,9 @@ STACK_BYTES, CALL_BYTES = 1000, 200
 # A value with several names belongs to the first in this order. Variables that live longer come first.
 GLOBAL, ATTRIBUTE, IN_LIBRARY, LOCAL, PARAMETER, ALIAS, CALL = range(7)
 Variable = namedtuple("Variable", "rank scopes name value")
+# In the standard library, only these modules have globals that a program can fill without a limit.
+# The constant tables of the others would take most of the time of a walk.
+WITH_REGISTRIES = {"asyncio", "concurrent", "logging", "multiprocessing", "subprocess", "threading", "warnings", "weakref"}
 
 
 def frames_of_thread(frame):
@@ -301,7 +304,9 @@ class Walk:
         for namespace in namespaces:
             if id(namespace) not in self.seen:
                 self.skip(namespace)
-                self.roots += self.variables_in((module_scope(namespace),), GLOBAL, named_items(namespace))
+                scope = module_scope(namespace)
+                if origin_of(scope.file) != STANDARD or scope.name.split(".")[0] in WITH_REGISTRIES:
+                    self.roots += self.variables_in((scope,), GLOBAL, named_items(namespace))
         # A handler lies deep inside a logger. As a root, it has variables of its own.
         for reference in list(loaded("logging").get("_handlerList", [])):
             self.roots.append(Variable(CALL, (Scope("module", "", "logging"),), "_handlerList", reference()))
