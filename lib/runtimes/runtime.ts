@@ -229,11 +229,14 @@ export interface Site {
   line?: number;
   /** The function or the class, if the line is not that of the allocation. */
   name?: string;
-  /** The library's function that the line has called. */
+  /**
+   * The dependency's function that the line has called, such as "Node.Send". The name has
+   * its full path only if the memory is a leaky library's table of calls, or an entry in it.
+   */
   calls?: string;
   /** The word for its objects, if they are never data, such as "goroutine" or "task". */
   unit?: string;
-  /** The dependency inside which `calls` has allocated the memory. */
+  /** The package or crate inside which the memory was allocated. Other code may hold that memory. */
   dependency?: string;
   /** The variable that holds the memory. The line first assigns it, and the objects are its entries. */
   variable?: string;
@@ -249,7 +252,7 @@ export type ProbeLine =
 export interface LeakyLibrary {
   /** A text that only programs with that leak contain. */
   mark: string;
-  /** Matches {@linkcode Site.calls}, and captures the function's name. */
+  /** Matches {@linkcode Site.calls} only for the library's table and its entries, and captures the function's name. */
   calls: RegExp;
   /** Gets that name, if it is known. */
   cause(call?: string): string;

@@ -117,7 +117,7 @@ const VARIANTS: Record<keyof typeof PROGRAMS, Record<string, string>> = {
     table: GO_LIBRARY,
     small: "bytes per hour",
     stuck: "bytes per request",
-    fixed: "too-few", // its messages have no msg_id
+    fixed: NONE,
   },
   "wasm-binary": { waits: GO_LIBRARY },
   "rust-binary": {

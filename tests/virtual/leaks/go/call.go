@@ -1,38 +1,89 @@
 package main
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
-	"maps"
+	"fmt"
+	"io"
+	"log"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	maelstrom "github.com/jepsen-io/maelstrom/demo/go"
 )
 
-var waiting sync.Map
-var lastCall atomic.Int64
+var pendingCalls sync.Map // a channel for each msg_id
+var callCount atomic.Int64
 
-func call(ctx context.Context, n *maelstrom.Node, dest string, body map[string]any) error {
-	id, acked := lastCall.Add(1), make(chan struct{})
-	waiting.Store(id, acked)
-	defer waiting.Delete(id) // the line that the library lacks
-	request := maps.Clone(body) // other goroutines may be sending it, too
-	request["call"] = id
-	n.Send(dest, request)
+// syncRPC sends a request, and waits for its reply until the context ends.
+func syncRPC(ctx context.Context, n *maelstrom.Node, dest string, body any) (maelstrom.Message, error) {
+	id, replies, err := startCall(n, dest, body)
+	defer pendingCalls.Delete(id) // the line that the library lacks
+	if err != nil {
+		return maelstrom.Message{}, err
+	}
 	select {
-	case <-acked:
-		return nil
+	case reply := <-replies:
+		if err := reply.RPCError(); err != nil {
+			return reply, err
+		}
+		return reply, nil
 	case <-ctx.Done():
-		return ctx.Err()
+		return maelstrom.Message{}, ctx.Err()
 	}
 }
 
-func onAck(message maelstrom.Message) error { // n.Handle("ack", onAck)
-	var body struct{ Call int64 }
-	err := json.Unmarshal(message.Body, &body)
-	if acked, ok := waiting.LoadAndDelete(body.Call); ok {
-		close(acked.(chan struct{}))
-	}
+// rpc sends a request. The callback gets its reply, unless the timeout comes first.
+func rpc(n *maelstrom.Node, timeout time.Duration, dest string, body any, callback maelstrom.HandlerFunc) error {
+	id, replies, err := startCall(n, dest, body)
+	go func() {
+		defer pendingCalls.Delete(id)
+		select {
+		case reply := <-replies:
+			if err := callback(reply); err != nil {
+				log.Printf("callback error: %s", err)
+			}
+		case <-time.After(timeout):
+		}
+	}()
 	return err
+}
+
+func startCall(n *maelstrom.Node, dest string, body any) (int, chan maelstrom.Message, error) {
+	// The library counts from 1, and still needs its own ids for the key-value stores.
+	id, replies := 1_000_000_000+int(callCount.Add(1)), make(chan maelstrom.Message, 1)
+	request := map[string]json.RawMessage{}
+	text, err := json.Marshal(body)
+	if err == nil {
+		err = json.Unmarshal(text, &request)
+	}
+	if err != nil {
+		return id, replies, err
+	}
+	request["msg_id"] = json.RawMessage(fmt.Sprint(id))
+	pendingCalls.Store(id, replies)
+	return id, replies, n.Send(dest, request)
+}
+
+// takeReplies takes the replies to pending calls out of the input. The library gets all other lines.
+func takeReplies(n *maelstrom.Node) {
+	lines := bufio.NewScanner(n.Stdin)
+	reader, others := io.Pipe()
+	n.Stdin = reader
+	go func() {
+		for lines.Scan() {
+			var message maelstrom.Message
+			var body maelstrom.MessageBody
+			json.Unmarshal(lines.Bytes(), &message) // the library reports a wrong line
+			json.Unmarshal(message.Body, &body)
+			if replies, ok := pendingCalls.LoadAndDelete(body.InReplyTo); ok {
+				replies.(chan maelstrom.Message) <- message
+			} else {
+				fmt.Fprintln(others, lines.Text())
+			}
+		}
+		others.CloseWithError(lines.Err())
+	}()
 }

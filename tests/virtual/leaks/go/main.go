@@ -21,6 +21,7 @@ type record struct {
 }
 
 var records atomic.Pointer[record]
+var acks sync.Map
 var sending sync.RWMutex
 var n = maelstrom.NewNode()
 
@@ -40,11 +41,15 @@ var attempts = map[string]func(context.Context, string, body) bool{
 		go func() { <-replied; done <- true }()
 		return await(ctx, done)
 	},
-	// A list keeps 40 bytes, for which Go's heap grows by twice as much.
+	// A list keeps 40 bytes, for which Go's heap grows by twice as much. These messages have no msg_id.
 	"small": func(ctx context.Context, peer string, request body) bool {
 		entry := &record{}
 		entry.next = records.Swap(entry)
-		return call(ctx, n, peer, request) == nil
+		key, done := [2]any{peer, request["message"]}, make(chan bool, 1)
+		acks.Store(key, done)
+		defer acks.Delete(key)
+		n.Send(peer, request)
+		return await(ctx, done)
 	},
 	// The callbacks are removed, but reads wait for the lock.
 	"stuck": func(ctx context.Context, peer string, request body) bool {
@@ -52,16 +57,22 @@ var attempts = map[string]func(context.Context, string, body) bool{
 		defer sending.RUnlock()
 		for {
 			attempt, cancel := context.WithTimeout(context.Background(), time.Second)
-			err := call(attempt, n, peer, request)
+			done := call(attempt, peer, request)
 			cancel()
-			if err == nil {
+			if done {
 				return true
 			}
 		}
 	},
-	"fixed": func(ctx context.Context, peer string, request body) bool {
-		return call(ctx, n, peer, request) == nil
-	},
+	"fixed": call,
+}
+
+// call uses the code of fix.md, which must return the peer's reply.
+func call(ctx context.Context, peer string, request body) bool {
+	reply, err := syncRPC(ctx, n, peer, request)
+	var fields maelstrom.MessageBody
+	json.Unmarshal(reply.Body, &fields)
+	return err == nil && fields.Type == "gossip_ok"
 }
 
 func await(ctx context.Context, done chan bool) bool {
@@ -89,7 +100,7 @@ func main() {
 		values.Store(request.Message, true)
 		return request.Message
 	}
-	n.Handle("ack", onAck)
+	takeReplies(n)
 	n.Handle("topology", func(message maelstrom.Message) error {
 		return n.Reply(message, body{"type": "topology_ok"})
 	})
@@ -103,13 +114,14 @@ func main() {
 		return n.Reply(message, body{"type": "broadcast_ok"})
 	})
 	n.Handle("gossip", func(message maelstrom.Message) error {
-		store(message)
-		var request body
-		json.Unmarshal(message.Body, &request)
-		if request["call"] != nil {
-			return n.Send(message.Src, body{"type": "ack", "call": request["call"]})
+		return n.Reply(message, body{"type": "gossip_ok", "message": store(message)})
+	})
+	// Only the reply to a message without a msg_id gets here.
+	n.Handle("gossip_ok", func(message maelstrom.Message) error {
+		if done, ok := acks.LoadAndDelete([2]any{message.Src, store(message)}); ok {
+			done.(chan bool) <- true
 		}
-		return n.Reply(message, body{"type": "gossip_ok"})
+		return nil
 	})
 	n.Handle("read", func(message maelstrom.Message) error {
 		sending.Lock()

@@ -4,11 +4,12 @@ package maelstrom
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
-	"maps"
+	"fmt"
+	"io"
 	"os"
 	"sync"
-	"sync/atomic"
 )
 
 type Message struct {
@@ -19,27 +20,39 @@ type Message struct {
 
 type HandlerFunc func(Message) error
 
-type header struct {
+type MessageBody struct {
 	Type      string   `json:"type"`
-	MsgID     int64    `json:"msg_id"`
-	InReplyTo int64    `json:"in_reply_to"`
+	MsgID     int      `json:"msg_id"`
+	Code      int      `json:"code"`
+	InReplyTo int      `json:"in_reply_to"`
 	NodeID    string   `json:"node_id"`
 	NodeIDs   []string `json:"node_ids"`
 }
 
-func headerOf(message Message) (fields header) {
+func headerOf(message Message) (fields MessageBody) {
 	json.Unmarshal(message.Body, &fields)
 	return fields
 }
 
-type Node struct {
-	init      header
-	handlers  map[string]HandlerFunc
-	callbacks sync.Map
-	lastID    atomic.Int64
+func (m *Message) RPCError() error {
+	if code := headerOf(*m).Code; code != 0 {
+		return fmt.Errorf("error %d", code)
+	}
+	return nil
 }
 
-func NewNode() *Node { return &Node{handlers: map[string]HandlerFunc{}} }
+type Node struct {
+	Stdin     io.Reader
+	init      MessageBody
+	handlers  map[string]HandlerFunc
+	mutex     sync.Mutex
+	callbacks map[int]HandlerFunc
+	lastID    int
+}
+
+func NewNode() *Node {
+	return &Node{Stdin: os.Stdin, handlers: map[string]HandlerFunc{}, callbacks: map[int]HandlerFunc{}}
+}
 
 func (n *Node) ID() string        { return n.init.NodeID }
 func (n *Node) NodeIDs() []string { return n.init.NodeIDs }
@@ -51,26 +64,51 @@ func (n *Node) Send(dest string, body any) error {
 }
 
 func (n *Node) Reply(request Message, body map[string]any) error {
-	body["in_reply_to"] = headerOf(request).MsgID
+	if id := headerOf(request).MsgID; id != 0 {
+		body["in_reply_to"] = id
+	}
 	return n.Send(request.Src, body)
 }
 
-func (n *Node) RPC(dest string, body map[string]any, callback HandlerFunc) error {
-	id := n.lastID.Add(1)
-	n.callbacks.Store(id, callback)
-	request := maps.Clone(body)
+func (n *Node) RPC(dest string, body any, callback HandlerFunc) error {
+	n.mutex.Lock()
+	n.lastID++
+	id := n.lastID
+	n.callbacks[id] = callback
+	n.mutex.Unlock()
+	request := map[string]any{}
+	text, err := json.Marshal(body)
+	if err != nil {
+		return err
+	}
+	json.Unmarshal(text, &request)
 	request["msg_id"] = id
 	return n.Send(dest, request)
 }
 
+func (n *Node) SyncRPC(ctx context.Context, dest string, body any) (Message, error) {
+	replies := make(chan Message)
+	n.RPC(dest, body, func(reply Message) error { replies <- reply; return nil })
+	select {
+	case reply := <-replies:
+		return reply, reply.RPCError()
+	case <-ctx.Done():
+		return Message{}, ctx.Err()
+	}
+}
+
 func (n *Node) Run() {
-	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+	for lines := bufio.NewScanner(n.Stdin); lines.Scan(); {
 		var message Message
 		json.Unmarshal(lines.Bytes(), &message)
 		switch fields := headerOf(message); {
 		case fields.InReplyTo != 0:
-			if callback, ok := n.callbacks.LoadAndDelete(fields.InReplyTo); ok {
-				go callback.(HandlerFunc)(message)
+			n.mutex.Lock()
+			callback := n.callbacks[fields.InReplyTo]
+			delete(n.callbacks, fields.InReplyTo)
+			n.mutex.Unlock()
+			if callback != nil {
+				go callback(message)
 			}
 		case fields.Type == "init":
 			n.init = fields
