@@ -13,6 +13,7 @@ import { workFolder } from "../shared/cache.ts";
 import { PROBE_MARK, PROBE_POLL_MS, PROBE_VARIABLE } from "../shared/probe.ts";
 import { BuildFailure, runToolSync } from "../shared/toolchain.ts";
 import { compiler } from "./build.ts";
+import { leakyLibrary } from "./leaky_library.ts";
 
 const SOURCE = `
 use std::{backtrace::Backtrace, cell::Cell, collections::BTreeMap, io::Write};
@@ -82,14 +83,65 @@ fn forget(old: usize) -> usize {
     if *new == 0 { 12 } else { 0 }
 }
 
+/// A call in the user's code, or in a crate. Its path is that of the function, such as "tokio::spawn".
+struct Frame<'a> { path: String, file: &'a str, line: &'a str, dependency: Option<&'a str> }
+
+/// Returns the frames of a printed backtrace, innermost first, without those of the standard library.
+fn frames_of(text: &str) -> Vec<Frame<'_>> {
+    text.lines().zip(text.lines().skip(1)).filter_map(|(call, place)| {
+        let mut parts = place.trim().strip_prefix("at ")?.rsplitn(3, ':').skip(1);
+        let (line, file) = (parts.next()?, parts.next()?);
+        let is_standard = ["/rustc/", "/rust/deps/", "/rustlib/"].iter().any(|one| file.contains(one));
+        let symbol = call.split_once(": ").map_or(call, |(_, symbol)| symbol).trim();
+        (file.ends_with(".rs") && !is_standard).then(|| Frame { path: path_of(symbol), file, line, dependency: crate_of(file) })
+    }).collect()
+}
+
+/// Removes the type arguments and closures from a symbol such as "<app::Node<T>>::call::{{closure}}".
+fn path_of(symbol: &str) -> String {
+    let mut depth = 0usize;
+    let plain: String = symbol.replace("->", "").trim_start_matches('<').chars().filter(|&one| {
+        depth = match one { '<' => depth + 1, '>' => depth.saturating_sub(1), _ => depth };
+        depth == 0 && one != '>'
+    }).collect();
+    plain.split("::").filter(|name| !name.is_empty() && !name.starts_with('{')).collect::<Vec<_>>().join("::")
+}
+
+/// Cargo keeps a crate in "registry/src/INDEX/NAME-1.2.3", or in "git/checkouts/NAME-HASH".
+fn crate_of(file: &str) -> Option<&str> {
+    let folder = match file.split_once("/registry/src/") {
+        Some((_, rest)) => rest.split('/').nth(1)?.split('.').next()?,
+        None => file.split_once("/git/checkouts/")?.1.split('/').next()?,
+    };
+    Some(folder.rsplit_once('-')?.0)
+}
+
+/// Returns the function's name, after its type if it is a method.
+fn name_of(path: &str) -> String {
+    match path.rsplit("::").collect::<Vec<_>>()[..] {
+        [name, owner, ..] if owner.starts_with(char::is_uppercase) => format!("{owner}::{name}"),
+        ref names => names[0].to_string(),
+    }
+}
+
+/// Returns the fields of a site, from FILE to DEPENDENCY.
 fn site_of(trace: &Backtrace) -> String {
     let text = trace.to_string();
-    let places: Vec<_> = text.lines().filter_map(|line| line.trim().strip_prefix("at "))
-        .filter(|place| place.contains(".rs:") && !["/rustc/", "/rust/deps/", "/rustlib/"].iter().any(|one| place.contains(one)))
-        .collect();
-    let is_own = |place: &&&str| !["/registry/src/", "/git/checkouts/"].iter().any(|one| place.contains(one));
-    let place = places.iter().find(is_own).or(places.first()).and_then(|place| place.rsplit_once(".rs:"));
-    place.map_or(String::new(), |(file, rest)| format!("{file}.rs\\t{}", rest.split(':').next().unwrap()))
+    let frames = frames_of(&text);
+    let own = frames.iter().position(|frame| frame.dependency.is_none());
+    let inner = &frames[..own.unwrap_or(frames.len())];
+    let is_task = inner.first().is_some_and(|frame| frame.path == "tokio::runtime::task::core::Cell::new");
+    // Only these two functions of maelstrom-node allocate its table of calls and the entries.
+    let leaky: Vec<_> = inner.iter().filter(|frame| frame.dependency == Some("maelstrom-node") && frame.path.starts_with("maelstrom::")).collect();
+    let is_entry = leaky.first().is_some_and(|frame| frame.path == "maelstrom::rpc::rpc" || frame.path.ends_with("::insert_rpc_sender"));
+    let (called, calls) = match (is_entry, own) {
+        (true, _) => (leaky.last().copied(), leaky[leaky.len() - 1].path.clone()),
+        (false, Some(_)) => (inner.last(), inner.last().map_or(String::new(), |frame| name_of(&frame.path))),
+        (false, None) => (inner.first(), String::new()),
+    };
+    let Some(Frame { file, line, .. }) = own.map(|at| &frames[at]).or(called) else { return String::new() };
+    let dependency = called.and_then(|frame| frame.dependency).unwrap_or("");
+    format!("{file}\\t{line}\\t\\t{calls}\\t{}\\t{dependency}", if is_task { "task" } else { "" })
 }
 
 fn report(heap: &mut Heap) {
@@ -133,9 +185,11 @@ export const probe: Probe = {
       !library ? env : {
         ...env,
         GYRE_PROBED: realpathSync(bin),
-        LD_PRELOAD: `${library} ${env["LD_PRELOAD"] ?? ""}`,
+        // The user's own allocator comes first. The probe then sees no memory, and stays silent.
+        LD_PRELOAD: `${env["LD_PRELOAD"] ?? ""} ${library}`,
       };
   },
+  leakyLibrary,
 };
 
 /** Builds the library once, and links to it from a path without spaces. A system without glibc gets none. */
