@@ -9,15 +9,26 @@ const FRAME =
 const LIBRARY = /^(javax?|jdk|sun|com\.sun|kotlinx?|scala|clojure\.lang)\./;
 const LOCK = /^java\.util\.concurrent\.locks\.(.*\.(lock\w*|\w+Lock))$/;
 
-/** With these, SIGQUIT also collects garbage and counts the objects of each class. */
+/** With these, SIGQUIT also collects garbage and counts the objects of each class. After `-Xrs`, it would end the node. */
 const HISTOGRAM =
-  "-XX:+PrintClassHistogram -XX:+UnlockDiagnosticVMOptions -XX:+DisplayVMOutputToStderr";
+  "-XX:+PrintClassHistogram -XX:-ReduceSignalUsage -XX:+UnlockDiagnosticVMOptions -XX:+DisplayVMOutputToStderr";
 const CLASS = /^ *\d+: +(\d+) +(\d+) +(\S+)/;
 /** The lines before and after such a report. */
 const REPORT_START = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d$/;
 const REPORT_END = /^Total +\d+ +\d+$/;
 /** The garbage collector fills gaps with these. */
 const FILLER = /Filler|^\[I$/;
+/** The types of an array's elements, by their letter in the name of its class. */
+const PRIMITIVES: Readonly<Record<string, string>> = {
+  B: "byte",
+  C: "char",
+  D: "double",
+  F: "float",
+  I: "int",
+  J: "long",
+  S: "short",
+  Z: "boolean",
+};
 
 export const jvm: Runtime = {
   name: "Java",
@@ -47,7 +58,8 @@ export const jvm: Runtime = {
   probe: {
     install: () => (env) => ({
       ...env,
-      JAVA_TOOL_OPTIONS: `${HISTOGRAM} ${env["JAVA_TOOL_OPTIONS"] ?? ""}`,
+      // Unlike JAVA_TOOL_OPTIONS, this variable overrides the command line.
+      _JAVA_OPTIONS: `${env["_JAVA_OPTIONS"] ?? ""} ${HISTOGRAM}`.trim(),
     }),
     signal: "SIGQUIT",
     reader: histogramReader,
@@ -63,15 +75,32 @@ function histogramReader(): (line: string) => ProbeLine | undefined {
     }
     const [, objects, bytes, name] = CLASS.exec(line) ?? [];
     if (name && !FILLER.test(name)) {
-      const site = {
-        name: name.replace(/^\[+L(.*);$/, "$1[]").replace(/\/0x\w+/, "")
-          .replace(/^\[B$/, "byte[]"),
-      };
+      const site = { name: asInSource(name) };
       return { site, objects: Number(objects), bytes: Number(bytes) };
     }
     isInReport = !REPORT_END.test(line);
     return isInReport ? { ignored: true } : { end: jvm.name };
   };
+}
+
+/** Turns the JVM's name of a class, such as "[Ljava.util.HashMap$Node;", into "HashMap.Node[]". */
+function asInSource(name: string): string {
+  if (name.startsWith("[")) {
+    const element = name.slice(1);
+    return `${
+      PRIMITIVES[element] ?? asInSource(element.replace(/^L|;$/g, ""))
+    }[]`;
+  }
+  const [, outer, inner] = /^(.+?)(\$\$Lambda.*|(?:\$\d+)+)$/.exec(name) ?? [];
+  if (outer && inner) {
+    const kind = inner.startsWith("$$") ? "lambda" : "anonymous class";
+    return `${kind} in ${asInSource(outer)}`;
+  }
+  // A hidden class ends with its address, and a local class starts with a number.
+  return name.replace(/\/.*/, "").replace(/.*\./, "").replace(
+    /(?<=\w)\$\d*(?=[a-z_])/gi,
+    ".",
+  );
 }
 
 function framesOf(lines: readonly string[]): Frame[] {

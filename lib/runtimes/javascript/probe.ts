@@ -1,10 +1,10 @@
 /** The probe for Node.js and Deno: V8's sampling heap profiler, which knows functions but no lines. */
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { basename, delimiter, join } from "node:path";
+import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import { basename, delimiter, dirname, join } from "node:path";
 import process from "node:process";
-import { quoted } from "../../util/shell.ts";
 import type { Probe } from "../runtime.ts";
 import { PROBE_FILE, PROBE_MARK, PROBE_POLL_MS } from "../shared/probe.ts";
+import { denoWrapper, nodeWrapper } from "./wrappers.ts";
 
 /** Compiled code would be memory of the user's functions that appears late, and inlining moves allocations. */
 const V8_FLAGS = [
@@ -13,6 +13,14 @@ const V8_FLAGS = [
   "--no-sparkplug",
   "--no-flush-bytecode",
   "--no-lazy-feedback-allocation",
+];
+
+/** These match the URL of a dependency's module, and capture the dependency's name. */
+const DEPENDENCIES = [
+  /.*node_modules\/((?:@[^/]+\/)?[^/]+)/,
+  /\/npm\/[^/]+\/((?:@[^/]+\/)?[^/]+)\/\d+\.\d+\.\d/, // in Deno's cache
+  /^https:\/\/jsr\.io\/(@[^/]+\/[^/]+)/,
+  /^https?:\/\/([^?]*?[^/](?=@)|[^/]+)/,
 ];
 
 /** Gyre's binary ignores `NODE_OPTIONS`, so `main.ts` loads this file from beside that of the requests. */
@@ -32,20 +40,29 @@ function start() {
     const live = new Map();
     const visit = ({ callFrame: { url, lineNumber, functionName }, selfSize, children }, site, isOwn) => {
       if (url.endsWith("/gyre_probe.cjs")) return;
-      const isLibrary = /node_modules|^https?:|[/\\\\]deno[/\\\\]npm[/\\\\]/.test(url);
-      if (/^(file:|https?:|\\/|\\w:\\\\)/.test(url) && !(isLibrary && isOwn)) {
-        const path = url.startsWith("file:") ? require("node:url").fileURLToPath(url) : url;
-        // Removing types moves the lines.
-        const line = /tsx?$/.test(path) ? "" : lineNumber + 1;
-        [site, isOwn] = [[path, line, functionName || "(anonymous)"].join("\\t"), !isLibrary];
+      if (/^(file:|https?:|\\/|\\w:\\\\)/.test(url)) {
+        const dependency = [${DEPENDENCIES.join()}].map((one) => one.exec(url.replaceAll("\\\\", "/"))?.[1]).find(Boolean);
+        const name = functionName || "(anonymous)";
+        if (dependency && isOwn) {
+          // The user's function stays the site, with the first function that it has called.
+          if (!site.dependency) site = { ...site, calls: name, dependency };
+        } else {
+          const path = url.startsWith("file:") ? require("node:url").fileURLToPath(url) : url;
+          // Removing types moves the lines.
+          const line = /tsx?$/.test(path) ? "" : lineNumber + 1;
+          [site, isOwn] = [{ path, line, name, dependency }, !dependency];
+        }
       }
       // The tables for input and output are the runtime's own.
       if (/^ext:core\\/|^node:(net|internal\\/(streams|console|process))/.test(url)) [site, isOwn] = [];
-      if (site && selfSize) live.set(site, (live.get(site) ?? 0) + selfSize);
+      if (site && selfSize) {
+        const fields = [site.path, site.line, site.name, site.calls, "", site.dependency].join("\\t");
+        live.set(fields, (live.get(fields) ?? 0) + selfSize);
+      }
       for (const child of children) visit(child, site, isOwn);
     };
     visit(profile.head);
-    for (const [site, bytes] of live) print(0, bytes, site);
+    for (const [fields, bytes] of live) print(0, bytes, fields);
     print("end", "JavaScript");
   };
   require("node:v8").setFlagsFromString("--expose-gc");
@@ -67,49 +84,46 @@ function start() {
 try {
   if (require("node:worker_threads").isMainThread) start();
 } catch {
-  // Deno has refused a permission, and Gyre goes on without a probe.
+  // The runtime has refused a permission, and Gyre goes on without a probe.
 }
-`;
-
-/** Starts Deno with the two permissions that the probe needs. */
-const wrapperFor = (deno: string, requests: string): string =>
-  `#!/bin/sh
-deno() { ${deno} "$@"; }
-[ "$1" = run ] || deno "$@"
-shift
-case " $* " in
-  *" -A "* | *" --allow-all "*) deno run "$@" ;;
-  *" -R "* | *" --allow-read "*) deno run --allow-sys "$@" ;;
-  *) deno run --allow-sys --allow-read=${quoted(requests)} "$@" ;;
-esac
 `;
 
 export const probe: Probe = {
   install(folder, program) {
     const requests = join(folder, PROBE_FILE);
     const file = join(folder, "gyre_probe.cjs");
-    const wrappers = join(folder, "bin");
+    const option = `--require ${JSON.stringify(file)}`;
     writeFileSync(file, sourceFor(requests));
     const paths = (process.env["PATH"] ?? "").split(delimiter);
-    const isDeno = basename(program.bin) === "deno";
-    const deno = isDeno
-      ? program.bin
-      : paths.map((one) => join(one, "deno")).find(existsSync);
-    if (deno !== undefined) {
-      const wrapper = join(wrappers, "deno");
-      mkdirSync(wrappers);
-      writeFileSync(wrapper, wrapperFor(`exec ${quoted(deno)}`, requests), {
-        mode: 0o755,
-      });
-      if (isDeno) program.bin = wrapper;
-    }
+    const wrappers = Object.entries({
+      deno: (path: string) => denoWrapper(path, requests),
+      node: (path: string) => nodeWrapper(path, option),
+    }).flatMap(([name, scriptFor]) => {
+      const write = (place: string, path: string): string => {
+        const wrapper = join(folder, place, name);
+        mkdirSync(dirname(wrapper));
+        writeFileSync(wrapper, scriptFor(path), { mode: 0o755 });
+        return wrapper;
+      };
+      if (process.platform === "win32") return [];
+      // The user's own program may have that name, so it never gets onto the PATH.
+      if (!program.source && basename(program.bin) === name) {
+        program.bin = write("bin", program.bin);
+      }
+      const path = paths.map((one) => join(one, name)).find(isProgram);
+      return path === undefined ? [] : dirname(write(name, path));
+    });
     return (env) => ({
       ...env,
-      ...deno && { PATH: [wrappers, ...paths].join(delimiter) },
-      NODE_OPTIONS: `--require ${JSON.stringify(file)} ${
-        env["NODE_OPTIONS"] ?? ""
-      }`.trim(),
-      DENO_V8_FLAGS: [...V8_FLAGS, env["DENO_V8_FLAGS"] ?? []].flat().join(),
+      ...wrappers.length > 0 &&
+        { PATH: [...wrappers, env["PATH"]].join(delimiter) },
+      NODE_OPTIONS: `${option} ${env["NODE_OPTIONS"] ?? ""}`.trim(),
+      // V8 refuses an empty flag.
+      DENO_V8_FLAGS: [...V8_FLAGS, env["DENO_V8_FLAGS"]].filter(Boolean).join(),
     });
   },
 };
+
+function isProgram(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
+}

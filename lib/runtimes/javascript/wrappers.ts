@@ -1,0 +1,70 @@
+/** Shell scripts that take the place of `deno` and `node`, as their permissions would stop the probe. */
+import { quoted } from "../../util/shell.ts";
+
+/**
+ * Returns a script that starts Deno with the probe's permissions: `--allow-sys`, and
+ * reading one file. Deno joins the lists of repeated flags, so a further flag is harmless
+ * unless the node has the whole permission. In doubt, the script adds less: then the
+ * node runs as usual, without a probe.
+ */
+export function denoWrapper(deno: string, requests: string): string {
+  // A comma would split the path into a list.
+  const read = requests.includes(",") ? "" : `--allow-read=${requests}`;
+  return `#!/bin/sh
+read=${quoted(read)}
+# The new flags go before the argument with this number.
+at=
+i=0 previous=
+for word; do
+  i=$((i + 1))
+  case $previous in
+    -c | --config | -L | --log-level | --import-map | --preload | --import | --require)
+      previous=
+      continue ;;
+  esac
+  previous=$word
+  case $word in
+    # Deno refuses other permissions beside these, or lets them replace those of the set.
+    --allow-all | --permission-set*) at=; break ;;
+    --allow-read) read= ;;
+    --*) ;;
+    -*)
+      # Short flags may be joined, as in -qA or -RW=path. Only the last one has the list.
+      case \${word%%=*} in *[AP]*) at=; break ;; esac
+      case \${word%%?=*} in *R*) read= ;; esac ;;
+    # The arguments after the script are its own.
+    *.js | *.[cm]js | *.ts | *.[cm]ts | *.[jt]sx) at=\${at:-$i}; break ;;
+    run) at=\${at:-$((i + 1))} ;;
+    # Another command, such as "deno task", has no such flags.
+    *) [ "$at" ] || break ;;
+  esac
+done
+i=0
+for word; do
+  i=$((i + 1))
+  shift
+  [ $i = "$at" ] && set -- "$@" --allow-sys \${read:+"$read"}
+  set -- "$@" "$word"
+done
+exec ${quoted(deno)} "$@"
+`;
+}
+
+/**
+ * Returns a script that starts Node.js. With its permission model, Node.js would fail to
+ * load the probe, so the script then removes the probe's option from `NODE_OPTIONS`.
+ */
+export function nodeWrapper(node: string, option: string): string {
+  return `#!/bin/sh
+without() { case $1 in *"$2"*) rest=\${1%%"$2"*}\${1#*"$2"} ;; *) rest=$1 ;; esac; }
+case " $* $NODE_OPTIONS " in
+  *" --permission "* | *" --experimental-permission "*)
+    without "$NODE_OPTIONS" ${quoted(option)}
+    NODE_OPTIONS=$rest ;;
+esac
+# A version manager's shim may search the PATH for "node", and must not find this script again.
+without "$PATH" "\${0%/*}:"
+PATH=$rest
+exec ${quoted(node)} "$@"
+`;
+}
