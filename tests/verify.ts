@@ -47,7 +47,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   virtual: {
     does: "programs in many languages in virtual time; needs their compilers",
     deno:
-      `${TEST} --parallel tests/virtual/wasi.ts tests/virtual/leaks/command.ts tests/virtual/leaks/python_probe.ts tests/virtual/real_time.ts tests/virtual/runtimes.ts tests/virtual/source.ts tests/virtual/switches.ts tests/virtual/threads.ts tests/virtual/native/calls.ts tests/virtual/native/command.ts tests/virtual/native/isolation.ts tests/virtual/native/languages.ts tests/virtual/native/scheduling.ts`,
+      `${TEST} --parallel tests/virtual/wasi.ts tests/virtual/leaks/command.ts tests/virtual/leaks/probes.ts tests/virtual/leaks/python_probe.ts tests/virtual/real_time.ts tests/virtual/runtimes.ts tests/virtual/source.ts tests/virtual/switches.ts tests/virtual/threads.ts tests/virtual/native/calls.ts tests/virtual/native/command.ts tests/virtual/native/isolation.ts tests/virtual/native/languages.ts tests/virtual/native/scheduling.ts`,
   },
   bugs: {
     does: "whether gyre sim --bin finds and shrinks learners' bugs",

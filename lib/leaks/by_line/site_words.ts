@@ -28,6 +28,7 @@ export function siteTable(
       site.name,
       site.unit,
       site.variable,
+      dependencyOf(site),
     ]);
     const { objects = 0, bytes = 0 } = lines.get(key) ?? {};
     lines.set(key, {
@@ -43,10 +44,11 @@ export function siteTable(
         placeOf(site),
         codeOf(site),
         growthOf(site) +
-        (i === 0 ? ` after ${after}` : ""),
+        (i === 0 ? ` after ${after}` : "") +
+        (site.dependency ? `, inside ${dependencyOf(site)}` : ""),
       ]),
     ),
-    ...rest > 0 ? [`  and ${counted(rest, "other place")}`] : [],
+    ...rest > 0 ? [`  and ${rounded(rest)} more`] : [],
   ];
 }
 
@@ -74,9 +76,46 @@ function codeOf({ file, line, name, variable }: Site): string {
 
 /** Says where to look for the cause of a leak, unless a leaky library is known to be it. */
 export function nextStep(sites: readonly GrownSite[]): string[] {
-  return sites[0]?.variable ? [] : [
-    "Gyre shows where the memory was allocated: look for what still refers to it.",
+  const [site] = sites;
+  if (site?.variable) return [];
+  if (site && isClass(site)) {
+    return [
+      "Gyre counts the objects of each class: look for the field or collection that still refers to them.",
+    ];
+  }
+  if (site?.unit === "goroutine") {
+    return [
+      "Gyre shows where the goroutines wait: look for a wait that never ends.",
+    ];
+  }
+  if (site?.unit === "task") {
+    return [
+      "Gyre shows where the tasks were started: look for a task that never ends, or a handle that is kept.",
+    ];
+  }
+  // A parser allocates memory that its caller keeps, and a client may keep its own.
+  return [
+    site?.dependency
+      ? `The memory was allocated inside ${
+        dependencyOf(site)
+      }. Either your code keeps what it got from there, or ${site.dependency} keeps it: then look for a way to cancel or remove it.`
+      : "Gyre shows where the memory was allocated: look for what still refers to it.",
   ];
+}
+
+/** Java's probe knows only the classes of objects. */
+function isClass({ file, name, variable }: Site): boolean {
+  return name !== undefined && file === undefined && variable === undefined;
+}
+
+/** Names a site's dependency and its function, such as "Runtime::call of maelstrom-node". */
+function dependencyOf({ calls, dependency = "" }: Site): string {
+  // The function of a leaky library comes with its path.
+  const name = calls?.replace(/^.*\/\w+\.\(\*(\w+)\)/, "$1").replace(
+    /^([a-z_]+::)+/,
+    "",
+  );
+  return name ? `${name} of ${dependency}` : dependency;
 }
 
 function growthOf({ objects, bytes, unit, variable }: GrownSite): string {
