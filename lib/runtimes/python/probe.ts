@@ -355,7 +355,7 @@ class Walk:
             for name, cell in zip(code.co_freevars, thing.__closure__ or ()):
                 items += [(name, value) for value in gc.get_referents(cell)]
             is_link = any(type(value) is types.FunctionType and value.__code__ is code and value is not thing for _, value in items)
-            return [] if is_link else self.variables_in((function_scope(code),), LOCAL, items)
+            return [] if is_link else self.variables_in((function_scope(code),), LOCAL, named_items(dict(items)))
         layout, items = self.layout_of(thing), []
         if not layout.has_variables or is_a(thing, tuple):
             return []
