@@ -1,4 +1,5 @@
 /** `gyre leaks`: finds leaked callbacks in any program. */
+import { THRESHOLDS } from "../leaks/by_line/thresholds.ts";
 import type { LeakOptions } from "../leaks/sample.ts";
 import { findLeaks } from "../leaks/leak_run.ts";
 import { saveLeaks } from "../leaks/report.ts";
@@ -7,6 +8,7 @@ import { progressText, verdictLines } from "../leaks/words.ts";
 import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
 import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import { lackOfNative } from "../process/native/open.ts";
+import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
 import { withStore } from "../report/command_result.ts";
 import { createStore, LEAK_GRADES } from "../report/store.ts";
@@ -37,7 +39,7 @@ import { NO_WORDS, randomSeed, TEST, testCommandOf } from "./test_options.ts";
 
 /** The interval of progress lines in real time, if stderr is no terminal. */
 const LOG_MS = 20_000;
-const MAX_SECONDS = { virtual: 60, real: 240 };
+const MAX_SECONDS = { virtual: 120, real: 240 };
 
 /** The workloads with requests that give a node nothing to remember. */
 const CHECKABLE = WORKLOAD_NAMES.filter((workload) => {
@@ -54,7 +56,7 @@ const FLAGS = {
   "node-count": {
     ...TEST.flags["node-count"],
     help:
-      "number of nodes (default: 3, unless the program needs those of its challenge)",
+      "number of nodes (default: 3; a leak is then confirmed with all nodes of the challenge)",
   },
   topology,
   "max-seconds": {
@@ -62,6 +64,13 @@ const FLAGS = {
     help:
       `the longest real time; then there is no verdict (default: ${MAX_SECONDS.virtual}, or ${MAX_SECONDS.real} in real time)`,
     parse: numberIn({ min: 0.001, max: 86_400, whole: false }),
+  },
+  "table-limit": {
+    value: "N",
+    help:
+      "if time allows, run until a growing table has N entries, in case it has a limit",
+    default: THRESHOLDS.tableLimit,
+    parse: numberIn({ min: 1 }),
   },
   "real-time": {
     help: "run in real time, as where virtual time can't run the program",
@@ -95,6 +104,7 @@ interface Experiment {
   /** Whether the user has chosen the number of nodes. */
   hasFixedSize: boolean;
   maxMs: number;
+  tableLimit: number;
   challenge: ChosenChallenge | undefined;
   args: readonly string[];
 }
@@ -155,6 +165,7 @@ async function prepare(
       source: source?.typed,
       hasFixedSize: parsed.given.includes("node-count"),
       maxMs: seconds * 1000,
+      tableLimit: parsed.values["table-limit"],
       challenge,
       args,
     },
@@ -203,12 +214,16 @@ async function run(
 
 /** Runs the node and shows its progress, until there is a verdict, a signal, or no more time. */
 async function watch(
-  { test, source, hasFixedSize, maxMs }: Experiment,
+  { test, source, hasFixedSize, maxMs, tableLimit }: Experiment,
   { signal, progress, core }: RunContext,
 ): Promise<LeakResult> {
+  const startMs = performance.now();
   const options: LeakOptions = {
     ...test,
     core,
+    tableLimit,
+    spent: () => (performance.now() - startMs) / maxMs,
+    openMachine,
     source: source === undefined ? undefined : sourceAt(source),
     load: createWorkload(test.workload, test) as LeakOptions["load"],
   };

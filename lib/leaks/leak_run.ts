@@ -3,9 +3,9 @@ import type { Deferred } from "../util/deferred.ts";
 import { LineRun } from "./by_line/line_run.ts";
 import { SizeRun } from "./by_size/size_run.ts";
 import type { LeakOptions, Sample } from "./sample.ts";
-import type { LeakResult, NoVerdict } from "./verdict.ts";
+import type { ByLine, LeakResult, NoVerdict } from "./verdict.ts";
 
-/** More nodes show no other leaks, and cost time. */
+/** More nodes cost time, so they only confirm a leak. */
 const FEW_NODES = 3;
 
 /**
@@ -21,24 +21,47 @@ export async function findLeaks(
   onSample: (sample: Sample) => void,
   abandoned: Deferred<NoVerdict>,
 ): Promise<LeakResult> {
-  const byLine = (nodeIds: readonly string[]) =>
-    new LineRun({ ...options, nodeIds }, onSample, abandoned.promise).run();
+  const runOf = (nodeIds: readonly string[]) =>
+    new LineRun({ ...options, nodeIds }, onSample, abandoned.promise);
   const { nodeIds, pace } = options;
-  const few = hasFixedSize ? nodeIds : nodeIds.slice(0, FEW_NODES);
-  let result = await byLine(few);
-  // A program may expect the nodes of its challenge.
-  const { verdict } = result;
-  if (
-    "failure" in verdict && !verdict.needsRealTime &&
-    few.length < nodeIds.length
-  ) {
-    result = await byLine(nodeIds);
+  const [few, all] = [runOf(nodeIds.slice(0, FEW_NODES)), runOf(nodeIds)];
+  const result = hasFixedSize || nodeIds.length <= FEW_NODES
+    ? await all.run()
+    : await startWithFew(few, all, nodeIds.length);
+  const reason = reasonOf(result);
+  // A probe may be what keeps a program from starting.
+  const cannotStart = reason === "failed" && !few.hasStarted && !all.hasStarted;
+  if (pace === undefined || reason !== "no-probe" && !cannotStart) {
+    return result;
   }
-  if (reasonOf(result) !== "no-probe" || pace === undefined) return result;
   const early = { ...options, pace: { ...pace, collectsEarly: true } };
-  return await new SizeRun(early, onSample, abandoned).run();
+  const bySize = await new SizeRun(early, onSample, abandoned).run();
+  return cannotStart && reasonOf(bySize) === "failed" ? result : bySize;
 }
 
 function reasonOf({ verdict }: LeakResult): string | undefined {
   return "reason" in verdict ? verdict.reason : undefined;
+}
+
+/** A program may expect the nodes of its challenge, so a failure or a leak of a few nodes is checked with all. */
+async function startWithFew(
+  few: LineRun,
+  all: LineRun,
+  nodes: number,
+): Promise<LeakResult> {
+  const first = await few.run();
+  const { verdict } = first;
+  if ("failure" in verdict && !verdict.needsRealTime) return await all.run();
+  if (!few.leaking) return noting(first, { allNodes: { nodes } });
+  const second = await all.run(few.leaking);
+  if (all.hasConfirmed) {
+    return noting(first, { allNodes: { nodes, outcome: "confirmed" } });
+  }
+  return second.verdict.verdict === "unknown"
+    ? noting(first, { allNodes: { nodes, outcome: second.verdict } })
+    : noting(second, { leakedWith: FEW_NODES });
+}
+
+function noting(result: LeakResult, facts: Partial<ByLine>): LeakResult {
+  return { ...result, byLine: { ...result.byLine!, ...facts } };
 }

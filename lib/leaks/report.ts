@@ -6,7 +6,8 @@ import { COLOURS } from "../report/colours.ts";
 import { escape, page } from "../report/html.ts";
 import { LEAK_GRADES, type StoredLeaks } from "../report/store.ts";
 import { rounded } from "./amounts.ts";
-import { levelOf, type LineSample } from "./by_line/rule.ts";
+import { idOf } from "./by_line/probes.ts";
+import { levelOf, type LineSample } from "./by_line/samples.ts";
 import { MAX_SITES, placeOf } from "./by_line/site_words.ts";
 import { TOPICS } from "./by_line/words.ts";
 import type { Sample } from "./sample.ts";
@@ -41,10 +42,21 @@ export function saveLeaks(
   const write = (name: string, lines: readonly string[]) =>
     writeFileSync(join(directory, name), `${lines.join("\n")}\n`);
   write("results.json", [JSON.stringify(stored, undefined, 2)]);
-  write("samples.jsonl", result.samples.map((one) => JSON.stringify(one)));
+  write("samples.jsonl", result.samples.map(lineOf));
   write(`node-logs/${node}.log`, result.log);
   if (result.library) write(FIX_FILE, [result.library.details]);
   write("index.html", [leaksPage(result, stored)]);
+}
+
+/** Lists the sites of a sample without their ids. */
+function lineOf(sample: Sample | LineSample): string {
+  if (!("live" in sample)) return JSON.stringify(sample);
+  const { live, control } = sample;
+  return JSON.stringify({
+    ...sample,
+    live: Object.values(live),
+    control: control && Object.values(control),
+  });
 }
 
 function leaksPage(result: LeakResult, stored: StoredLeaks): string {
@@ -104,18 +116,16 @@ function lineCharts(
     );
     return [chart("Live memory in kB", "rounds", curves)];
   }
-  const curves = sites.slice(0, MAX_SITES).map((
-    { objects: _, bytes: __, ...site },
-  ) =>
+  const curves = sites.slice(0, MAX_SITES).map((site) =>
     curve(
-      `${placeOf(site)} ${site.unit ?? ""}`,
+      `${placeOf(site)} ${site.unit ?? site.variable ?? ""}`,
       question,
-      (one) => levelOf(JSON.stringify(site), one),
+      (one) => levelOf(idOf(site), one),
     )
   );
   return [
     chart(
-      "Live memory of the growing lines in kB",
+      "Growing memory in kB",
       `rounds with ${TOPICS[question!]}`,
       curves,
     ),

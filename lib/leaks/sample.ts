@@ -1,6 +1,6 @@
 /** The options and the measurements of both methods of `gyre leaks`. */
 import type { LeakLoad, TestWorkload } from "../maelstrom/test_workload.ts";
-import type { Usage } from "../process/machine.ts";
+import type { Machine, Usage } from "../process/machine.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { Source } from "../runtimes/runtime.ts";
 
@@ -11,6 +11,12 @@ export interface LeakOptions extends TestOptions {
   source: Source | undefined;
   /** The number of its own core, if other runs have the others. */
   core?: number | undefined;
+  /** A table that stops growing at this many entries in each node is no leak. */
+  tableLimit: number;
+  /** Returns the share of the time limit that has passed. */
+  spent(): number;
+  /** Prepares the machine for a cluster with probes. */
+  openMachine(options: LeakOptions): Promise<Machine>;
 }
 
 /** The counters of the nodes since their start. */

@@ -1,7 +1,7 @@
 /** The verdicts of `gyre leaks`. */
 import type { Usage } from "../process/machine.ts";
 import type { LeakyLibrary, Site } from "../runtimes/runtime.ts";
-import type { LineSample, Question } from "./by_line/rule.ts";
+import type { LineSample, Question } from "./by_line/samples.ts";
 import type { Sample } from "./sample.ts";
 
 export interface Leak {
@@ -21,6 +21,8 @@ export interface Leak {
 export interface GrownSite extends Site {
   objects: number;
   bytes: number;
+  /** The growth in the same run without loss. If the site may be data, the other amounts leave that out. */
+  withoutLoss?: { objects: number; bytes: number };
 }
 
 /** The findings of a run with probes. */
@@ -30,7 +32,13 @@ export interface ByLine {
   /** The question that has found a leak, or that is still open, and its growing sites. */
   question?: Question;
   sites: readonly GrownSite[];
+  /** For a leak: a table with a limit above this many entries in each node would look the same. */
+  entries?: number;
   nodes: number;
+  /** The challenge's number of nodes, if this run had fewer, and what a run with all of them said about its leak. */
+  allNodes?: { nodes: number; outcome?: "confirmed" | NoVerdict };
+  /** The number of nodes of an earlier run, whose leak this one didn't have. */
+  leakedWith?: number;
   /** A callback with a longer deadline than this can look like a leak, in ms. */
   deadlineMs: number;
   isRealTime: boolean;
@@ -52,12 +60,41 @@ export type NoVerdict =
       reason:
         | "too-few"
         | "too-large"
+        | "like-data"
         | "no-probe"
         | "out-of-time"
         | "interrupted";
     }
     | { reason: "failed"; failure: string; needsRealTime?: boolean }
+    | { reason: "storm"; storm: Storm }
   );
+
+/** The messages of a round that had too many. */
+export interface Storm {
+  messages: number;
+  /** Whether the messages between nodes were getting lost. */
+  loses: boolean;
+  flows: readonly Flow[];
+}
+
+/** The messages of one type in a storm, and their directions, the most frequent first. */
+export interface Flow {
+  type: string;
+  share: number;
+  directions: readonly { src: string; dest: string }[];
+}
+
+/** The work of the nodes in virtual time. */
+export interface Effort {
+  /** The real time of each kind of work. */
+  ms: Record<"start" | "timers" | "messages" | "reports", number>;
+  /** The number of times that a node has woken up without input. */
+  wakeUps: number;
+  /** The virtual time of the rounds, summed over the nodes. */
+  nodeSeconds: number;
+  messages: number;
+  bytes: number;
+}
 
 export function failureOf(failure: string): NoVerdict & { reason: "failed" } {
   return { verdict: "unknown", reason: "failed", failure };
@@ -71,6 +108,7 @@ export interface LeakResult {
   samples: readonly (Sample | LineSample)[];
   /** Missing if the program has no probe. */
   byLine?: ByLine;
+  effort?: Effort;
   /** The library that has caused a leak. */
   library?: LeakyLibrary | undefined;
   /** The last lines of the first node's stderr. */

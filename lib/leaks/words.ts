@@ -1,9 +1,10 @@
 /** The text of a verdict of `gyre leaks`. */
 import { join } from "node:path";
 import { amount, counted, duration } from "./amounts.ts";
-import type { LineSample } from "./by_line/rule.ts";
+import type { LineSample } from "./by_line/samples.ts";
 import { lineWords, TOPICS } from "./by_line/words.ts";
 import { sizeWords } from "./by_size/words.ts";
+import { reasonText } from "./reasons.ts";
 import type { Sample } from "./sample.ts";
 import type { LeakResult } from "./verdict.ts";
 
@@ -23,13 +24,10 @@ export function verdictLines(
   const { verdict, byLine, library } = result;
   const lines = byLine ? lineWords(result, byLine) : sizeWords(result, node);
   if (verdict.verdict === "unknown") {
-    const reason = "failure" in verdict
-      ? verdict.failure
-      : REASONS[verdict.reason];
     const step = "needsRealTime" in verdict
       ? ["To look for leaks in real time, add --real-time."]
       : [];
-    return [`No verdict: ${reason}.`, ...lines, ...step];
+    return [`No verdict: ${reasonText(verdict)}.`, ...lines, ...step];
   }
   if (library === undefined) return lines;
   const [call] =
@@ -43,16 +41,6 @@ export function verdictLines(
   ];
 }
 
-const REASONS = {
-  "interrupted": "interrupted",
-  "out-of-time": "time ran out. For a longer run, raise --max-seconds",
-  "too-large":
-    "the run was ended to protect the machine, as memory, threads or files grew too fast to tell a leak from a long timeout",
-  "too-few": "the program sent too little to tell",
-  "no-probe":
-    "in real time, Gyre can measure only programs in which a probe runs",
-};
-
 /** Describes the state of a run. */
 export function progressText(sample: Sample | LineSample): string {
   const { ms, unanswered, bytes } = sample;
@@ -60,6 +48,8 @@ export function progressText(sample: Sample | LineSample): string {
     amount("bytes", bytes)
   }`;
   return "question" in sample
-    ? `${TOPICS[sample.question]}: ${counted(sample.rounds, "round")}, ${size}`
+    ? `${counted(sample.nodes, "node")}, ${TOPICS[sample.question]}: ${
+      counted(sample.rounds, "round")
+    }, ${size}`
     : `${duration(ms)}, ${size}`;
 }

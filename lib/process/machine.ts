@@ -42,6 +42,8 @@ export interface ProcessOptions {
   onUnsupported?(action: string): void;
   /** It seems to be in an endless loop. Its stacks follow in its log, and then `onUnsupported` is called. */
   onLoop?(): void;
+  /** It has run in virtual time until it had to wait. That took `ms` of real time. */
+  onRun?: ((ms: number, hadInput: boolean) => void) | undefined;
   /** Called while it computes in virtual time without output. Returns whether to take that for an endless loop now. */
   isStalled?: (() => boolean) | undefined;
 }

@@ -205,7 +205,10 @@ export class VirtualProcess implements NodeProcess {
     if (this.#isPaused) return;
     const nowUs = this.#time.nowUs();
     this.#clock.advanceTo(nowUs, this.#random.int(1000));
-    if (this.#inputUs <= nowUs) this.#passInput();
+    const { onRun } = this.#options;
+    const startMs = onRun ? performance.now() : 0;
+    const hasInput = this.#inputUs <= nowUs;
+    if (hasInput) this.#passInput();
     const calls = this.#calls;
     this.#calls = Math.max(MIN_CALLS, calls / 2);
     let untilNs: number | undefined;
@@ -218,6 +221,7 @@ export class VirtualProcess implements NodeProcess {
           : new Unsupported(`can't be simulated: ${error}`),
       );
     }
+    onRun?.(performance.now() - startMs, hasInput);
     if (this.#exit !== undefined) return this.#end(this.#exit);
     if (untilNs === undefined) return this.#runAt(nowUs + SLICE_US);
     this.#calls = MAX_CALLS;

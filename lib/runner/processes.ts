@@ -38,6 +38,7 @@ export interface ProcessesContext {
   /** Gets each line of the nodes' logs, and whether it is part of a race report or of stacks. */
   onLog?: ((node: string, line: string, isDump: boolean) => void) | undefined;
   isStalled?: ProcessOptions["isStalled"];
+  onRun?: ProcessOptions["onRun"];
   /** Returns the probe for a node's new process. */
   probeOf?(node: string): ProcessOptions["probe"];
   /** Called when a process has crashed, or can't be started. */
@@ -117,6 +118,7 @@ export class Processes {
         this.threads.looping ??= node;
       },
       isStalled: this.#context.isStalled,
+      onRun: this.#context.onRun,
       onLog(line) {
         const isDump = read(line);
         if (!isDump && own.push(line) > KEPT_LINES) own.shift();

@@ -208,6 +208,8 @@ export interface Probe {
     folder: string,
     program: ProbedProgram,
   ): (env: Variables) => Variables;
+  /** Returns a script that must start in place of the program, if there is one. It is written into the same folder. */
+  wrap?(folder: string, program: ProbedProgram): string | undefined;
   /** The signal that asks for a report, if the runtime has a report of its own. */
   signal?: "SIGQUIT";
   /** Returns a function that translates the lines of that report, and returns `undefined` for all others. */
@@ -216,9 +218,9 @@ export interface Probe {
   leakyLibrary?: LeakyLibrary;
 }
 
-/** The command of a node. A probe may replace it with a wrapper. */
+/** The command of a node. */
 export interface ProbedProgram {
-  bin: string;
+  readonly bin: string;
   /** The source that it was built from. */
   readonly source: Source | undefined;
 }
@@ -250,6 +252,7 @@ export type ProbeLine =
   | { ignored: true };
 
 export interface LeakyLibrary {
+  language: "Go" | "Rust";
   /** A text that only programs with that leak contain. */
   mark: string;
   /** Matches {@linkcode Site.calls} only for the library's table and its entries, and captures the function's name. */

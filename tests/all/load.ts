@@ -7,6 +7,7 @@ import { filesLike } from "./files.ts";
 
 /** The groups, which take about equally long. The first match counts. */
 const GROUPS = {
+  leaks: /^tests\/leaks\//,
   nodes: /\/(binary|console|journal_option|process_faults|sockets)_test/,
   programs:
     /\/(compile|getting_started|runner\/program|maelstrom|new|setup|tasks)_test/,

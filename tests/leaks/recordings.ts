@@ -2,31 +2,17 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import type { LineSample } from "../../lib/leaks/by_line/rule.ts";
+import { type Held, idOf } from "../../lib/leaks/by_line/probes.ts";
+import type { LineSample } from "../../lib/leaks/by_line/samples.ts";
 
 const FOLDER = new URL("recordings/", import.meta.url);
 
 /** Stores the samples of a run under the name of its node. Files lose their folders. */
 export function record(name: string, store: string): void {
-  const lines = readFileSync(`${store}/samples.jsonl`, "utf8").trim().split(
-    "\n",
+  const lines = readFileSync(`${store}/samples.jsonl`, "utf8").trim();
+  const samples = lines.split("\n").map((line) =>
+    JSON.parse(line, (key, value) => key === "file" ? basename(value) : value)
   );
-  const short = (live?: object) =>
-    live && Object.fromEntries(
-      Object.entries(live).map(([key, amount]) => {
-        const site = JSON.parse(key);
-        return [
-          JSON.stringify({ ...site, file: site.file && basename(site.file) }),
-          amount,
-        ];
-      }),
-    );
-  const samples = lines.map((line) => JSON.parse(line))
-    .map((one) => ({
-      ...one,
-      live: short(one.live),
-      control: short(one.control),
-    }));
   if (samples[0].live === undefined) return;
   mkdirSync(FOLDER, { recursive: true });
   const file = new URL(`${name.replace("/", "_")}.json.gz`, FOLDER);
@@ -38,7 +24,15 @@ export function recordings(): Map<string, LineSample[]> {
   return new Map(
     readdirSync(FOLDER).map((file) => [
       file.replace("_", "/").replace(".json.gz", ""),
-      JSON.parse(gunzipSync(readFileSync(new URL(file, FOLDER))).toString()),
+      JSON.parse(
+        gunzipSync(readFileSync(new URL(file, FOLDER))).toString(),
+        (key, value) =>
+          key === "live" || key === "control" ? byId(value) : value,
+      ),
     ]),
   );
+}
+
+function byId(sites: Held[]) {
+  return Object.fromEntries(sites.map((held) => [idOf(held.site), held]));
 }

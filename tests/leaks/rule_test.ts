@@ -1,10 +1,7 @@
 /** The rule for lines, with the recorded samples of real nodes, and with shapes that are no leaks. */
 import { assert, assertEquals } from "@std/assert";
-import {
-  judge,
-  type LineSample,
-  type Live,
-} from "../../lib/leaks/by_line/rule.ts";
+import { judge } from "../../lib/leaks/by_line/rule.ts";
+import type { LineSample } from "../../lib/leaks/by_line/samples.ts";
 import { noCounts } from "../../lib/leaks/sample.ts";
 import { recordings } from "./recordings.ts";
 
@@ -23,7 +20,7 @@ for (const [name, all] of RECORDED) {
   Deno.test(`rule: the samples of ${name} show ${leaks ? "a" : "no"} leak`, () => {
     const questions = [...new Set(all.map(({ question }) => question))];
     const states = questions.map((question) =>
-      judge(all.filter((one) => one.question === question), true).state
+      judge(all.filter((one) => one.question === question)).state
     );
     assertEquals(states.pop(), leaks ? "leak" : "clear");
     assertEquals(states.filter((state) => state !== "clear"), []);
@@ -37,65 +34,89 @@ type Shape = (
 
 /** Plays rounds as a run does. The quiet rounds keep `left` of the memory. */
 function stateOf(shape: Shape, left = 1): string {
-  const live = (sites: Record<string, number> = {}, share = 1): Live =>
+  // A site called "table" is one object, and the others have one for each 100 bytes.
+  const live = (sites: Record<string, number> = {}, share = 1) =>
     Object.fromEntries(
-      Object.entries(sites).map(([site, bytes]) => [site, [1, bytes * share]]),
+      Object.entries(sites).map(([name, size]) => {
+        const bytes = name === "table" ? size : size * share;
+        const objects = name === "table" ? 1 : Math.ceil(bytes / 100) + 1;
+        return [name, { site: { name }, objects, bytes }];
+      }),
     );
   const samples: LineSample[] = [];
-  for (let rounds = 1;; rounds *= 2) {
-    const { state } = judge(samples, rounds > 64);
-    if (state === "clear" || state === "leak") return state;
-    const isQuiet = state === "convicted";
-    const [sites, control] = shape(isQuiet ? rounds / 2 : rounds);
+  for (let rounds = 0; rounds < 1e6;) {
+    const { state } = judge(samples);
+    if (!["open", "level", "steady"].includes(state)) return state;
+    const isQuiet = state === "steady" && rounds > 64;
+    const busy = rounds;
+    rounds += Math.ceil(state === "level" ? rounds / 4 : rounds || 1);
+    const [sites, control] = shape(isQuiet ? busy : rounds);
     samples.push({
-      ...{ ...noCounts(), ms: 0, bytes: 0, threads: 0, files: 0, delivered: 0 },
-      ...{ question: "lost", rounds, isQuiet, unanswered: 100 * rounds },
+      ...{ ...noCounts(), ms: 0, bytes: 0, threads: 0, files: 0, writes: 0 },
+      ...{ question: "lost", nodes: 3, rounds, isQuiet, delivered: 0 },
+      unanswered: 100 * rounds,
       live: live(sites, isQuiet ? left : 1),
       control: live(control),
     });
   }
+  return "endless";
 }
 
 const doubling = (n: number) => 2 ** Math.ceil(Math.log2(n));
 const SHAPES: Record<string, [Shape, string]> = {
   "16 bytes for each message": [(n) => [{ a: 1600 * n }], "leak"],
-  "a table that doubles": [(n) => [{ a: 20 * doubling(100 * n) }], "leak"],
-  "a leak below callbacks with a long deadline": [
-    (n) => [{ a: 1600 * n + (n <= 4 ? 20_000 * n : 0) }],
+  "a table that doubles": [(n) => [{ table: 20 * doubling(100 * n) }], "leak"],
+  "a table that once has room for a doubling": [
+    (n) => [{ table: 20 * doubling(100 * n + 100) }],
+    "leak",
+  ],
+  "a leak that starts late": [
+    (n) => [{ a: 5000 * Math.max(0, n - 3) }],
     "leak",
   ],
   "a leak beside a large jump in the run without loss": [
     (n) => [{ a: 1600 * n }, { b: n >= 64 ? 1e6 : 0 }],
     "leak",
   ],
-  "a table that once has room for a doubling": [
-    (n) => [{ a: 6000 * (n >= 8 ? n / 2 : n) }],
+  "a leak in a line with data": [
+    (n) => [{ a: 9000 * n }, { a: 5000 * n }],
     "leak",
   ],
-  "small changes after callbacks have expired": [
-    (n) => [{ a: n <= 4 ? 1e6 * n : 1e5 + 1000 * n }],
-    "clear",
+  "a small leak whose table grows by less than double": [
+    (n) => [{ table: 480 * n * (n === 16 || n === 20 ? 0.7 : 1) }],
+    "leak",
   ],
   "a jump": [(n) => [{ a: n > 2 ? 1e6 : 0 }], "clear"],
-  "two jumps": [(n) => [{ a: n > 8 ? 2e6 : n > 2 ? 1e6 : 0 }], "clear"],
-  "a table with a limit": [(n) => [{ a: 5000 * Math.min(n, 40) }], "clear"],
-  "growth that slows down": [(n) => [{ a: 1e5 * Math.log2(n) }], "clear"],
-  "a log entry for each election": [(n) => [{ a: 600 * n }], "clear"],
-  "growth only with pauses": [
-    (n) => [{ a: 5000 * Math.max(0, n - 4) }],
+  "two jumps": [(n) => [{ a: n > 4 ? 2e6 : n > 2 ? 1e6 : 0 }], "clear"],
+  "a level that swings": [
+    (n) => [{ a: Math.log2(n) % 2 ? 5e5 : 1e6 }],
     "clear",
   ],
+  "a table with a limit": [(n) => [{ a: 5000 * Math.min(n, 40) }], "clear"],
+  "a full table whose size swings": [
+    (n) => [{ a: n <= 32 ? 5000 * n : n % 5 ? 140_000 : 160_000 }],
+    "clear",
+  ],
+  "growth that slows down": [(n) => [{ a: 1e5 * Math.log2(n) }], "clear"],
+  "a log entry for each election": [(n) => [{ a: 300 * n }], "clear"],
   "data": [(n) => [{ a: 5000 * n }, { a: 5000 * n }], "clear"],
+  "a table of data that is larger in one run": [
+    (n) => [{ table: 9000 * n }, { table: 5000 * n }],
+    "clear",
+  ],
   "data that arrives in another way": [
     (n) => [{ a: 5000 * n }, { b: 5000 * n }],
-    "clear",
+    "like-data",
   ],
 };
 
 for (const [name, [shape, state]] of Object.entries(SHAPES)) {
-  Deno.test(`rule: ${name} is ${state === "leak" ? "a" : "no"} leak`, () =>
+  Deno.test(`rule: ${name} ends as "${state}"`, () =>
     assertEquals(stateOf(shape), state));
 }
 
-Deno.test("rule: a backlog that drains is no leak", () =>
-  assertEquals(stateOf((n) => [{ a: 5000 * n }], 0.7), "clear"));
+Deno.test("rule: a backlog that drains is no leak, although its table keeps its size", () =>
+  assertEquals(
+    stateOf((n) => [{ a: 5000 * n, table: 5000 * n }], 0.7),
+    "clear",
+  ));

@@ -18,7 +18,7 @@ Deno.test("a site names its dependency and the function that its line has called
   ], "4 lost RPCs");
   assertEquals(rows.map((row) => row.replace(/.*4 objects/, "")), [
     " after 4 lost RPCs, inside from_str of serde_json",
-    ", inside Runtime::call of maelstrom-node",
+    "", // the cause names a leaky library
     ", inside Node.RPC of a.io/demo/go",
     ", inside tokio",
     "",

@@ -41,7 +41,7 @@ export function withProbe(
   };
   const variables = probe!.install?.(folder, program)(usual) ?? usual;
   return {
-    bin: program.bin,
+    bin: probe!.wrap?.(folder, program) ?? bin,
     env: variables as Record<string, string>,
     requests,
   };

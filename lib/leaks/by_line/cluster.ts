@@ -9,39 +9,27 @@ import { Processes } from "../../runner/processes.ts";
 import { askOnce } from "../../runner/set_up.ts";
 import { PROBE_POLL_MS } from "../../runtimes/shared/probe.ts";
 import { Random } from "../../util/random.ts";
-import { asksForReply, type LeakOptions, noCounts } from "../sample.ts";
+import { isTooLarge, type LeakOptions } from "../sample.ts";
 import { failureOf, type NoVerdict } from "../verdict.ts";
+import type { Activity, Meter } from "./meter.ts";
 import { Probes } from "./probes.ts";
-import type { LineSample } from "./rule.ts";
+import { lengthOf, type Phase, PHASE_MS, type Round } from "./rounds.ts";
+import type { LineSample } from "./samples.ts";
+import { THRESHOLDS } from "./thresholds.ts";
+import { Traffic } from "./traffic.ts";
 
-/** A round has two halves. */
-export interface Round {
-  /** Whether all messages between nodes get lost, in each half. */
-  loses: readonly [boolean, boolean];
-  /** Whether the first half brings new data. */
-  writes: boolean;
-  /** The number of requests for each node that add nothing to remember. */
-  reads: number;
-  /** The nodes stop this long between the halves, so that their deadlines expire. */
-  pauseMs: number;
-}
+export type Measurement = Omit<
+  LineSample,
+  "question" | "nodes" | "rounds" | "isQuiet"
+>;
 
-export type Measurement = Omit<LineSample, "question" | "rounds" | "isQuiet">;
-
-/** The length of half a round. In real time, the rounds must also outlast deadlines. */
-const HALF_MS = { virtual: 2000, real: 3000 };
-/** A round ends the run if each node sends more messages than this. */
-const STORM = 10_000;
-/** The new data of a round, and the time between its requests. */
-const WRITES = 12;
-const WRITE_GAP_MS = 20;
+/** With this delay between nodes, a node gets a value from its client before any peer can send it. */
+const PEER_DELAY_US = 10_000;
 /** Requests that arrive together cost less real time. */
 const READS_AT_ONCE = 4;
 /** The longest wait for the probes, and the interval of checks for them. */
 const REPORT_MS = 10_000;
 const CHECK_MS = PROBE_POLL_MS + 100;
-/** A thread or an open file counts as this many bytes. */
-const HANDLE_BYTES = 256;
 
 export class Cluster {
   readonly #options: LeakOptions;
@@ -52,11 +40,9 @@ export class Cluster {
   /** The nodes, and the peer that the workload plays. */
   readonly #allIds: readonly string[];
   readonly #clients = new Map<string, string>();
-  readonly #counts = { ...noCounts(), delivered: 0 };
-  readonly #halfMs: number;
-  readonly #ended: (verdict: NoVerdict) => void;
-  /** The number of messages in this round. */
-  #sent = 0;
+  readonly #traffic: Traffic;
+  readonly #meter: Meter;
+  #activity: Activity = "start";
   #loses = false;
   #written = 0;
   #pausedMs = 0;
@@ -66,23 +52,35 @@ export class Cluster {
   constructor(
     options: LeakOptions,
     machine: Machine,
+    meter: Meter,
     ended: (verdict: NoVerdict) => void,
   ) {
     const failed = (failure: string) => ended(failureOf(failure));
-    this.#ended = ended;
-    this.#halfMs = HALF_MS[options.pace ? "virtual" : "real"];
     const { nodeIds, load: { peer }, seed, latency, bin, source } = options;
-    const program = { bin, source };
     const services = maelstromServices(new Random(seed, "services"));
     this.#options = options;
     this.#machine = machine;
-    this.#probes = new Probes(program);
+    this.#meter = meter;
+    this.#probes = new Probes({ bin, source });
     this.#allIds = peer ? [...nodeIds, peer.id] : nodeIds;
+    this.#traffic = new Traffic(
+      nodeIds.length,
+      (storm) =>
+        ended({
+          verdict: "unknown",
+          reason: "storm",
+          storm: { ...storm, loses: this.#loses },
+        }),
+    );
     const network = this.#network = new TestNetwork(nodeIds, {
       time: machine.time,
       random: new Random(seed, "latency"),
       latency,
       services,
+      delaysUs: (src, dest) => {
+        if (!this.#arePeers(src, dest)) return [0];
+        return this.#loses ? [] : [PEER_DELAY_US];
+      },
       onSend: (message) => this.#count(message, message.dest in services),
       keepsClients: true,
       onArrive() {},
@@ -91,12 +89,13 @@ export class Cluster {
     if (peer) {
       network.connect((message) => this.#answerAsPeer(message), peer.id);
     }
-    this.#processes = new Processes({ ...options, bin: program.bin }, {
+    this.#processes = new Processes({ ...options, bin: this.#probes.bin }, {
       machine,
       network,
       failed,
       unsupported: (failure) =>
         ended({ ...failureOf(failure), needsRealTime: true }),
+      onRun: (ms, hadInput) => meter.add(this.#activity, ms, hadInput),
       probeOf: (node) => this.#probes.of(node),
     });
   }
@@ -138,32 +137,38 @@ export class Cluster {
     for (const node of nodeIds) {
       this.#clients.set(
         node,
-        this.#network.connect(() => this.#counts.replies++),
+        this.#network.connect(() => this.#traffic.counts.replies++),
       );
     }
   }
 
-  async play({ loses, writes, reads, pauseMs }: Round): Promise<void> {
-    const { nodeIds, load: { leakLoad } } = this.#options;
+  async play(round: Round): Promise<void> {
     const { time } = this.#machine;
-    const news = Array.from(
-      { length: writes ? WRITES : 0 },
-      () => leakLoad.first(this.#written++),
-    );
-    this.#sent = 0;
-    this.#setLoss(loses[0]);
-    await Promise.all([
-      time.sleep(this.#halfMs),
-      this.#write(news),
-      this.#read(reads),
-    ]);
-    await this.pause(pauseMs);
-    this.#setLoss(loses[1]);
-    // With all data on all nodes, a run with loss differs from one without only in its leaks.
-    for (const operation of leakLoad.isIdempotent ? news : []) {
-      for (const node of nodeIds) this.#ask(node, operation);
+    this.#activity = "rounds";
+    this.#traffic.startRound();
+    for (const phase of round) {
+      this.#loses = phase.loses;
+      await Promise.all([
+        time.sleep(PHASE_MS.busy),
+        this.#write(phase),
+        this.#read(phase),
+      ]);
+      if (this.#options.pace) await this.#pause(THRESHOLDS.deadlineMs.virtual);
+      await time.sleep(PHASE_MS.idle);
+      this.#meter.ran(this.#options.nodeIds.length, lengthOf([phase]));
     }
-    await time.sleep(this.#halfMs);
+  }
+
+  /** Plays rounds, and then measures. It plays fewer if the nodes have too many threads or files. */
+  async measureAfter(
+    count: number,
+    round: Round,
+  ): Promise<Measurement | undefined> {
+    for (let i = 0; i < count; i++) {
+      await this.play(round);
+      if (isTooLarge({ bytes: 0, ...this.#handles() })) break;
+    }
+    return await this.measure();
   }
 
   /** Returns `undefined` if a node has no probe, or that doesn't answer. */
@@ -178,6 +183,7 @@ export class Cluster {
       return probes.reported.get(node)
         ?.some((runtime) => !coverage || runtime === coverage.runtime);
     };
+    this.#activity = "reports";
     probes.ask();
     for (const [, process] of nodes) process.askProbe?.();
     let waitedMs = 0;
@@ -185,23 +191,18 @@ export class Cluster {
       if ((waitedMs += CHECK_MS) > REPORT_MS) return undefined;
       await time.sleep(CHECK_MS);
     } while (!nodes.every(hasReported));
-    const usages = nodes.flatMap(([, process]) => process.usage?.() ?? []);
-    const sum = (name: "threads" | "files") =>
-      usages.reduce((sum, usage) => sum + usage[name], 0);
-    const [threads, files] = [sum("threads"), sum("files")];
-    const bytes = Object.values(probes.live).reduce(
-      (sum, [, one]) => sum + one,
-      0,
-    );
-    probes.add({ unit: "thread" }, threads, threads * HANDLE_BYTES);
-    probes.add({ unit: "open file" }, files, files * HANDLE_BYTES);
-    const ms = Math.round(time.nowUs() / 1000) - this.#pausedMs;
+    const { threads, files } = this.#handles();
+    const bytes = Object.values(probes.live)
+      .reduce((sum, held) => sum + held.bytes, 0);
+    const { handleBytes } = THRESHOLDS;
+    probes.add({ unit: "thread" }, threads, threads * handleBytes);
+    probes.add({ unit: "open file" }, files, files * handleBytes);
     return {
-      ms,
+      ms: Math.round(time.nowUs() / 1000) - this.#pausedMs,
       bytes,
       threads,
       files,
-      ...this.#counts,
+      ...this.#traffic.counts,
       live: structuredClone(probes.live),
     };
   }
@@ -214,19 +215,26 @@ export class Cluster {
     this.#probes.close();
   }
 
-  async #write(operations: readonly Operation[]): Promise<void> {
-    const { nodeIds } = this.#options;
-    for (const [i, operation] of operations.entries()) {
-      this.#ask(nodeIds[i % nodeIds.length]!, operation);
-      await this.#machine.time.sleep(WRITE_GAP_MS);
+  async #write({ writes = 0, writesToAll }: Phase): Promise<void> {
+    const { nodeIds, load: { leakLoad } } = this.#options;
+    const values = writesToAll ? Math.ceil(writes / nodeIds.length) : writes;
+    for (let i = 0; i < values; i++) {
+      const operation = leakLoad.first(this.#written++);
+      const nodes = writesToAll ? nodeIds : [nodeIds[i % nodeIds.length]!];
+      for (const node of nodes) this.#ask(node, operation);
+      this.#traffic.counts.writes += nodes.length;
+      await this.#machine.time.sleep(PHASE_MS.busy / (values + 1));
     }
   }
 
-  async #read(count: number): Promise<void> {
+  async #read({ reads = 0 }: Phase): Promise<void> {
     const { nodeIds, load: { leakLoad: { repeated } } } = this.#options;
-    const gapMs = this.#halfMs / (1 + Math.ceil(count / READS_AT_ONCE));
+    const count = Math.ceil(reads / nodeIds.length);
+    const gapMs = PHASE_MS.busy / Math.ceil(count / READS_AT_ONCE);
     for (let i = 0; i < count; i++) {
-      if (i % READS_AT_ONCE === 0) await this.#machine.time.sleep(gapMs);
+      if (i > 0 && i % READS_AT_ONCE === 0) {
+        await this.#machine.time.sleep(gapMs);
+      }
       for (const node of nodeIds) {
         this.#ask(node, repeated[i % repeated.length]!);
       }
@@ -234,27 +242,24 @@ export class Cluster {
   }
 
   /** Stops the nodes while time passes. */
-  async pause(ms: number): Promise<void> {
-    if (ms === 0) return;
+  async #pause(ms: number): Promise<void> {
     const { nodeIds } = this.#options;
     for (const node of nodeIds) this.#processes.signal(node, "SIGSTOP");
     await this.#machine.time.sleep(ms);
-    for (const node of nodeIds) this.#processes.signal(node, "SIGCONT");
     this.#pausedMs += ms;
+    for (const node of nodeIds) this.#processes.signal(node, "SIGCONT");
   }
 
-  #setLoss(loses: boolean): void {
-    const { nodeIds } = this.#options;
-    this.#loses = loses;
-    this.#network.drops = Object.fromEntries(
-      nodeIds.map((
-        id,
-      ) => [id, nodeIds.filter((other) => loses && other !== id)]),
-    );
+  #handles(): { threads: number; files: number } {
+    const usages = this.#options.nodeIds
+      .flatMap((node) => this.#processes.get(node)!.usage?.() ?? []);
+    const sum = (name: "threads" | "files") =>
+      usages.reduce((sum, usage) => sum + usage[name], 0);
+    return { threads: sum("threads"), files: sum("files") };
   }
 
   #ask(dest: string, operation: Operation): void {
-    const msg_id = ++this.#counts.requests;
+    const msg_id = ++this.#traffic.counts.requests;
     const body = { ...this.#options.load.request(operation), msg_id };
     this.#network.send({ src: this.#clients.get(dest)!, dest, body });
   }
@@ -265,23 +270,16 @@ export class Cluster {
     this.#network.send({ src: dest, dest: src, body: reply });
   }
 
-  #count({ src, dest, line }: SentMessage, isToService: boolean): void {
-    const counts = this.#counts;
-    if (++this.#sent === STORM * this.#options.nodeIds.length) {
-      this.#ended(
-        failureOf(
-          `the nodes sent ${this.#sent} messages within ${
-            2 * this.#halfMs / 1000
-          } s, too many to measure. Look for a retry without a pause`,
-        ),
-      );
-    }
-    if (isToService) counts.serviceCalls++;
-    if (src === dest || ![src, dest].every((id) => this.#allIds.includes(id))) {
-      return;
-    }
-    if (!this.#loses) return void counts.delivered++;
-    counts.unanswered++;
-    if (asksForReply(line)) counts.rpcs++;
+  #arePeers(src: string, dest: string): boolean {
+    const ids = this.#allIds;
+    return src !== dest && ids.includes(src) && ids.includes(dest);
+  }
+
+  #count(message: SentMessage, isToService: boolean): void {
+    this.#meter.sent(message.line.length);
+    const betweenPeers = this.#loses ? "lost" : "delivered";
+    const other = isToService ? "service" : "other";
+    const arePeers = this.#arePeers(message.src, message.dest);
+    this.#traffic.count(message, arePeers ? betweenPeers : other);
   }
 }

@@ -1,5 +1,6 @@
 /** Turns the answers to the three questions into a verdict. */
 import type { Site } from "../../runtimes/runtime.ts";
+import type { LeakOptions } from "../sample.ts";
 import type {
   ByLine,
   GrownSite,
@@ -8,60 +9,69 @@ import type {
   NoLeak,
   NoVerdict,
 } from "../verdict.ts";
+import type { Inquiry } from "./inquiry.ts";
 import { leakyLibraryOf } from "./probes.ts";
+import { entriesOf, floorOf } from "./rule.ts";
 import {
-  floorOf,
-  type Judgement,
-  levelOf,
+  eventsOf,
+  gainOf,
+  isNeverData,
   type LineSample,
+  lostOf,
+  type Quantity,
   type Question,
-  QUICK_SAMPLES,
-} from "./rule.ts";
-
-/** The state of one question. */
-export interface Answer {
-  question: Question;
-  samples: LineSample[];
-  judgement: Judgement;
-}
+  siteOf,
+} from "./samples.ts";
+import { deadlineOf, THRESHOLDS } from "./thresholds.ts";
 
 const HANDLES = { "thread": "threads", "open file": "files" } as const;
 
 /** @param ended The reason why the run ended early, if it did. */
 export function resultOf(
-  answers: readonly Answer[],
+  inquiries: readonly Inquiry[],
   ended: NoVerdict | undefined,
-  log: readonly string[],
-  run: Pick<ByLine, "nodes" | "deadlineMs" | "isRealTime">,
-): LeakResult {
-  const leaking = answers.find(({ question, judgement: { state } }) =>
-    // Only a lost message's backlog can still be cleared by the quiet rounds.
-    state === "leak" || state === "convicted" && question !== "lost"
-  );
-  const open = answers.filter(({ judgement }) => judgement.state !== "clear");
+  options: LeakOptions,
+): Omit<LeakResult, "log"> {
+  const { nodeIds, pace } = options;
+  const leaking = inquiries.find(({ judgement }) => judgement.state === "leak");
+  const open = inquiries.filter(({ judgement }) => judgement.state !== "clear");
   const shown = leaking ??
-    open.find(({ judgement }) => judgement.sites.length > 0) ?? open[0];
+    open.find(({ judgement }) => judgement.sites[0]) ??
+    open[0];
   const sites = shown ? grownSites(shown) : [];
-  const byLine = {
-    ...run,
-    cleared: answers.filter((one) => !open.includes(one)).map(({ question }) =>
-      question
-    ),
+  const byLine: ByLine = {
+    nodes: nodeIds.length,
+    deadlineMs: deadlineOf(options),
+    isRealTime: !pace,
+    cleared: inquiries.filter((one) => !open.includes(one))
+      .map(({ question }) => question),
     ...shown && { question: shown.question },
     sites,
   };
-  const samples = answers.flatMap((answer) => answer.samples);
+  const samples = inquiries.flatMap((inquiry) => inquiry.samples);
   if (!leaking) {
-    return { verdict: ended ?? passOf(answers), samples, log, byLine };
+    const reason = shown?.judgement.state === "like-data"
+      ? "like-data"
+      : "too-few";
+    const verdict = ended ??
+      (shown ? { verdict: "unknown", reason } : passOf(inquiries));
+    return { verdict, samples, byLine };
   }
   // Without loss, a library's few callbacks may be beside the point.
   const library = sites.slice(0, leaking.question === "lost" ? undefined : 1)
     .map(leakyLibraryOf).find(Boolean);
+  const [, last] = spanOf(leaking.samples);
+  const entries = entriesOf(leaking.judgement.sites, last);
   const verdict = {
     ...leakOf(leaking, sites),
-    usesGoLibrary: library !== undefined,
+    usesGoLibrary: library?.language === "Go",
   };
-  return { verdict, samples, log, byLine, library };
+  return {
+    verdict,
+    samples,
+    byLine: { ...byLine, ...!library && { entries } },
+    library,
+  };
 }
 
 /** Returns the samples between which the growth is reported. */
@@ -71,29 +81,41 @@ export function spanOf(
   return [samples[0]!, samples.findLast(({ isQuiet }) => !isQuiet)!];
 }
 
-function grownSites({ samples, judgement }: Answer): GrownSite[] {
+function grownSites({ samples, judgement }: Inquiry): GrownSite[] {
   const [from, to] = spanOf(samples);
-  return judgement.sites.map((key) => ({
-    ...JSON.parse(key) as Site,
-    objects: levelOf(key, to, 0) - levelOf(key, from, 0),
-    bytes: levelOf(key, to) - levelOf(key, from),
-  })).filter(({ bytes }) => bytes > 0);
+  const sites = judgement.sites.map((id) => {
+    const grown = (quantity: Quantity) => gainOf([id], from, to, quantity);
+    const withoutLoss = (quantity: Quantity) =>
+      (to.control?.[id]?.[quantity] ?? 0) -
+      (from.control?.[id]?.[quantity] ?? 0);
+    return {
+      ...siteOf(id, to),
+      objects: grown("objects"),
+      bytes: grown("bytes"),
+      ...to.control && {
+        withoutLoss: {
+          objects: withoutLoss("objects"),
+          bytes: withoutLoss("bytes"),
+        },
+      },
+    };
+  }).filter(({ bytes }) => bytes > 0);
+  // A goroutine, a task or a thread is mostly what keeps the other memory.
+  const waits = ({ unit, file }: Site) => unit && file ? 1 : 0;
+  return sites.sort((x, y) => waits(y) - waits(x));
 }
 
 function leakOf(
-  { question, samples, judgement }: Answer,
+  inquiry: Inquiry,
   sites: readonly GrownSite[],
 ): Omit<Leak, "usesGoLibrary"> {
-  const [from, to] = spanOf(samples);
+  const [from, to] = spanOf(inquiry.samples);
   const handles = sites.find(({ unit = "" }) => unit in HANDLES);
-  const grown = handles?.objects ??
-    sites.reduce((sum, { bytes }) => sum + bytes, 0);
-  const follows = "follows" in judgement ? judgement.follows : undefined;
-  const lost = to.rpcs - from.rpcs || to.unanswered - from.unanswered;
+  const grown = handles?.objects ?? sumOf(sites, ({ bytes }) => bytes);
   const hourly = grown / (to.ms - from.ms) * 3.6e6;
-  const per = question === "lost" || follows === "time" && lost > 0
-    ? "message"
-    : follows && ({ time: "hour", requests: "request" } as const)[follows];
+  const lost = lostOf(to, from).count;
+  const per = causeOf(inquiry, sites, lost);
+  const requests = to.writes - from.writes || to.requests - from.requests;
   return {
     verdict: "leak",
     resource: handles ? HANDLES[handles.unit as keyof typeof HANDLES] : "bytes",
@@ -101,31 +123,56 @@ function leakOf(
     each: per === "message"
       ? grown / lost
       : per === "request"
-      ? grown / (to.requests - from.requests)
+      ? grown / requests
       : hourly,
     hourly,
   };
 }
 
-/** Nodes that have stopped working keep nothing, which proves nothing. */
-function passOf(answers: readonly Answer[]): NoLeak | NoVerdict {
-  const healthy = answers.find(({ question }) => question === "healthy")!
-    .samples.at(-1)!;
-  if (healthy.replies < healthy.requests / 2) {
+/** Returns the kind of event that the growth follows. */
+function causeOf(
+  { question, judgement }: Inquiry,
+  sites: readonly GrownSite[],
+  lost: number,
+): Leak["per"] {
+  if (question === "lost") {
+    // The growth of the other sites is an excess over the run without loss already.
+    const inBothRuns = sumOf(
+      sites.filter(isNeverData),
+      ({ withoutLoss }) => withoutLoss!.bytes,
+    );
+    const all = sumOf(sites, ({ bytes }) => bytes);
+    return lost > 0 && inBothRuns < THRESHOLDS.most * all
+      ? "message"
+      : "request";
+  }
+  const follows = "follows" in judgement ? judgement.follows : undefined;
+  if (follows === "time") return lost > 0 ? "message" : "hour";
+  return follows && "request";
+}
+
+function sumOf(
+  sites: readonly GrownSite[],
+  amountOf: (site: GrownSite) => number,
+): number {
+  return sites.reduce((sum, site) => sum + amountOf(site), 0);
+}
+
+function passOf(inquiries: readonly Inquiry[]): NoLeak | NoVerdict {
+  const samplesOf = (wanted: Question) =>
+    inquiries.find(({ question }) => question === wanted)?.samples ?? [];
+  const healthy = samplesOf("healthy").at(-1)!;
+  // Nodes that have stopped working keep nothing, which proves nothing.
+  if (healthy.replies < THRESHOLDS.most * healthy.requests) {
     return { verdict: "unknown", reason: "too-few" };
   }
-  const { samples } = answers[1] ?? answers[0]!; // with loss, if there are peers
-  const [from, quick, to] = [
-    samples[0]!,
-    samples[QUICK_SAMPLES - 1]!,
-    samples.at(-1)!,
-  ];
-  const events = quick.unanswered - from.unanswered ||
-    quick.requests - from.requests;
+  const loses = samplesOf("lost").some(({ unanswered }) => unanswered > 0);
+  const samples = samplesOf(loses ? "lost" : "healthy");
+  const last = samples.at(-1)!;
   return {
     verdict: "no-leak",
-    messages: to.unanswered || to.requests,
-    bytes: to.bytes,
-    smallestLeak: Math.ceil(floorOf(from, quick) / events),
+    messages: eventsOf(last),
+    bytes: last.bytes,
+    smallestLeak: Math.ceil(2 * floorOf(samples) / eventsOf(last)),
   };
 }

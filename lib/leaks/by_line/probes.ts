@@ -16,6 +16,16 @@ import {
   probeLineOf,
 } from "../../runtimes/shared/probe.ts";
 
+/** The memory of one site in all nodes. A probe that only samples counts no objects. */
+export interface Held {
+  site: Site;
+  objects: number;
+  bytes: number;
+}
+
+/** The live memory of all nodes, by the id of its site. */
+export type Live = Readonly<Record<string, Held>>;
+
 const LEAKY = all("probe").flatMap((probe) => probe.leakyLibrary ?? []);
 
 /** Returns the library whose leaking function a site has called, if any. */
@@ -23,11 +33,18 @@ export function leakyLibraryOf({ calls = "" }: Site): LeakyLibrary | undefined {
   return LEAKY.find((library) => library.calls.test(calls));
 }
 
+export function idOf(site: Site): string {
+  const { file, line, name, calls, unit, dependency, variable } = site;
+  return [file, line, name, calls, unit, dependency, variable].join("\t");
+}
+
 export class Probes {
-  /** The sums of the reports since the last request, by the JSON of their site. */
-  live: Record<string, [objects: number, bytes: number]> = {};
+  /** The sums of the reports since the last request. */
+  live: Record<string, Held> = {};
   /** For each node, the runtimes that have completed such a report. */
   readonly reported: Map<string, string[]> = new Map();
+  /** The command that starts a node: the program, or a probe's wrapper. */
+  readonly bin: string;
   readonly #folder: string = mkdtempSync(join(tmpdir(), "gyre-probes-"));
   readonly #requests: string = join(this.#folder, PROBE_FILE);
   readonly #loaders: ((env: Variables) => Variables)[];
@@ -36,6 +53,10 @@ export class Probes {
     writeFileSync(this.#requests, "");
     this.#loaders = all("probe")
       .flatMap((probe) => probe.install?.(this.#folder, program) ?? []);
+    this.bin =
+      all("probe").flatMap((probe) =>
+        probe.wrap?.(this.#folder, program) ?? []
+      )[0] ?? program.bin;
   }
 
   /** Returns the options for a node's process. */
@@ -70,16 +91,14 @@ export class Probes {
     appendFileSync(this.#requests, ".");
   }
 
-  add(site: Site, objects: number, bytes: number): void {
+  add(reported: Site, objects: number, bytes: number): void {
     if (!(bytes > 0)) return;
     // Only a dependency's share of a line is worth a site of its own.
-    const key = JSON.stringify({
-      ...site,
-      calls: site.dependency || leakyLibraryOf(site) ? site.calls : undefined,
-    });
-    const sum = this.live[key] ??= [0, 0];
-    sum[0] += objects;
-    sum[1] += bytes;
+    const { calls: _, ...line } = reported;
+    const site = line.dependency || leakyLibraryOf(reported) ? reported : line;
+    const held = this.live[idOf(site)] ??= { site, objects: 0, bytes: 0 };
+    held.objects += objects;
+    held.bytes += bytes;
   }
 
   close(): void {

@@ -1,170 +1,250 @@
 /**
  * Decides from the samples of one question whether a site leaks. The samples come after 1,
- * 2, 4, 8, … equal rounds, so a leak doubles its growth each time. Memory that depends on
- * the busiest moment doesn't, as all rounds are equally busy.
+ * 2, 4, 8, … equal rounds, and deadlines expire in each round. So a leak keeps its speed,
+ * while memory that depends on the busiest moment stops growing.
  */
-import type { Sample } from "../sample.ts";
+import { leakyLibraryOf } from "./probes.ts";
+import {
+  dataOf,
+  eventsOf,
+  gainOf,
+  isNeverData,
+  levelOf,
+  type LineSample,
+  siteOf,
+} from "./samples.ts";
+import { THRESHOLDS } from "./thresholds.ts";
 
-/** Does something grow in a healthy cluster, remain for each lost message, or grow in an outage? */
-export const QUESTIONS = ["healthy", "lost", "outage"] as const;
-export type Question = typeof QUESTIONS[number];
-
-/** The live memory of all nodes, by the JSON of its site. */
-export type Live = Readonly<
-  Record<string, readonly [objects: number, bytes: number]>
->;
-
-export interface LineSample extends Sample {
-  question: Question;
-  rounds: number;
-  /** Whether the rounds since the sample before had no requests. */
-  isQuiet: boolean;
-  /** The number of messages between nodes that have arrived. */
-  delivered: number;
-  live: Live;
-  /** For the question "lost": the same run without loss. */
-  control?: Live;
-}
-
-/** The answer so far. `sites` are the growing ones, the fastest first. */
+/** The answer so far. `sites` has the ids of the growing sites, the fastest first. */
 export type Judgement =
   & { sites: string[] }
   & (
     | { state: "clear" }
-    /** The next sample must come after twice as many rounds. */
+    /** The sites grow with loss, but others lack as much: data has moved, or is missing beside a leak. */
+    | { state: "like-data" }
+    /** Nothing grows, but the nodes have lost too few messages to prove it. */
+    | { state: "too-few" }
+    /** The samples don't tell yet. */
     | { state: "open" }
-    /** The next sample must come after quiet rounds: as many again, or a quarter for "lost". */
-    | { state: "convicted" }
+    /** The growth has just stopped, or has just begun with a jump. A few more rounds show whether a leak goes on. */
+    | { state: "level" }
+    /** The sites grow in proportion to the rounds. Quiet rounds must show that this is no backlog. */
+    | { state: "steady" }
     /** `follows` is missing if the quiet rounds don't tell. */
     | { state: "leak"; follows: "requests" | "time" | undefined }
   );
 
-/** The number of samples that only look for candidates. Deadlines may expire from the next one on. */
-export const QUICK_SAMPLES = 3;
-/** The range of the growth in each round below which a site is ignored, in bytes. */
-const FLOOR = { least: 128, most: 1024 };
-/** Between those, it ignores this much for each lost message, such as a log entry for each election. */
-const BYTES_PER_LOST = 8;
-/** A site must grow by this many times the square root of its size, if its probe only samples, and so counts no objects. */
-const NOISE = 32;
-/** Such a probe also counts the code of functions that run for the first time, up to this many bytes. */
-const SAMPLED_FLOOR = 5000;
-/** Growth that is not in proportion gets this many rounds to become so. */
-const UNEVEN_ROUNDS = 32;
+type Three = [LineSample, LineSample, LineSample];
 
-/** @param isLongEnough Whether a table with a limit has had the chance to reach that. */
-export function judge(
-  samples: readonly LineSample[],
-  isLongEnough: boolean,
-): Judgement {
-  if (samples.length < QUICK_SAMPLES) return { state: "open", sites: [] };
+export function judge(samples: readonly LineSample[]): Judgement {
+  if (samples.length < 3) return { state: "open", sites: [] };
   if (samples.at(-1)!.isQuiet) return afterQuiet(samples);
-  const [first, quick] = [samples[0]!, samples[QUICK_SAMPLES - 1]!];
-  const [a, b, c] = samples.slice(-3) as [LineSample, LineSample, LineSample];
-  // The pauses of later rounds cause elections, so a leak must show without them, too.
-  const candidates = Object.keys(c.live)
-    .filter((site) => grows(site, first, quick))
-    .sort((x, y) => gain(y, b, c) - gain(x, b, c));
-  const open = (sites: string[]): Judgement => (
-    { state: sites.length > 0 ? "open" : "clear", sites }
+  const [a, b, c] = samples.slice(-3) as Three;
+  const earlier = samples.slice(0, -1);
+  const [now, before] = [growthAt(samples), growthAt(earlier)];
+  const steady = steadyAt(samples);
+  const leaking = steady.filter((id) =>
+    isNeverData(siteOf(id, c)!) || !now.mayHaveMoved && !before.mayHaveMoved
   );
-  if (c === quick) return open(candidates);
-  // Below its first level, a site only varies with the moment of the measurement.
-  const growing = candidates
-    .filter((site) => grows(site, b, c) && gain(site, first, c) > 0);
-  const sites = growing.filter((site) => {
-    // Tables grow in jumps, so the bounds around 2 are wide.
-    const ratio = gain(site, b, c) / gain(site, a, b);
-    return ratio >= 1.2 && ratio <= 8 && grows(site, first, c);
-  });
-  if (sites.length > 0 && !isMoved(sites, b, c)) {
-    return { state: isLongEnough ? "convicted" : "open", sites };
+  if (leaking.length > 0) return { state: "steady", sites: leaking };
+  if (steady.length > 0 && now.hasMoved && before.hasMoved) {
+    return { state: "like-data", sites: steady };
   }
-  // A jump elsewhere offsets the growth only once.
-  if (sites.length > 0 && !isMoved(sites, a, b)) return open(sites);
-  // Callbacks that have just expired may hide a leak in the same site, and a table may have had room for this once.
-  if (b === quick) {
-    return open(
-      candidates.filter((site) =>
-        isChanging(site, b, c) || grows(site, first, a) && grows(site, a, b)
-      ),
-    );
+  const mayGoOn = (id: string) => !isNew(id, b, c) || before.sites.includes(id);
+  if (now.sites.some(mayGoOn)) return { state: "open", sites: now.sites };
+  const rising = stillRising(samples);
+  if (rising.length > 0) return { state: "open", sites: rising };
+  if (lackOf(samples)) {
+    const state = c.rounds < THRESHOLDS.rounds ? "open" : "too-few";
+    return { state, sites: [] };
   }
-  return open(c.rounds < UNEVEN_ROUNDS ? growing : []);
+  const isSettled = now.sites.length === 0 &&
+    before.sites.every((id) => isNew(id, a, b)) &&
+    stillRising(earlier).length === 0;
+  return { state: isSettled ? "clear" : "level", sites: now.sites };
 }
 
-/** Data that arrives in another way is allocated at another site, but is no more. A far larger jump elsewhere has another cause. */
-function isMoved(
-  sites: readonly string[],
+/** Returns the sites that have grown with the last two samples, at about the same speed. */
+function steadyAt(samples: readonly LineSample[]): string[] {
+  if (samples.length < 3) return [];
+  const [a, b, c] = samples.slice(-3) as Three;
+  const { least, most } = THRESHOLDS.speed;
+  const before = growthAt(samples.slice(0, -1)).sites;
+  return growthAt(samples).sites.filter((id) => {
+    const change = speedOf([id], b, c) / speedOf([id], a, b);
+    return before.includes(id) && change >= least && change <= most;
+  });
+}
+
+/** Returns the sites that were steady once, and haven't stopped. A small leak may grow too little to count in one step. */
+function stillRising(samples: readonly LineSample[]): string[] {
+  const speedAt = (id: string, count: number) =>
+    speedOf([id], samples[count - 2]!, samples[count - 1]!);
+  const rising = samples.flatMap((_, count) =>
+    steadyAt(samples.slice(0, count)).filter((id) =>
+      speedAt(id, samples.length) > THRESHOLDS.little * speedAt(id, count)
+    )
+  );
+  // A site that only swings below an earlier level has stopped.
+  return [...new Set(rising)].filter((id) =>
+    samples.slice(0, -1)
+      .every((earlier) => gainOf([id], earlier, samples.at(-1)!) > 0)
+  );
+}
+
+/** Whether a site has jumped by more than a table does. That is mostly code that runs for the first time. */
+function isNew(id: string, from: LineSample, to: LineSample): boolean {
+  const before = from.live[id]?.bytes ?? 0;
+  return to.live[id]!.bytes > THRESHOLDS.speed.most * before;
+}
+
+/** Returns the messages or RPCs of which the nodes have lost too few for a pass, if any. */
+export function lackOf(
+  samples: readonly LineSample[],
+): { count: number; needed: number; areRpcs: boolean } | undefined {
+  const [first, last] = [samples[0]!, samples.at(-1)!];
+  const since = (name: "unanswered" | "delivered" | "rpcs") =>
+    last[name] - first[name];
+  // In an outage, nodes may have given up. With new data, all messages could get lost.
+  const hasTraffic = last.question === "lost"
+    ? since("unanswered") + since("delivered") > 0
+    : last.unanswered > samples.at(-2)!.unanswered;
+  if (!hasTraffic) return undefined;
+  const { rpcs, bytesEach } = THRESHOLDS.lost;
+  const messages = Math.max(
+    THRESHOLDS.lost.messages,
+    Math.ceil(2 * sampledFloorOf(samples) / bytesEach),
+  );
+  if (since("unanswered") < messages) {
+    return { count: since("unanswered"), needed: messages, areRpcs: false };
+  }
+  return since("rpcs") > 0 && since("rpcs") < rpcs
+    ? { count: since("rpcs"), needed: rpcs, areRpcs: true }
+    : undefined;
+}
+
+/** The growth since the sample before. */
+interface Growth {
+  sites: string[];
+  /** Whether other sites lack as much, as if data had arrived in another way and were allocated in another line. */
+  mayHaveMoved: boolean;
+  /** Whether that lack is more than chance. */
+  hasMoved: boolean;
+}
+
+function growthAt(samples: readonly LineSample[]): Growth {
+  const [from, to] = samples.slice(-2) as [LineSample, LineSample];
+  const gain = (id: string) => gainOf([id], from, to);
+  const mayBeData = (id: string) => !isNeverData(siteOf(id, to)!);
+  const floor = floorOf(samples);
+  // Other messages, such as heartbeats, excuse no callbacks of a leaky library.
+  const libraryFloor = floorOf(samples, to.rpcs || eventsOf(to));
+  // A site that only returns to an earlier level varies with the moment of the measurement.
+  const sites = Object.keys(to.live)
+    .filter((id) =>
+      samples.slice(0, -1).every((earlier) =>
+        gainOf([id], earlier, to) - slackOf(id, earlier, to) >=
+          Math.max(
+            leakyLibraryOf(siteOf(id, to)!) ? libraryFloor : floor,
+            noiseOf(id, to),
+          )
+      )
+    )
+    .sort((x, y) => gain(y) - gain(x));
+  const grown = gainOf(sites.filter(mayBeData), from, to);
+  const explains = (ids: string[]) =>
+    -gainOf(ids, from, to) >= THRESHOLDS.most * grown;
+  const lacking = Object.keys(to.control ?? {})
+    .filter((id) => mayBeData(id) && gain(id) < 0);
+  return {
+    sites,
+    mayHaveMoved: explains(lacking),
+    hasMoved: explains(lacking.filter((id) => -gain(id) > noiseOf(id, to))),
+  };
+}
+
+/** Returns the smallest growth that counts at the last sample, in bytes. It is meant for the second half of the run. */
+export function floorOf(
+  samples: readonly LineSample[],
+  events: number = eventsOf(samples.at(-1)!),
+): number {
+  const { bytesPerEvent, bytesPerRound } = THRESHOLDS;
+  const { nodes, rounds } = samples.at(-1)!;
+  const whole = Math.min(
+    bytesPerEvent * events,
+    bytesPerRound * nodes * rounds,
+  );
+  return Math.max(whole / 2, sampledFloorOf(samples));
+}
+
+/** A probe that samples also counts the code of functions that run for the first time. A larger program has more of those. */
+function sampledFloorOf([first]: readonly LineSample[]): number {
+  const isSampled = Object.values(first!.live)
+    .some(({ site, objects }) => objects === 0 && !site.variable);
+  return isSampled ? THRESHOLDS.noise * Math.sqrt(first!.bytes) : 0;
+}
+
+/** Returns the difference that a site may have by chance, in bytes. */
+function noiseOf(id: string, sample: LineSample): number {
+  const held = sample.live[id];
+  const sampled = held?.objects === 0 ? held.bytes : 0;
+  return THRESHOLDS.noise * Math.sqrt(Math.max(sampled, dataOf(id, sample)));
+}
+
+/** A table with the same data may be twice as large in one run. It then has more bytes, but no more objects. */
+function slackOf(id: string, from: LineSample, to: LineSample): number {
+  const isCounted = to.live[id]!.objects > 0;
+  const hasMoreObjects =
+    gainOf([id], from, to, "objects") >= to.rounds - from.rounds;
+  return isCounted && !hasMoreObjects
+    ? Math.max(0, dataOf(id, to) - dataOf(id, from))
+    : 0;
+}
+
+function speedOf(
+  ids: readonly string[],
   from: LineSample,
   to: LineSample,
-): boolean {
-  const grown = total(sites, from, to);
-  const all = Object.keys({
-    ...from.live,
-    ...from.control,
-    ...to.live,
-    ...to.control,
-  })
-    .filter((site) => Math.abs(gain(site, from, to)) <= 4 * grown);
-  return total(all, from, to) < grown / 2;
+): number {
+  return gainOf(ids, from, to) / (to.rounds - from.rounds);
 }
 
 /** Rounds without requests show whether a backlog drains, and what the growth follows. */
 function afterQuiet(samples: readonly LineSample[]): Judgement {
-  const { sites } = judge(samples.slice(0, -1), true);
-  const [b, c, quiet] = samples.slice(-3) as [
-    LineSample,
-    LineSample,
-    LineSample,
-  ];
-  const share = total(sites, c, quiet) / total(sites, b, c);
-  if (quiet.question === "lost" && share < -1 / 8) {
-    return { state: "clear", sites: [] };
-  }
-  const follows = share >= 1 ? "time" : share <= 1 / 4 ? "requests" : undefined;
+  const { little, speed } = THRESHOLDS;
+  const { sites: steady } = judge(samples.slice(0, -1));
+  const [b, c, quiet] = samples.slice(-3) as Three;
+  const drained = steady
+    .filter((id) => gainOf([id], c, quiet) < -little * gainOf([id], b, c));
+  // The table of a backlog keeps its capacity.
+  const sites = drained.length === 0
+    ? steady
+    : steady.filter((id) => !drained.includes(id) && !isTable(id, c));
+  if (sites.length === 0) return { state: "clear", sites };
+  const share = speedOf(sites, c, quiet) / speedOf(sites, b, c);
+  const follows = share >= speed.least
+    ? "time"
+    : share <= little
+    ? "requests"
+    : undefined;
   return { state: "leak", sites, follows };
 }
 
-/** Returns the smallest growth between two samples that counts, in bytes. */
-export function floorOf(from: LineSample, to: LineSample): number {
-  const rounds = to.rounds - from.rounds;
-  const lost = to.question === "lost" ? to.unanswered - from.unanswered : 0;
-  const isSampled = Object.values(to.live).some(([objects]) => objects === 0);
-  return Math.max(
-    FLOOR.least * rounds,
-    Math.min(BYTES_PER_LOST * lost, FLOOR.most * rounds),
-    isSampled ? SAMPLED_FLOOR : 0,
-  );
+/** Whether a site's objects say nothing about its entries. That is so for all sites of a probe that samples. */
+function isTable(id: string, sample: LineSample): boolean {
+  const { unit, variable } = siteOf(id, sample) ?? {};
+  const objects = levelOf(id, sample, "objects");
+  return !(objects > 0 && (unit ?? variable)) &&
+    levelOf(id, sample) >= objects * THRESHOLDS.objectBytes;
 }
 
-function grows(site: string, from: LineSample, to: LineSample): boolean {
-  return gain(site, from, to) > 0 && isChanging(site, from, to);
-}
-
-function isChanging(site: string, from: LineSample, to: LineSample): boolean {
-  const [objects, bytes] = to.live[site] ?? [0, 0];
-  const noise = objects === 0 ? NOISE * Math.sqrt(bytes) : 0;
-  return Math.abs(gain(site, from, to)) >= Math.max(floorOf(from, to), noise);
-}
-
-/** Returns a site's bytes, or its objects, beyond those of the run without loss. */
-export function levelOf(
-  site: string,
-  { live, control }: LineSample,
-  of: 0 | 1 = 1,
-): number {
-  return (live[site]?.[of] ?? 0) - (control?.[site]?.[of] ?? 0);
-}
-
-function gain(site: string, from: LineSample, to: LineSample): number {
-  return levelOf(site, to) - levelOf(site, from);
-}
-
-export function total(
-  sites: readonly string[],
-  from: LineSample,
-  to: LineSample,
-): number {
-  return sites.reduce((sum, site) => sum + gain(site, from, to), 0);
+/** Estimates the number of entries that the growing sites have in each node. An entry may consist of several objects. */
+export function entriesOf(ids: readonly string[], sample: LineSample): number {
+  const estimates = ids.map((id) => {
+    if (isTable(id, sample)) return eventsOf(sample);
+    const { unit, variable } = siteOf(id, sample)!;
+    const objects = levelOf(id, sample, "objects");
+    return unit ?? variable ? objects : Math.min(objects, eventsOf(sample));
+  });
+  return Math.ceil(Math.min(...estimates) / sample.nodes);
 }

@@ -5,6 +5,7 @@ import { table } from "../../report/thread_lines.ts";
 import type { Site } from "../../runtimes/runtime.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import type { GrownSite } from "../verdict.ts";
+import { leakyLibraryOf } from "./probes.ts";
 
 export const MAX_SITES = 5;
 const MAX_SOURCE = 60;
@@ -45,7 +46,10 @@ export function siteTable(
         codeOf(site),
         growthOf(site) +
         (i === 0 ? ` after ${after}` : "") +
-        (site.dependency ? `, inside ${dependencyOf(site)}` : ""),
+        // A leaky library has a line of its own, with the cause.
+        (site.dependency && !leakyLibraryOf(site)
+          ? `, inside ${dependencyOf(site)}`
+          : ""),
       ]),
     ),
     ...rest > 0 ? [`  and ${rounded(rest)} more`] : [],

@@ -2,16 +2,26 @@
 import { probedLanguages } from "../../runtimes/runtimes.ts";
 import { listed } from "../../util/listed.ts";
 import { amount, counted, rounded } from "../amounts.ts";
+import { effortLines, reasonText, stormLines } from "../reasons.ts";
 import type {
   ByLine,
   GrownSite,
   Leak,
   LeakResult,
   NoLeak,
+  NoVerdict,
 } from "../verdict.ts";
 import { spanOf } from "./conclusion.ts";
-import { type LineSample, type Question, QUESTIONS } from "./rule.ts";
+import { floorOf, lackOf } from "./rule.ts";
+import {
+  isNeverData,
+  type LineSample,
+  lostOf,
+  type Question,
+  QUESTIONS,
+} from "./samples.ts";
 import { nextStep, siteTable } from "./site_words.ts";
+import { THRESHOLDS } from "./thresholds.ts";
 
 export const TOPICS: Readonly<Record<Question, string>> = {
   lost: "lost messages",
@@ -19,40 +29,62 @@ export const TOPICS: Readonly<Record<Question, string>> = {
   outage: "a long outage",
 };
 
+/** The facts of a run, with its samples by question. */
+interface Run extends ByLine {
+  samplesOf(question: Question): LineSample[];
+}
+
 /** Returns the verdict and its evidence. Without a verdict, it returns only the evidence. */
 export function lineWords(result: LeakResult, byLine: ByLine): string[] {
-  const { verdict } = result;
-  const { question, sites, cleared, deadlineMs, isRealTime } = byLine;
-  const samplesOf = (wanted?: Question) =>
-    (result.samples as LineSample[]).filter((one) => one.question === wanted);
-  const longest = Math.max(0, ...result.samples.map(({ ms }) => ms));
-  const waited = !isRealTime ? [] : [
-    verdict.verdict === "leak"
-      ? `It ran in real time, and waited ${
-        Math.round(Math.min(deadlineMs, longest) / 1000)
-      } s for deadlines: a longer one can look like a leak.`
-      : `It ran in real time, and waited ${
-        Math.round(longest / 1000)
-      } s for deadlines, as nothing was left after that.`,
-  ];
-  if (verdict.verdict === "no-leak") {
-    return [...passLines(verdict, byLine, samplesOf), ...waited];
-  }
-  if (verdict.verdict === "leak") {
-    const samples = samplesOf(question);
+  const { verdict, library, effort } = result;
+  const samples = result.samples as LineSample[];
+  const run: Run = {
+    ...byLine,
+    samplesOf: (wanted) => samples.filter((one) => one.question === wanted),
+  };
+  if (verdict.verdict === "unknown") {
+    if (verdict.reason === "no-probe") {
+      return [`To get one, ${probedLanguages()}.`];
+    }
     return [
-      `Leak: ${claimOf(verdict, question!, samples)}.`,
-      ...siteLines(sites, samples, verdict.per),
-      ...result.library
-        ? []
-        : [followsText(verdict, question!, samples), ...nextStep(sites)],
-      ...waited,
+      ...verdict.reason === "storm" ? stormLines(verdict.storm) : [],
+      ...verdict.reason === "out-of-time" ? effortLines(effort!) : [],
+      ...openLines(verdict, run),
+      nodesText(run),
     ];
   }
-  if (verdict.reason === "no-probe") {
-    return [`To get one, ${probedLanguages()}.`];
+  const longestMs = Math.max(...samples.map(({ ms }) => ms));
+  const waited = (ms: number, rest: string) =>
+    run.isRealTime
+      ? [
+        `It ran in real time, and waited ${
+          Math.round(ms / 1000)
+        } s for deadlines${rest}.`,
+      ]
+      : [];
+  if (verdict.verdict === "no-leak") {
+    return [
+      ...passLines(verdict, run),
+      ...waited(longestMs, ", as nothing was left after that"),
+    ];
   }
-  if (verdict.reason === "too-few") {
+  return [
+    ...leakLines(verdict, run),
+    ...waited(run.deadlineMs, ": a longer one can look like a leak"),
+    ...library ? [] : nextStep(run.sites),
+  ];
+}
+
+/** Says how far a run without a verdict has come. */
+function openLines({ reason }: NoVerdict, run: Run): string[] {
+  const { question, sites, cleared, samplesOf } = run;
+  if (reason === "like-data") {
+    return [
+      "With loss, this memory grew more than without, and other memory less. It is a leak, or data that has arrived in another way:",
+      ...siteLines(run, "message"),
+    ];
+  }
+  if (reason === "too-few" && question === undefined) {
     const { replies, requests } = samplesOf("healthy").at(-1)!;
     return [
       `A healthy cluster answered only ${rounded(replies)} of ${
@@ -60,57 +92,121 @@ export function lineWords(result: LeakResult, byLine: ByLine): string[] {
       }. gyre test shows why.`,
     ];
   }
-  const clear = listed(cleared.map((one) => TOPICS[one]));
-  return [
-    ...cleared.length > 0 ? [`Nothing kept growing with ${clear}.`] : [],
-    ...sites.length === 0 ? [] : [
+  const lines: string[] = [];
+  if (reason === "too-few") {
+    const samples = samplesOf(question!);
+    const { count, needed, areRpcs } = lackOf(samples)!;
+    const rounds = counted(
+      samples.at(-1)!.rounds - samples[0]!.rounds,
+      "round",
+    );
+    lines.push(
+      `In ${rounds} with ${TOPICS[question!]}, the nodes lost only ${
+        counted(count, areRpcs ? "RPC" : "message")
+      }. A pass needs ${needed}.`,
+    );
+  }
+  if (cleared.length > 0) {
+    const topics = listed(cleared.map((one) => TOPICS[one]));
+    lines.push(`Nothing kept growing with ${topics}.`);
+  }
+  if (sites.length > 0) {
+    lines.push(
       `With ${
         TOPICS[question!]
       }, memory was growing, but that is no proof yet:`,
-      ...siteLines(sites, samplesOf(question), undefined),
-    ],
-  ];
+      ...siteLines(run, undefined),
+    );
+  }
+  return lines;
 }
 
-function passLines(
-  { messages, smallestLeak }: NoLeak,
-  { nodes, cleared }: ByLine,
-  samplesOf: (question: Question) => LineSample[],
-): string[] {
+function passLines({ messages, smallestLeak }: NoLeak, run: Run): string[] {
+  const { nodes, allNodes, leakedWith, cleared, samplesOf } = run;
   const loses = samplesOf("lost").some(({ unanswered }) => unanswered > 0);
   const reason = cleared.length < QUESTIONS.length
     ? "there is only one node"
     : "the nodes sent each other nothing";
-  const requests = counted(samplesOf("healthy").at(-1)!.requests, "request");
+  const cluster = counted(nodes, "node");
+  const unchecked = [
+    ...loses ? [] : [`lost messages (${reason})`],
+    "memory that grows with new data, also for RPCs that pass it on and are answered",
+    "requests to services that get no reply",
+    ...allNodes
+      ? [
+        `all ${allNodes.nodes} nodes (--node-count ${allNodes.nodes} runs them)`,
+      ]
+      : [],
+  ];
   return [
     loses
-      ? `No leak: nothing remained of ${
-        counted(messages, "lost message")
-      } (less than ${
-        counted(smallestLeak, "byte")
-      } each), and nothing kept growing in ${
-        nodes === 1 ? "the node" : `${nodes} nodes`
-      }, with or without an outage.`
-      : `No leak: nothing kept growing in ${
-        counted(nodes, "node")
-      } during ${requests}.`,
-    `Not checked: ${
-      loses ? "" : `lost messages, as ${reason}; `
-    }memory that grows with new data, and requests to services that get no reply.`,
+      ? `No leak: nothing remained of ${counted(messages, "lost message")} (${
+        sensitivityText(smallestLeak, samplesOf("lost"))
+      }), and nothing kept growing in ${cluster}, with or without an outage.`
+      : `No leak: nothing kept growing in ${cluster} during ${
+        counted(messages, "request")
+      }.`,
+    `Not checked: ${unchecked.join("; ")}.`,
+    ...leakedWith
+      ? [
+        `With only ${leakedWith} nodes, memory did keep growing: --node-count ${leakedWith} shows where.`,
+      ]
+      : [],
   ];
 }
 
-function claimOf(
-  { resource, per, each }: Leak,
-  question: Question,
+/** States the smallest leak that would have shown. It is larger for RPCs if most lost messages are heartbeats. */
+function sensitivityText(
+  bytes: number,
   samples: readonly LineSample[],
 ): string {
-  const kept = amount(resource, each);
-  const lost = samples.at(-1)!.rpcs > 0
+  const { rpcs, unanswered } = samples.at(-1)!;
+  const each = `less than ${counted(bytes, "byte")} each`;
+  if (rpcs === 0 || rpcs >= THRESHOLDS.most * unanswered) return each;
+  const forRpc = rounded(Math.ceil(2 * floorOf(samples) / rpcs));
+  return `${each}, or ${forRpc} for each of their ${counted(rpcs, "RPC")}`;
+}
+
+function leakLines(leak: Leak, run: Run): string[] {
+  const { question, entries } = run;
+  const limit = entries === undefined ? [] : [
+    `A table with a limit above ${
+      rounded(entries, 2)
+    } entries would look the same.`,
+  ];
+  return [
+    `Leak: ${claimOf(leak, run)}.`,
+    ...siteLines(run, leak.per),
+    question === "lost" ? withoutLossText(run.sites) : followsText(leak, run),
+    [nodesText(run), ...limit].join(" "),
+  ];
+}
+
+function nodesText({ nodes, allNodes }: Run): string {
+  const ran = `The run had ${counted(nodes, "node")}`;
+  if (!allNodes?.outcome) return `${ran}.`;
+  return allNodes.outcome === "confirmed"
+    ? `${ran}, and a run with all ${allNodes.nodes} confirmed it.`
+    : `${ran}. A run with all ${allNodes.nodes} could not confirm it, as ${
+      reasonText(allNodes.outcome)
+    }.`;
+}
+
+function claimOf({ resource, per, each }: Leak, run: Run): string {
+  const [first] = run.sites;
+  const bytes = run.sites.reduce((sum, site) => sum + site.bytes, 0);
+  // The size of a goroutine or a task is only a guess, but their number is known.
+  const kept = resource === "bytes" && first!.unit
+    ? counted(each * first!.objects / bytes, first!.unit)
+    : amount(resource, each);
+  const [from, to] = spanOf(run.samplesOf(run.question!));
+  const lost = lostOf(to, from).areRpcs
     ? "RPC that gets no reply"
     : "lost message";
-  if (question === "lost") {
-    return `each ${lost} leaves ${kept} behind, even after the network has healed`;
+  if (run.question === "lost") {
+    return per === "message"
+      ? `each ${lost} leaves ${kept} behind, even after the network has healed`
+      : `each request with new data leaves ${kept} behind, with or without loss`;
   }
   const unit = per === "message"
     ? `for each ${lost}`
@@ -118,49 +214,53 @@ function claimOf(
     ? "for each request"
     : "an hour";
   return `in ${
-    TOPICS[question]
+    TOPICS[run.question!]
   } without new data, the nodes grow by ${kept} ${unit}`;
 }
 
+/** Compares the first site with the run without loss. */
+function withoutLossText([first, ...others]: readonly GrownSite[]): string {
+  const { objects, bytes } = first!.withoutLoss!;
+  const kept = first!.unit
+    ? counted(objects, first!.unit)
+    : amount("bytes", bytes);
+  const where = others.length > 0 ? "for the first row" : "there";
+  if (bytes <= 0) return `The same run without loss kept nothing ${where}.`;
+  return `The same run without loss kept ${kept} ${where}${
+    isNeverData(first!) ? "" : ", which may be data, and is subtracted"
+  }.`;
+}
+
 /** Says what the growth follows. Only the code shows its cause. */
-function followsText(
-  { per }: Leak,
-  question: Question,
-  samples: readonly LineSample[],
-): string {
-  const [from, to] = spanOf(samples);
+function followsText({ per }: Leak, { question, samplesOf }: Run): string {
+  if (per === undefined) {
+    return "The run doesn't show whether it follows requests or time.";
+  }
+  if (per === "request") {
+    return "It follows the requests, although they add no data: it stops without them.";
+  }
+  if (question === "outage") {
+    return "It follows the length of the outage, also without requests.";
+  }
+  const [from, to] = spanOf(samplesOf(question!));
   const delivered = to.delivered - from.delivered;
-  const follows = question === "lost"
-    ? "It follows the lost messages: the same run without loss doesn't keep it."
-    : per === undefined
-    ? "The run doesn't show whether it follows requests or time."
-    : per === "request"
-    ? "It follows the requests, although they add no data: it stops without them."
-    : question === "outage"
-    ? "It follows the length of the outage, also without requests."
-    : `It follows time, also without requests${
-      delivered > 0
-        ? `; ${
-          counted(delivered, "message")
-        } between the nodes arrived meanwhile`
-        : ""
-    }.`;
-  return follows;
+  return `It follows time, also without requests${
+    delivered > 0
+      ? `; ${counted(delivered, "message")} between the nodes arrived meanwhile`
+      : ""
+  }.`;
 }
 
 function siteLines(
-  sites: readonly GrownSite[],
-  samples: readonly LineSample[],
+  { sites, question, samplesOf }: Run,
   per: Leak["per"],
 ): string[] {
-  const [from, to] = spanOf(samples);
-  const rpcs = to.rpcs - from.rpcs;
+  const [from, to] = spanOf(samplesOf(question!));
+  const lost = lostOf(to, from);
   const after = per === "request"
-    ? counted(to.requests - from.requests, "request")
+    ? counted(to.writes - from.writes || to.requests - from.requests, "request")
     : per !== "message"
     ? counted(Math.round((to.ms - from.ms) / 1000), "second")
-    : rpcs > 0
-    ? counted(rpcs, "lost RPC")
-    : counted(to.unanswered - from.unanswered, "lost message");
+    : counted(lost.count, lost.areRpcs ? "lost RPC" : "lost message");
   return siteTable(sites, after);
 }

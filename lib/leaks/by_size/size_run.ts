@@ -87,7 +87,7 @@ export class SizeRun {
         ? growthPer("requests")
         : hourly,
       hourly,
-      usesGoLibrary: library !== undefined,
+      usesGoLibrary: library?.language === "Go",
     };
     return { verdict, samples, log, library };
   }

@@ -2,6 +2,7 @@
 import type { LeakyLibrary } from "../runtime.ts";
 
 export const leakyLibrary: LeakyLibrary = {
+  language: "Go",
   // The linker keeps this name only if the program uses the method.
   mark: "maelstrom/demo/go.(*Node).RPC",
   calls: /\/maelstrom\/demo\/go\.\(\*Node\)\.((?:Sync)?RPC)$/,

@@ -88,41 +88,53 @@ try {
 }
 `;
 
+const FILE = "gyre_probe.cjs";
+
 export const probe: Probe = {
-  install(folder, program) {
-    const requests = join(folder, PROBE_FILE);
-    const file = join(folder, "gyre_probe.cjs");
-    const option = `--require ${JSON.stringify(file)}`;
-    writeFileSync(file, sourceFor(requests));
+  // The user's own program may be called "node", so its wrapper stays off the PATH.
+  wrap: (folder, { bin, source }) =>
+    source ? undefined : wrapperOf(bin, folder, "bin"),
+  install(folder) {
+    writeFileSync(join(folder, FILE), sourceFor(join(folder, PROBE_FILE)));
     const paths = (process.env["PATH"] ?? "").split(delimiter);
-    const wrappers = Object.entries({
-      deno: (path: string) => denoWrapper(path, requests),
-      node: (path: string) => nodeWrapper(path, option),
-    }).flatMap(([name, scriptFor]) => {
-      const write = (place: string, path: string): string => {
-        const wrapper = join(folder, place, name);
-        mkdirSync(dirname(wrapper));
-        writeFileSync(wrapper, scriptFor(path), { mode: 0o755 });
-        return wrapper;
-      };
-      if (process.platform === "win32") return [];
-      // The user's own program may have that name, so it never gets onto the PATH.
-      if (!program.source && basename(program.bin) === name) {
-        program.bin = write("bin", program.bin);
-      }
+    const wrappers = ["deno", "node"].flatMap((name) => {
       const path = paths.map((one) => join(one, name)).find(isProgram);
-      return path === undefined ? [] : dirname(write(name, path));
+      const wrapper = path && wrapperOf(path, folder, name);
+      return wrapper ? dirname(wrapper) : [];
     });
     return (env) => ({
       ...env,
       ...wrappers.length > 0 &&
         { PATH: [...wrappers, env["PATH"]].join(delimiter) },
-      NODE_OPTIONS: `${option} ${env["NODE_OPTIONS"] ?? ""}`.trim(),
+      NODE_OPTIONS: `${optionFor(folder)} ${env["NODE_OPTIONS"] ?? ""}`.trim(),
       // V8 refuses an empty flag.
       DENO_V8_FLAGS: [...V8_FLAGS, env["DENO_V8_FLAGS"]].filter(Boolean).join(),
     });
   },
 };
+
+/** Writes a wrapper for Deno or Node.js into a new subfolder, and returns its path. Other programs get none. */
+function wrapperOf(
+  program: string,
+  folder: string,
+  subfolder: string,
+): string | undefined {
+  const name = basename(program);
+  if (!["deno", "node"].includes(name) || process.platform === "win32") {
+    return undefined;
+  }
+  const script = name === "deno"
+    ? denoWrapper(program, join(folder, PROBE_FILE))
+    : nodeWrapper(program, optionFor(folder));
+  const wrapper = join(folder, subfolder, name);
+  mkdirSync(dirname(wrapper));
+  writeFileSync(wrapper, script, { mode: 0o755 });
+  return wrapper;
+}
+
+function optionFor(folder: string): string {
+  return `--require ${JSON.stringify(join(folder, FILE))}`;
+}
 
 function isProgram(path: string): boolean {
   return existsSync(path) && statSync(path).isFile();

@@ -216,6 +216,8 @@ const WALK = String.raw`
 # A cluster has at most 25 nodes, so more entries or calls than this aren't one for each peer.
 FEW = 32
 STACK_BYTES, CALL_BYTES = 1000, 200
+# A long walk rests now and then, or virtual time would take it for an endless loop of the node.
+OBJECTS_PER_REST, REST_SECONDS = 20_000, 0.01
 # A value with several names belongs to the first in this order. Variables that live longer come first.
 GLOBAL, ATTRIBUTE, IN_LIBRARY, LOCAL, PARAMETER, ALIAS, CALL = range(7)
 Variable = namedtuple("Variable", "rank scopes name value")
@@ -417,7 +419,9 @@ class Walk:
     def take(self, things):
         """Returns the things that no variable has yet. A number counts wherever it stands."""
         taken, seen = [], self.seen
-        for thing in things:
+        for number, thing in enumerate(things, 1):
+            if number % OBJECTS_PER_REST == 0:
+                sleep(REST_SECONDS)
             if id(thing) not in seen:
                 layout = self.layout_of(thing)
                 if not layout.is_code:
@@ -485,10 +489,11 @@ def entries_in(lengths, instances):
 
 /** Python loads this from `PYTHONPATH`. It takes the place of the user's own, and then loads that. */
 export const PROBE: string = String.raw`
-import _thread, ast, functools, gc, io, os, re, sys, time, types
+import _thread, ast, functools, gc, io, os, re, sys, types
 from _queue import SimpleQueue
 from _weakrefset import WeakSet
 from collections import Counter, defaultdict, deque, namedtuple
+from time import sleep
 ${SOURCES}
 ${OBJECTS}
 ${WALK}
@@ -532,7 +537,7 @@ def answer():
         os.write(2, os.fsencode("${PROBE_MARK}" + "\t".join(map(str, fields)) + "\n"))
 
 
-def watch(path, done=0, sleep=time.sleep):
+def watch(path, done=0):
     while True:
         sleep(${PROBE_POLL_MS / 1000})
         requests = os.stat(path).st_size

@@ -2,6 +2,7 @@
 import type { LeakyLibrary } from "../runtime.ts";
 
 export const leakyLibrary: LeakyLibrary = {
+  language: "Rust",
   // The crate's panics name this file, and the linker keeps them only if the program makes calls.
   mark: "maelstrom-node-0.1.6/src/rpc.rs",
   calls: /^maelstrom::(?:\w+::)*(\w+)$/,

@@ -22,7 +22,7 @@ function leaks({ dir }: Project, ...args: string[]) {
 
 Deno.test("leaks: a leak has its evidence, a chart, and a row among the stored runs", async () => {
   await using project = new Project();
-  const flags = [PATIENT, "--seed=7", "--date=2024-05-06"];
+  const flags = [PATIENT, "--table-limit=10", "--seed=7", "--date=2024-05-06"];
   const { code, stdout } = await leaks(
     project,
     ...flags,
@@ -31,11 +31,11 @@ Deno.test("leaks: a leak has its evidence, a chart, and a row among the stored r
   );
   match(
     stdout,
-    /^Leak: each RPC that gets no reply leaves \d+ bytes behind, even after .*\n( {2}main\.py:\d+ .* (objects|kB).*\n)+It follows the lost messages.*\n(Gyre shows.*\n)?Details: store\/latest\/index.html {4}Repeat: add --seed 7 --date 2024-05-06\n$/,
+    /^Leak: each RPC that gets no reply leaves \d+ bytes behind, even after .*\n {2}main\.py:\d+ +callbacks +([\d,]+) entries after \1 lost RPCs\n(.*\n)*The run had 3 nodes, and a run with all 5 confirmed it\. A table .*\nDetails: store\/latest\/index.html {4}Repeat: add --seed 7 --date 2024-05-06\n$/,
   );
   assertEquals(code, 1);
   const report = project.read("store/latest/index.html");
-  match(report, /growing lines in kB[^]*<polyline.*>main\.py:\d+/);
+  match(report, /Growing memory in kB[^]*<polyline.*>main\.py:\d+/);
   assert(!project.read("store/latest/node-logs/n0.log").includes("probe"));
   assert(report.includes("&lt;b>") && !/<b>|NaN/.test(report), report);
   const store = `${project.dir}/store`;
@@ -126,6 +126,7 @@ Deno.test("leaks: wrong arguments have exit code 2", async () => {
       ["--bin /bin/cat", "name a challenge or a workload"],
       ["2 --bin /bin/cat", "every request of unique-ids may"],
       ["3c --bin /bin/cat --max-seconds 0", "--max-seconds must be"],
+      ["3c --bin /bin/cat --table-limit 0", "--table-limit must be"],
       ["3c --bin /bin/cat --nemesis partition", "Unknown option"],
     ] as const
   ) {
@@ -185,6 +186,17 @@ Deno.test("leaks: without a probe, a verdict says what it did not check, and no 
     open.stdout,
     /^No verdict: .*\n.*\n.*was not growing.*\n.*name the source/,
   );
+});
+
+Deno.test("leaks: a node that can't start with a probe runs without one", async () => {
+  await using project = new Project();
+  const refuses = "import os; assert 'GYRE_PROBE' not in os.environ";
+  const { stdout } = await leaks(
+    project,
+    PATIENT,
+    ...python(echoInPython(refuses, "")),
+  );
+  match(stdout, /^No leak: n0 stayed at/);
 });
 
 Deno.test("leaks: without virtual time, a probe runs in real time", async () => {

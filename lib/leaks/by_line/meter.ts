@@ -1,0 +1,32 @@
+/** Measures what takes the real time of a run in virtual time. */
+import type { Effort } from "../verdict.ts";
+
+export type Activity = "start" | "rounds" | "reports";
+
+export class Meter {
+  readonly effort: Effort = {
+    ms: { start: 0, timers: 0, messages: 0, reports: 0 },
+    wakeUps: 0,
+    nodeSeconds: 0,
+    messages: 0,
+    bytes: 0,
+  };
+
+  /** Adds the real time for which a node has run without waiting. */
+  add(activity: Activity, ms: number, hadInput: boolean): void {
+    const reason = hadInput ? "messages" : "timers";
+    const part = activity === "rounds" ? reason : activity;
+    this.effort.ms[part] += ms;
+    if (part === "timers") this.effort.wakeUps++;
+  }
+
+  /** Adds virtual time that nodes have played. */
+  ran(nodes: number, ms: number): void {
+    this.effort.nodeSeconds += nodes * ms / 1000;
+  }
+
+  sent(bytes: number): void {
+    this.effort.messages++;
+    this.effort.bytes += bytes;
+  }
+}

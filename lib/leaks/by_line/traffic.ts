@@ -1,0 +1,71 @@
+/** Counts the messages of a cluster, and notices a storm. */
+import type { SentMessage } from "../../runner/network.ts";
+import { asksForReply, type Counts, noCounts } from "../sample.ts";
+import type { Flow, Storm } from "../verdict.ts";
+import { THRESHOLDS } from "./thresholds.ts";
+
+/** The flows of a storm come from this many of its last messages. */
+const LAST_MESSAGES = 1000;
+
+export class Traffic {
+  readonly counts: Counts & { delivered: number; writes: number } = {
+    ...noCounts(),
+    delivered: 0,
+    writes: 0,
+  };
+  readonly #limit: number;
+  readonly #onStorm: (storm: Omit<Storm, "loses">) => void;
+  #inRound = 0;
+  #last: SentMessage[] = [];
+
+  constructor(nodes: number, onStorm: (storm: Omit<Storm, "loses">) => void) {
+    this.#limit = THRESHOLDS.stormMessages * nodes;
+    this.#onStorm = onStorm;
+  }
+
+  startRound(): void {
+    this.#inRound = 0;
+    this.#last = [];
+  }
+
+  count(
+    message: SentMessage,
+    kind: "lost" | "delivered" | "service" | "other",
+  ): void {
+    const { counts } = this;
+    if (kind === "service") counts.serviceCalls++;
+    if (kind === "delivered") counts.delivered++;
+    if (kind === "lost") counts.unanswered++;
+    if (kind === "lost" && asksForReply(message.line)) counts.rpcs++;
+    const left = this.#limit - ++this.#inRound;
+    if (left >= 0 && left < LAST_MESSAGES) this.#last.push(message);
+    if (left !== 0) return;
+    this.#onStorm({ messages: this.#limit, flows: flowsOf(this.#last) });
+  }
+}
+
+/** Groups messages by their type, and then by their direction. The most frequent come first. */
+function flowsOf(messages: readonly SentMessage[]): Flow[] {
+  const types = groupsOf(
+    messages,
+    ({ line }) => `${JSON.parse(line).body.type}`,
+  );
+  return types.map(([type, ofType]) => ({
+    type,
+    share: ofType.length / messages.length,
+    directions: groupsOf(ofType, ({ src, dest }) => `${src} ${dest}`)
+      .map(([, [first]]) => ({ src: first!.src, dest: first!.dest })),
+  }));
+}
+
+function groupsOf(
+  messages: readonly SentMessage[],
+  keyOf: (message: SentMessage) => string,
+): [string, SentMessage[]][] {
+  const groups = new Map<string, SentMessage[]>();
+  for (const message of messages) {
+    const key = keyOf(message);
+    groups.set(key, groups.get(key) ?? []).get(key)!.push(message);
+  }
+  return [...groups].sort(([, x], [, y]) => y.length - x.length);
+}

@@ -1,0 +1,49 @@
+/** Runs the whole experiment of `gyre leaks` on the fake machine. */
+import { NO_WORDS, testCommandOf } from "../../lib/commands/test_options.ts";
+import { THRESHOLDS } from "../../lib/leaks/by_line/thresholds.ts";
+import { findLeaks } from "../../lib/leaks/leak_run.ts";
+import type { LeakOptions } from "../../lib/leaks/sample.ts";
+import type { NoVerdict } from "../../lib/leaks/verdict.ts";
+import { verdictLines } from "../../lib/leaks/words.ts";
+import { createWorkload } from "../../lib/maelstrom/workloads.ts";
+import { deferred } from "../../lib/util/deferred.ts";
+import { Random } from "../../lib/util/random.ts";
+import { fakeMachine, Heap, type Program } from "./fake_machine.ts";
+
+export interface Setting {
+  workload?: "broadcast" | "kafka";
+  nodes?: number;
+  seed?: number;
+  isSampled?: boolean;
+  tableLimit?: number;
+  /** The time limit, as the number of messages and timers that the nodes may handle. */
+  steps?: number;
+}
+
+export async function experiment(program: Program, setting: Setting = {}) {
+  const { workload = "broadcast", nodes = 3, seed = 1, steps = 1e6 } = setting;
+  const { options: test } = testCommandOf(
+    { workload, "node-count": nodes, "virtual-time": true },
+    NO_WORDS,
+    { bin: "fake", args: [] },
+  );
+  const sampler = setting.isSampled ? new Random(seed, "sampler") : undefined;
+  const abandoned = deferred<NoVerdict>();
+  let done = 0;
+  const onRun = () => {
+    if (++done !== steps) return;
+    abandoned.resolve({ verdict: "unknown", reason: "out-of-time" });
+  };
+  const options: LeakOptions = {
+    ...test,
+    seed,
+    source: undefined,
+    load: createWorkload(workload, { ...test, seed }) as LeakOptions["load"],
+    tableLimit: setting.tableLimit ?? THRESHOLDS.tableLimit,
+    spent: () => done / steps,
+    openMachine: () =>
+      Promise.resolve(fakeMachine(program, () => new Heap(sampler), onRun)),
+  };
+  const result = await findLeaks(options, false, () => {}, abandoned);
+  return { ...result, text: verdictLines(result, "n0", "store").join("\n") };
+}
