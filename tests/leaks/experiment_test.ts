@@ -50,6 +50,10 @@ Deno.test("leaks: nodes that lose too few messages get no verdict", async () => 
     (await experiment(rare)).text,
     /^No verdict: .*too little.*\nIn 127 rounds with lost messages, the nodes lost only 127 messages\. A pass needs 300\./,
   );
+  match(
+    (await experiment(rare, { steps: 10_000 })).text,
+    /^No verdict: time ran out[^]*lost only \d+ messages\. A pass needs 300\./,
+  );
 });
 
 Deno.test("leaks: slow retries that leak only in an outage are found by a probe that samples", async () => {

@@ -93,9 +93,12 @@ function openLines({ reason }: NoVerdict, run: Run): string[] {
     ];
   }
   const lines: string[] = [];
-  if (reason === "too-few") {
-    const samples = samplesOf(question!);
-    const { count, needed, areRpcs } = lackOf(samples)!;
+  const samples = question ? samplesOf(question) : [];
+  const isWaiting = reason === "too-few" || reason === "out-of-time";
+  const lack = isWaiting && sites.length === 0 && samples.length > 1 &&
+    lackOf(samples);
+  if (lack) {
+    const { count, needed, areRpcs } = lack;
     const rounds = counted(
       samples.at(-1)!.rounds - samples[0]!.rounds,
       "round",

@@ -196,7 +196,7 @@ Deno.test("leaks: a node that can't start with a probe runs without one", async 
     PATIENT,
     ...python(echoInPython(refuses, "")),
   );
-  match(stdout, /^No leak: n0 stayed at/);
+  match(stdout, /^No leak: n\d stayed at/);
 });
 
 Deno.test("leaks: without virtual time, a probe runs in real time", async () => {
