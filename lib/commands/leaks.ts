@@ -39,7 +39,7 @@ import { NO_WORDS, randomSeed, TEST, testCommandOf } from "./test_options.ts";
 
 /** The interval of progress lines in real time, if stderr is no terminal. */
 const LOG_MS = 20_000;
-const MAX_SECONDS = { virtual: 120, real: 240 };
+const MAX_SECONDS = { virtual: 120, real: 300 };
 
 /** The workloads with requests that give a node nothing to remember. */
 const CHECKABLE = WORKLOAD_NAMES.filter((workload) => {
