@@ -121,8 +121,11 @@ export class Tracee {
   /** Waits until it stops or ends. Returns `undefined` if a signal to this process came first. */
   tryWait(): Status | undefined {
     if (libc.waitpid(this.tid, status, ALL_TASKS) > 0) return status[0]!;
-    if (errno() === ERRNO.EINTR) return undefined;
-    throw new Error(`can't wait for thread ${this.tid}: error ${errno()}`);
+    // The engine's own calls can overwrite EINTR before it is read. The only other error is ECHILD.
+    if (errno() !== ERRNO.ECHILD) return undefined;
+    throw new Error(
+      `can't wait for thread ${this.tid}: it is no child of Gyre`,
+    );
   }
 
   /** Waits for a stop or an end that is certain to come. */
