@@ -4,6 +4,7 @@ import { match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { eachChallenge } from "../../lib/commands/each_challenge.ts";
 import { TEST_COMMAND } from "../../lib/commands/test.ts";
+import { TEST } from "../../lib/commands/test_options.ts";
 import { CHALLENGES } from "../../lib/maelstrom/challenges.ts";
 import type { Grade } from "../../lib/report/command_result.ts";
 import {
@@ -40,8 +41,9 @@ async function runs(
   const { log, error } = console;
   Object.assign(console, { log: add(stdout), error: add(stderr) });
   try {
-    const code = await eachChallenge<typeof TEST_COMMAND.line.flags, string>({
+    const code = await eachChallenge<typeof TEST.flags, string>({
       ...TEST_COMMAND,
+      line: TEST,
       prepare({ parsed: { values }, args, challenge = "" }) {
         if (values.bin === folder && !isOneProgram) throw new NotOneProgram("");
         if (values.bin) assertStringIncludes(args.join(" "), values.bin);

@@ -6,10 +6,10 @@ import { GYRE } from "../native/gyre.ts";
 import { record } from "../../leaks/recordings.ts";
 import { CASES, isRight } from "./nodes.ts";
 
-/** Each kind of verdict, each kind of machine, and the fix in the docs. */
+/** Each probe and each kind of machine. The tests on the fake machine have each kind of verdict. */
 const SAMPLE = [
-  ...["go/table", "go/stuck", "wasm/fixed", "rust/table", "python/ticks"],
-  ...["node/recursive", "deno/patient", "java/fixed", "gyre/callbacks"],
+  ...["go/table", "wasm/fixed", "rust/table", "python/ticks", "node/small"],
+  ...["deno/patient", "java/fixed", "gyre/callbacks"],
   ...["go-binary/table", "python-isolated/files"],
 ];
 const NAMES = CASES.map(({ name }) => name);
