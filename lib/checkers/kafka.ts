@@ -1,5 +1,6 @@
 /** The checker for logs. */
 import { canonical } from "../util/canonical.ts";
+import { groupBy } from "../util/group_by.ts";
 import {
   finding,
   type Problem,
@@ -133,21 +134,6 @@ export function pollsBehind(history: readonly HistoryEntry[]): number[] {
 /** Returns the next offset. One that a number would round is a bigint. */
 export function offsetAfter(offset: number | bigint): number | bigint {
   return typeof offset === "bigint" ? offset + 1n : offset + 1;
-}
-
-/** Groups items by a text. Older engines lack `Map.groupBy`. */
-function groupBy<T>(
-  items: readonly T[],
-  textOf: (item: T) => string,
-): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const text = textOf(item);
-    const group = groups.get(text);
-    if (group) group.push(item);
-    else groups.set(text, [item]);
-  }
-  return groups;
 }
 
 function operation({ index, f, node }: HistoryEntry): string {

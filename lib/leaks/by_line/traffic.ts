@@ -1,5 +1,6 @@
 /** Counts the messages of a cluster, and notices a storm. */
 import type { SentMessage } from "../../runner/network.ts";
+import { groupBy } from "../../util/group_by.ts";
 import { asksForReply, type Counts, noCounts } from "../sample.ts";
 import type { Flow, Storm } from "../verdict.ts";
 import { THRESHOLDS } from "./thresholds.ts";
@@ -62,10 +63,7 @@ function groupsOf(
   messages: readonly SentMessage[],
   keyOf: (message: SentMessage) => string,
 ): [string, SentMessage[]][] {
-  const groups = new Map<string, SentMessage[]>();
-  for (const message of messages) {
-    const key = keyOf(message);
-    groups.set(key, groups.get(key) ?? []).get(key)!.push(message);
-  }
-  return [...groups].sort(([, x], [, y]) => y.length - x.length);
+  return [...groupBy(messages, keyOf)].sort(([, x], [, y]) =>
+    y.length - x.length
+  );
 }
