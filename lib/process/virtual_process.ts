@@ -159,21 +159,11 @@ export class VirtualProcess implements NodeProcess {
     return this.#guest.executables?.() ?? [];
   }
 
-  /** Runs the guest on its own clock, as the test's time has stopped. */
   dumpStacks(loops = false): void {
-    if (this.#isOver || !this.#guest.askForStacks?.(loops)) return;
-    this.#output.divert();
-    const clock = this.#clock;
-    const endBytes = this.#logBytes + MAX_DUMP_BYTES;
-    const endNs = clock.ns + DUMP_MS * 1e6;
-    // A loop may go on afterwards, and its clock hardly moves.
-    const endMs = loops ? performance.now() + MAX_COMPUTE_MS : Infinity;
     try {
-      while (!this.#exit && clock.ns < endNs && this.#logBytes < endBytes) {
-        if (performance.now() > endMs) return;
-        const untilNs = this.#guest.run(loops ? MIN_CALLS : MAX_CALLS) ?? 0;
-        clock.ns = Math.max(clock.ns, Math.min(untilNs, endNs));
-      }
+      if (this.#isOver || !this.#guest.askForStacks?.(loops)) return;
+      this.#output.divert();
+      this.#awaitStacks(loops);
     } catch (error) {
       // The verdict is there already.
       if (!(error instanceof Unsupported)) throw error;
@@ -183,6 +173,24 @@ export class VirtualProcess implements NodeProcess {
   stop(): Promise<ProcessExit> {
     this.#end(KILLED);
     return this.exited;
+  }
+
+  /** Runs the guest on its own clock, as the test's time has stopped. */
+  #awaitStacks(loops: boolean): void {
+    const clock = this.#clock;
+    const endBytes = this.#logBytes + MAX_DUMP_BYTES;
+    const endNs = clock.ns + DUMP_MS * 1e6;
+    // A loop may go on afterwards, and its slices take long in real time.
+    const endMs = loops ? performance.now() + MAX_COMPUTE_MS : Infinity;
+    while (!this.#exit && clock.ns < endNs && this.#logBytes < endBytes) {
+      if (performance.now() > endMs) return;
+      // Go sleeps before it prints its stacks. A slice must take time, as it does
+      // in a test, or that sleep would never end beside a busy thread.
+      const sliceEndNs = clock.ns + SLICE_US * 1000;
+      const calls = loops ? MIN_CALLS : MAX_CALLS;
+      const untilNs = this.#guest.run(calls) ?? sliceEndNs;
+      clock.ns = Math.max(clock.ns, Math.min(untilNs, endNs));
+    }
   }
 
   #expectInput(): void {

@@ -126,3 +126,21 @@ Deno.test("a slow start, slow replies, a busy machine and cheap polling are no e
   assertEquals(await computing({ cpuMs: 50 }), []);
   assertEquals(await computing({ cpuMs: 5, slices: 5000 }), []);
 });
+
+Deno.test("a thread that sleeps before it prints the stacks wakes beside an endless loop", async () => {
+  let wakeNs = Infinity;
+  const { process } = start((host) => ({
+    askForStacks() {
+      wakeNs = host.clock.ns + 3e6;
+      return true;
+    },
+    run() {
+      if (host.clock.ns < wakeNs) return undefined;
+      host.log(new TextEncoder().encode("stacks\n"));
+      host.exited({ code: 2, signal: null });
+    },
+  }));
+  process.dumpStacks(true);
+  await process.stop();
+  assertEquals(process.log, ["stacks"]);
+});

@@ -47,6 +47,10 @@ import { REGISTERS } from "./x86_64.ts";
 
 /** A node's turn ends when its clock is this far ahead of the test, in ns. */
 const MAX_AHEAD_NS = 1e6;
+/** An endless loop runs on for at most this long, in ms of real or virtual time, until a tick preempts it. */
+const MAX_PREEMPT_MS = 2000;
+/** It is then held up for this long, in ns, while another thread takes the signal for stacks. */
+const HEAD_START_NS = 500_000;
 
 /** The settings that all programs of a test share. */
 export interface TraceSettings extends Pick<Command, "env" | "cwd"> {
@@ -76,6 +80,8 @@ export class TracedProgram implements Guest {
   #running: Thread | undefined;
   /** Whether it prints its stacks during an endless loop. Ticks then preempt its threads. */
   #loops = false;
+  /** The thread of the last stop, if a tick has caused that stop. */
+  #preempted: Thread | undefined;
 
   /** @throws {Error} The program can't be started, or tracing is refused. */
   constructor(
@@ -179,6 +185,7 @@ export class TracedProgram implements Guest {
     this.#loops = loops;
     const spinner = this.#running;
     if (spinner) this.#stopped(spinner, this.#awaitStop(spinner));
+    else if (loops) this.#preemptLoop();
     return tasks.processes.filter((process) => {
       const name = executableOf(process.pid).runtime?.stacks?.signal;
       if (name === undefined) return false;
@@ -199,6 +206,34 @@ export class TracedProgram implements Guest {
     for (const { fd } of timers.values()) if (fd !== undefined) libc.close(fd);
     this.#streams.close();
     this.#vdso.close();
+  }
+
+  /**
+   * Stops an endless loop between two system calls. Most of its calls are those of the
+   * garbage collector, and Go can't print the stack of a goroutine that is pausing the others.
+   */
+  #preemptLoop(): void {
+    const { clock } = this.#node;
+    const endMs = performance.now() + MAX_PREEMPT_MS;
+    const endNs = clock.ns + MAX_PREEMPT_MS * 1e6;
+    while (performance.now() < endMs && !this.#root.exit) {
+      const thread = this.#scheduler.next(undefined);
+      if (thread === undefined) {
+        const { dueNs } = this.#scheduler;
+        if (dueNs > endNs) return;
+        clock.ns = dueNs;
+        continue;
+      }
+      const from = thread.get(REGISTERS.instruction);
+      this.#step(thread);
+      thread.process.goMonitor?.stopped(thread);
+      // On a busy machine, the tick may come before the thread has got a core.
+      const hasMoved = thread.get(REGISTERS.instruction) !== from;
+      if (thread === this.#preempted && hasMoved) {
+        thread.heldUntilNs = clock.ns + HEAD_START_NS;
+        return;
+      }
+    }
   }
 
   /** Fills stdin, and empties stdout and stderr. Returns whether that may let a thread go on. */
@@ -261,6 +296,7 @@ export class TracedProgram implements Guest {
     if (hasEnded(status)) return this.#ended(thread, status);
     const event = eventOf(status);
     const signal = signalOf(status);
+    this.#preempted = event === INTERRUPTED ? thread : undefined;
     if (event === INTERRUPTED) thread.wait = awaitRoom(thread);
     else if (event === EVENT.SECCOMP) {
       thread.loadRegisters();
