@@ -15,11 +15,13 @@ import { entriesOf, floorOf } from "./rule.ts";
 import {
   eventsOf,
   gainOf,
+  hasLostMessages,
   isNeverData,
   type LineSample,
   lostOf,
   type Quantity,
   type Question,
+  requestsOf,
   siteOf,
 } from "./samples.ts";
 import { deadlineOf, THRESHOLDS } from "./thresholds.ts";
@@ -115,7 +117,7 @@ function leakOf(
   const hourly = grown / (to.ms - from.ms) * 3.6e6;
   const lost = lostOf(to, from).count;
   const per = causeOf(inquiry, sites, lost);
-  const requests = to.writes - from.writes || to.requests - from.requests;
+  const requests = requestsOf(to, from);
   return {
     verdict: "leak",
     resource: handles ? HANDLES[handles.unit as keyof typeof HANDLES] : "bytes",
@@ -166,7 +168,7 @@ function passOf(inquiries: readonly Inquiry[]): NoLeak | NoVerdict {
   if (healthy.replies < THRESHOLDS.most * healthy.requests) {
     return { verdict: "unknown", reason: "too-few" };
   }
-  const loses = samplesOf("lost").some(({ unanswered }) => unanswered > 0);
+  const loses = hasLostMessages(samplesOf("lost"));
   const samples = samplesOf(loses ? "lost" : "healthy");
   const last = samples.at(-1)!;
   return {

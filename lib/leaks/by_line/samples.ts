@@ -74,6 +74,15 @@ export function lostOf(
   return { count: rpcs || to.unanswered - from.unanswered, areRpcs: rpcs > 0 };
 }
 
+/** Counts the requests with new data since a sample, or all requests if there were only reads. */
+export function requestsOf(to: LineSample, from: LineSample): number {
+  return to.writes - from.writes || to.requests - from.requests;
+}
+
+export function hasLostMessages(samples: readonly LineSample[]): boolean {
+  return samples.some(({ unanswered }) => unanswered > 0);
+}
+
 /** Returns the number of events so far that may each leave something behind. */
 export function eventsOf(sample: LineSample): number {
   return sample.question === "lost" && sample.unanswered || sample.requests;

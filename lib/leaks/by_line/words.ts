@@ -14,11 +14,13 @@ import type {
 import { spanOf } from "./conclusion.ts";
 import { floorOf, lackOf } from "./rule.ts";
 import {
+  hasLostMessages,
   isNeverData,
   type LineSample,
   lostOf,
   type Question,
   QUESTIONS,
+  requestsOf,
 } from "./samples.ts";
 import { nextStep, siteTable } from "./site_words.ts";
 import { THRESHOLDS } from "./thresholds.ts";
@@ -126,7 +128,7 @@ function openLines({ reason }: NoVerdict, run: Run): string[] {
 
 function passLines({ messages, smallestLeak }: NoLeak, run: Run): string[] {
   const { nodes, allNodes, leakedWith, cleared, samplesOf } = run;
-  const loses = samplesOf("lost").some(({ unanswered }) => unanswered > 0);
+  const loses = hasLostMessages(samplesOf("lost"));
   const reason = cleared.length < QUESTIONS.length
     ? "there is only one node"
     : "the nodes sent each other nothing";
@@ -261,7 +263,7 @@ function siteLines(
   const [from, to] = spanOf(samplesOf(question!));
   const lost = lostOf(to, from);
   const after = per === "request"
-    ? counted(to.writes - from.writes || to.requests - from.requests, "request")
+    ? counted(requestsOf(to, from), "request")
     : per !== "message"
     ? counted(Math.round((to.ms - from.ms) / 1000), "second")
     : counted(lost.count, lost.areRpcs ? "lost RPC" : "lost message");
