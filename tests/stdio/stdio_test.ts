@@ -1,5 +1,7 @@
 import { ArrivalTimes } from "../../lib/stdio/arrivals.ts";
 import { plainEventLoop } from "../../lib/stdio/runtime.ts";
+import { nextTurn, sleep } from "../../lib/stdio/event_loop.ts";
+import { serveOn } from "../../lib/stdio/serve.ts";
 import { Inbox } from "../../lib/stdio/inbox.ts";
 import { InputDecoder } from "../../lib/stdio/input_decoder.ts";
 import {
@@ -714,28 +716,48 @@ for (
   ] as const
 ) {
   Deno.test(`an RPC doesn't expire while another thread reads its reply, after ${what}`, async () => {
-    const { node, input, run } = setUp();
-    const { read } = input;
+    const clock = new VirtualClock();
+    const eventLoop = {
+      ...plainEventLoop,
+      now: clock.now.bind(clock),
+      setTimer: clock.setTimer.bind(clock),
+    };
+    const advanceUntil = async (isDone: () => boolean) => {
+      while (!isDone()) {
+        clock.advance(1);
+        await nextTurn(eventLoop);
+      }
+    };
+    const { node, input, output } = setUp({}, { clock });
     // Like Deno.stdin, which can return readable input with a delay.
-    input.read = async (buffer) => {
-      const count = await read.call(input, buffer);
-      await new Promise((resolve) => setTimeout(resolve, 5));
+    const read = async (buffer: Uint8Array) => {
+      const count = await input.read(buffer);
+      await sleep(eventLoop, 8);
       return count;
     };
     input.add(INIT);
-    const running = run();
-    while (node.nodeId === "") await turn();
-    const outcome = new Promise((resolve) =>
-      node.rpc("n2", { type: "x" }, resolve, { timeoutMs: 1 })
-    );
+    let code: number | undefined;
+    serveOn(node, { lines: new TextLineStream(), log() {} }, {
+      stdin: { read },
+      stdout: output,
+      eventLoop,
+      onSignals: () => ({ received: new Promise(() => {}), stop() {} }),
+    }).then((result) => code = result);
+    await advanceUntil(() => node.nodeId !== "");
+    const errors: unknown[] = [];
+    node.rpc("n2", { type: "x" }, (error) => void errors.push(error), {
+      timeoutMs: 1,
+    });
     input.add(
       before,
       `{"src":"n2","dest":"n1","body":{"type":"x_ok","in_reply_to":1}}\n`,
     );
-    busy(20); // the timer is late
-    assertEquals(await outcome, undefined);
+    clock.busy(20); // the timer is late
+    await advanceUntil(() => errors.length > 0);
+    assertEquals(errors, [undefined]);
     input.add(null);
-    assertEquals(await running, 0);
+    await advanceUntil(() => code !== undefined);
+    assertEquals(code, 0);
   });
 }
 
