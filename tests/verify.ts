@@ -85,6 +85,10 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     does: "the runs that the docs show; it draws them again",
     deno: "run --allow-read --allow-write=docs/runs tests/diagrams/main.ts",
   },
+  picture: {
+    does: "the report that the README shows; it takes the picture again",
+    deno: "run -A tests/diagrams/report_picture.ts",
+  },
 };
 
 const TASK = { name: "deno task verify" };
