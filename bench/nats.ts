@@ -1,7 +1,7 @@
 /** Measures echo over NATS, beside the NATS client's own `request`. */
 import { connect as connectRaw } from "@nats-io/transport-node";
 import { TextLineStream } from "@std/streams/text-line-stream";
-import { findProgram } from "../lib/process/program_file.ts";
+import { findProgram } from "../lib/process/find_program.ts";
 import { Node } from "../lib/mod.ts";
 import { connect } from "../lib/nats/node.ts";
 import { startServer } from "../lib/nats/server.ts";

@@ -3,14 +3,14 @@ import { cpSync, existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { findProgram } from "../lib/process/program_file.ts";
+import { findProgram } from "../lib/process/find_program.ts";
+import { isWindows } from "../lib/process/system/system.ts";
 import { nonEmpty } from "../lib/util/command_line.ts";
 import { quoted } from "../lib/util/shell.ts";
 import { readTask } from "./options.ts";
 
 /** Marks a script as this task's, so that it may be replaced. */
 const MARK = "GYRE_INSTALLED";
-const isWindows = Deno.build.os === "windows";
 const root = fileURLToPath(new URL("../", import.meta.url));
 const home = homedir();
 const path = (Deno.env.get("PATH") ?? "").split(delimiter)
@@ -142,7 +142,7 @@ function install(): void {
   }
   console.log("Try it in the folder of your solutions: gyre test all --bin .");
   console.log(
-    `To remove it: ${isWindows ? `del "${script}"` : `rm ${quoted(script)}`}`,
+    `To remove it: ${isWindows ? "del" : "rm"} ${quoted(script)}`,
   );
 }
 

@@ -58,6 +58,7 @@ const PACKAGES: Record<string, string[]> = {
     "node:crypto",
     "node:events",
     "node:fs",
+    "node:module",
     "node:net",
     "node:os",
     "node:path",
@@ -224,7 +225,7 @@ Deno.test("the binary loads only the requested workload", () => {
   }
 });
 
-Deno.test("only two files use Deno, and only two files of the library use node:fs or node:tty", () => {
+Deno.test("only three files use Deno, and only two files of the library use node:fs or node:tty", () => {
   const lib = new URL("lib/", root);
   const touching = (globals: RegExp) =>
     readdirSync(lib, { recursive: true }).map(String)
@@ -233,6 +234,7 @@ Deno.test("only two files use Deno, and only two files of the library use node:f
       .filter((file) => globals.test(code(new URL(file, lib))));
   assertEquals(touching(/\bDeno[.;]/).sort(), [
     "process/native/libc.ts",
+    "process/system/kernel32.ts",
     "stdio/deno.ts",
   ]);
   const others = touching(/\bfrom "node:(fs|tty|child_process)"|\bBun\b/)

@@ -41,16 +41,17 @@ const NEW: CommandLine<typeof FLAGS> = {
   positionals: true,
 };
 
-/** The first commands in a project, and the file with its node. */
-const NEXT: Readonly<Record<Runtime, { steps: string[]; node: string }>> = {
+/** The first commands in a project, and the text below them. */
+const NEXT: Readonly<Record<Runtime, { steps: string[]; notes: string }>> = {
   deno: {
-    steps: [
-      "deno task test   # without Deno: npx -y deno@2.9.6 task test",
-      "deno task sim",
-    ],
-    node: "node.ts",
+    steps: ["deno task test", "deno task sim"],
+    notes:
+      "Without Deno, use npx -y deno@2.9.6 in its place.\nThe node is in node.ts.",
   },
-  node: { steps: ["npm install", "npm test", "npm run sim"], node: "node.js" },
+  node: {
+    steps: ["npm install", "npm test", "npm run sim"],
+    notes: "The node is in node.js.",
+  },
 };
 
 /** Runs `gyre new`, and returns its exit code. */
@@ -70,13 +71,15 @@ export function main(args: readonly string[], self: Self): Promise<number> {
       console.error(`gyre new: ${problem}`);
       return 1;
     }
-    const { steps, node } = NEXT[runtime];
-    const enter = `cd ${quoted(relative(userDirectory(), dir) || ".")}`;
+    const { steps, notes } = NEXT[runtime];
+    const path = relative(userDirectory(), dir) || ".";
+    // Only a path on another drive is absolute, and cd in cmd doesn't change the drive.
+    const enter = `${isAbsolute(path) ? "pushd" : "cd"} ${quoted(path)}`;
     console.log(`Created ${dir}. Next:
 
   ${[enter, ...steps].join("\n  ")}
 
-The node is in ${node}. README.md explains the other files.`);
+${notes} README.md explains the other files.`);
     return 0;
   });
 }
@@ -105,7 +108,7 @@ function create(
     return undefined;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    return code === "ENOTDIR"
+    return code === "ENOTDIR" || code === "EEXIST"
       ? `${dir} is not a directory: choose another name`
       : `can't create ${dir}: ${message}`;
   }

@@ -5,6 +5,8 @@ import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { staysFree } from "../process/capacity.ts";
 import type { Machine } from "../process/machine.ts";
 import { openMachine } from "../process/open_machine.ts";
+import { isWebAssembly } from "../process/program_file.ts";
+import { system } from "../process/system/system.ts";
 import { withStore } from "../report/command_result.ts";
 import { progressText } from "../report/progress.ts";
 import { saveTest } from "../report/save.ts";
@@ -82,6 +84,12 @@ async function prepare(
   for (const text of warningsOf(command, args)) warn(text);
   if (source) {
     test.bin = await build(source, test.pace ? "virtual-time" : "real-time");
+  }
+  const canPause = system.hasSignals || test.pace || isWebAssembly(test.bin);
+  if (test.nemesis.includes("pause") && !canPause) {
+    throw new UsageError(
+      "Windows can't pause a process: remove pause from --nemesis",
+    );
   }
   const hasLimits = limitsOf(challenge, test) !== undefined;
   return {

@@ -3,12 +3,9 @@ import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Pace } from "../process/machine.ts";
 import { firstOfMonth } from "../process/node_clock.ts";
-import {
-  commandOf,
-  findProgram,
-  interpreted,
-  problemWithProgram,
-} from "../process/program_file.ts";
+import { findProgram, withExtension } from "../process/find_program.ts";
+import { interpreted } from "../process/interpreters.ts";
+import { commandOf, problemWithProgram } from "../process/program_file.ts";
 import { MODEL_NAMES, modelsNamed } from "../maelstrom/consistency_names.ts";
 import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
 import { DISTRIBUTIONS } from "../maelstrom/latency.ts";
@@ -477,7 +474,8 @@ function programOf(bin: string | undefined, args: readonly string[]): Program {
     );
   }
   // Maelstrom resolves links, so a wrapper finds the files beside it.
-  const path = existsSync(bin) ? realpathSync(bin) : resolve(bin);
+  const named = withExtension(resolve(bin));
+  const path = existsSync(named) ? realpathSync(named) : named;
   const [problem, script] = [problemWithProgram(path), interpreted(path)];
   if (!problem && !script) return commandOf(path, args);
   if (isNodeModule(bin)) {

@@ -5,7 +5,8 @@ import { parseArgs } from "node:util";
 import { Host, type HostOptions } from "../nats/host.ts";
 import { readLogin, sameLogin } from "../nats/login.ts";
 import { parseValue, type RecoverValue } from "../nats/recover_value.ts";
-import { findProgram, problemWithProgram } from "../process/program_file.ts";
+import { findProgram, withExtension } from "../process/find_program.ts";
+import { problemWithProgram } from "../process/program_file.ts";
 import {
   type Arguments,
   type CommandLine,
@@ -14,7 +15,7 @@ import {
   UsageError,
 } from "../util/command_line.ts";
 import { deferred } from "../util/deferred.ts";
-import { inQuotes } from "../util/shell.ts";
+import { quoted } from "../util/shell.ts";
 import { didYouMean } from "../util/suggest.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT, token } from "./cluster_flags.ts";
 import type { Self } from "./commands.ts";
@@ -151,11 +152,6 @@ function summaryOf(
   return [...lines, ["stop", "Ctrl-C"]];
 }
 
-/** Quotes an argument for a shell if necessary. */
-function quoted(text: string): string {
-  return /^[\w.,:/-]+$/.test(text) ? text : inQuotes(text);
-}
-
 function ids(text: string, name: string): string[] {
   const ids = text.split(",").map((id) => token(id.trim(), name));
   if (new Set(ids).size === ids.length) return ids;
@@ -232,8 +228,8 @@ function foreignProgram([program, ...args]: readonly string[]): Program {
     );
   }
   const file = /[\\/]/.test(program)
-    ? resolve(program)
-    : findProgram(program) ?? resolve(program);
+    ? withExtension(resolve(program))
+    : findProgram(program) ?? withExtension(resolve(program));
   const problem = problemWithProgram(file);
   if (problem !== undefined) throw new UsageError(problem);
   return {

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { devNull } from "node:os";
 import { LineProcess } from "../process/line_process.ts";
-import { findProgram } from "../process/program_file.ts";
+import { findProgram } from "../process/find_program.ts";
 import { deferred } from "../util/deferred.ts";
 
 /** The program of Debian's package. Its directory is not in the PATH of all users. */

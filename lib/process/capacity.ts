@@ -1,8 +1,7 @@
 /** Measures how many real processes this machine can take. */
-import { spawnSync } from "node:child_process";
 import { cpus, freemem, totalmem } from "node:os";
 import process from "node:process";
-import { isPosix } from "./guard.ts";
+import { system } from "./system/system.ts";
 
 /** A process costs three pipes, and a descriptor that reports its end. */
 const FILES_PER_PROCESS = 4;
@@ -28,10 +27,8 @@ export interface Capacity {
 }
 
 export function capacityOfMachine(): Capacity {
-  const limit = isPosix && spawnSync("/bin/sh", ["-c", "ulimit -n"]).stdout;
-  const files = parseInt(String(limit)) || Infinity;
   const processes = Math.min(
-    (files - OWN_FILES) / FILES_PER_PROCESS,
+    (system.maxOpenFiles() - OWN_FILES) / FILES_PER_PROCESS,
     totalmem() / BYTES_PER_PROCESS,
   );
   return { processes, load };
@@ -53,7 +50,7 @@ async function load(): Promise<Load> {
   const [idleBefore, startMs] = [idleMs(), performance.now()];
   await new Promise((resolve) => setTimeout(resolve, SAMPLE_MS));
   const ms = performance.now() - startMs;
-  // macOS keeps almost no memory free. Only the first function knows a container's limit.
+  // macOS keeps almost no memory free. Unlike freemem, availableMemory knows a container's limit.
   const lacksMemory = process.platform !== "darwin" &&
     (process.availableMemory?.() ?? freemem()) < SPARE_BYTES;
   if (lacksMemory || ms > SAMPLE_MS + MAX_LATE_MS) return "full";

@@ -1,13 +1,13 @@
 /** A node as a process: it exchanges lines through stdin and stdout, and logs to stderr. */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import process from "node:process";
 import type { Coverage } from "../runtimes/runtime.ts";
 import { variablesFor } from "../runtimes/runtimes.ts";
-import { guard, isPosix, release } from "./guard.ts";
 import type { NodeProcess, ProcessExit, ProcessOptions } from "./machine.ts";
 import { ProcessOutput } from "./output.ts";
-import { type Streams, withPipes } from "./pipes.ts";
 import { coverageOf, DUMP_MS, signalRuntimes } from "./stack_signals.ts";
+import type { ProcessTree, Streams } from "./system/interface.ts";
+import { system } from "./system/system.ts";
 
 /** Options of {@linkcode LineProcess.start}. */
 export interface LineProcessOptions extends ProcessOptions {
@@ -30,13 +30,13 @@ const CLOSE_MS = 1000;
 const coverages = new Map<string, Coverage>();
 
 /**
- * A program that runs as the leader of its own process group. Signals reach all
- * processes that it starts. They never outlive this process, however it ends.
+ * A running program. Signals reach all processes that it starts, and those end with it.
  */
 export class LineProcess implements NodeProcess {
   /** Resolves when the process has ended and all of its output has been read. */
   readonly exited: Promise<ProcessExit>;
   readonly #child: ChildProcess;
+  readonly #tree: ProcessTree;
   readonly #stdin: Streams["stdin"];
   readonly #output: ProcessOutput;
   readonly #holdMs: LineProcessOptions["holdMs"];
@@ -51,7 +51,7 @@ export class LineProcess implements NodeProcess {
   ) {
     this.#child = child;
     this.#holdMs = options.holdMs;
-    guard(this.pid);
+    this.#tree = system.treeOf(child);
     const output = this.#output = new ProcessOutput(options);
     stdout.on("data", (bytes: Uint8Array) => output.stdout(bytes));
     stdout.once("end", () => output.endStdout());
@@ -70,7 +70,7 @@ export class LineProcess implements NodeProcess {
         if (this.#isOver) return;
         this.#isOver = true;
         clearTimeout(closing);
-        release(this.pid);
+        this.#tree.release();
         output.close();
         options.onExit?.(exit);
         resolve(exit);
@@ -90,19 +90,14 @@ export class LineProcess implements NodeProcess {
    * @param options The program, and what happens with its output.
    * @throws {Error} It can't be started.
    */
-  static start(options: LineProcessOptions): Promise<LineProcess> {
+  static async start(options: LineProcessOptions): Promise<LineProcess> {
     const { file, args = [], cwd, probe } = options;
     const env = variablesFor(process.env);
-    const { child, streams } = withPipes((stdio) =>
-      spawn(file, args, {
-        detached: isPosix, // a process group of its own
-        stdio,
-        windowsHide: true,
-        env: probe?.variables(env) ?? env,
-        ...cwd === undefined ? {} : { cwd },
-      })
-    );
-    return new Promise((resolve, reject) => {
+    const { child, streams } = system.spawn(file, args, {
+      env: probe?.variables(env) ?? env,
+      ...cwd === undefined ? {} : { cwd },
+    });
+    return await new Promise((resolve, reject) => {
       child.once("error", reject);
       if (child.pid !== undefined) {
         resolve(new LineProcess(child, streams, options));
@@ -162,29 +157,24 @@ export class LineProcess implements NodeProcess {
    * @param name The signal, such as "SIGSTOP".
    */
   signal(name: NodeJS.Signals): void {
-    if (!isPosix) return void this.#child.kill(name);
-    try {
-      process.kill(-this.pid, name);
-    } catch {
-      // All of them have ended.
-    }
+    this.#tree.signal(name);
   }
 
   coverage(): Coverage {
     const { spawnfile, spawnargs } = this.#child;
     const command = [spawnfile, ...spawnargs].join(" ");
-    const coverage = coverages.get(command) ?? coverageOf(this.pid, spawnfile);
+    const coverage = coverages.get(command) ?? coverageOf(this.#tree);
     coverages.set(command, coverage);
     return coverage;
   }
 
   askProbe(): void {
-    if (isPosix) signalRuntimes(this.pid, "probe");
+    signalRuntimes(this.#tree, "probe");
   }
 
   /** Makes its runtime print the stacks of its threads to its log. */
   async dumpStacks(): Promise<void> {
-    if (this.#isOver || !isPosix || !signalRuntimes(this.pid, "stacks")) return;
+    if (this.#isOver || !signalRuntimes(this.#tree, "stacks")) return;
     this.#output.divert();
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, DUMP_MS);
@@ -193,7 +183,7 @@ export class LineProcess implements NodeProcess {
   }
 
   /**
-   * Ends the process: by SIGTERM and the end of its input, then by SIGKILL.
+   * Ends the process: by SIGTERM and the end of its input, then by SIGKILL. Windows has no SIGTERM.
    *
    * @param graceMs How long it may take before it is killed.
    */

@@ -1,30 +1,18 @@
-/** Finds programs, and says why a file can't be started as one. */
+/** Says why a file can't be started as one. */
 import { Buffer } from "node:buffer";
 import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
-import { delimiter, join } from "node:path";
-import process from "node:process";
-import { all, compiledLanguages, wasmExample } from "../runtimes/runtimes.ts";
+import { basename } from "node:path";
+import { compiledLanguages, wasmExample } from "../runtimes/runtimes.ts";
 import { quoted } from "../util/shell.ts";
 import { problemWithFormat } from "./executable_format.ts";
-import { isPosix } from "./guard.ts";
+import { findProgram, hasProgramName } from "./find_program.ts";
+import { isWindows } from "./system/system.ts";
 
 /** The longest first line of a script that is read. */
 const MAX_FIRST_LINE = 256;
 /** The names and first lines of scripts that are not for the shell. */
 const OTHER_FILE = /\.(py|rb|[mc]?js|ts|pl|php|lua|exs|clj)$/;
 const OTHER_LINE = /^(import|from|require|const|use)\b/;
-
-/**
- * Returns the path of a program in the PATH; `undefined` if there is none.
- *
- * @param name The program's name, such as "python3".
- */
-export function findProgram(name: string): string | undefined {
-  const file = isPosix ? name : `${name}.exe`;
-  return (process.env["PATH"] ?? "").split(delimiter)
-    .map((directory) => join(directory, file))
-    .find((path) => existsSync(path) && statSync(path).isFile());
-}
 
 /**
  * Says why a file can't be started.
@@ -48,9 +36,10 @@ export function problemWithProgram(path: string): string | undefined {
     return `${path} is not WebAssembly: build it for wasip1, ${wasmExample()}`;
   }
   const foreign = problemWithFormat(path, startOf(path));
-  if (foreign !== undefined || !isPosix) return foreign;
+  if (foreign !== undefined) return foreign;
+  if (isWindows) return problemWithName(path);
   if ((stat.mode & 0o111) === 0) {
-    return `${path} is not executable: run chmod +x ${path}`;
+    return `${path} is not executable: run chmod +x ${quoted(path)}`;
   }
   return problemWithInterpreter(path, firstLine(path));
 }
@@ -66,53 +55,10 @@ export function commandOf(
   args: readonly string[],
 ): { bin: string; args: readonly string[] } {
   const line = firstLine(path);
-  const needsShell = isPosix && !line.startsWith("#!") && isText(line);
+  const needsShell = !isWindows && !line.startsWith("#!") && isText(line);
   return needsShell
     ? { bin: "/bin/sh", args: [path, ...args] }
     : { bin: path, args };
-}
-
-/** A script that Gyre starts with its interpreter. */
-export interface InterpretedScript {
-  /** The interpreter's name, and its path if it is installed. */
-  interpreter: string;
-  bin: string | undefined;
-  /** The arguments, up to the script. */
-  args: readonly string[];
-  /** The change with which Maelstrom could start it. */
-  forMaelstrom: string;
-}
-
-/** Returns the way to start a script in a known language, if the system can't start it. */
-export function interpreted(path: string): InterpretedScript | undefined {
-  const scripts = all("scripts").find(({ files }) => files.test(path));
-  if (!scripts || !existsSync(path) || !statSync(path).isFile()) {
-    return undefined;
-  }
-  const line = firstLine(path);
-  const hasLine = isPosix && line.startsWith("#!");
-  if (hasLine && statSync(path).mode & 0o111) return undefined;
-  const named = hasLine ? line.slice(2).trim().split(/\s+/) : [];
-  const [interpreter, ...args] = scripts.interpreter;
-  const chmod = `chmod +x ${quoted(path)}`;
-  // The script's own choice counts, unless that is the usual one or missing.
-  if (named[0] && existsSync(named[0]) && !named.includes(interpreter)) {
-    const [bin, ...rest] = named as [string];
-    return {
-      interpreter: named.join(" "),
-      bin,
-      args: [...rest, path],
-      forMaelstrom: chmod,
-    };
-  }
-  const found = findProgram(interpreter);
-  return {
-    interpreter,
-    bin: found && (scripts.resolve?.(found) ?? found),
-    args: [...args, path],
-    forMaelstrom: hasLine ? chmod : scripts.forMaelstrom ??
-      `the first line #!/usr/bin/env ${interpreter}, and ${chmod}`,
-  };
 }
 
 /** Whether the first line of a file is text. Otherwise the file is a binary. */
@@ -121,7 +67,7 @@ function isText(line: string): boolean {
 }
 
 /** The start of a file, up to the first line break. */
-function firstLine(path: string): string {
+export function firstLine(path: string): string {
   return startOf(path).toString("latin1").split("\n", 1)[0]!;
 }
 
@@ -138,6 +84,16 @@ function startOf(path: string): Buffer {
   return bytes.subarray(0, length);
 }
 
+/** Windows tells programs by their extensions. */
+function problemWithName(path: string): string | undefined {
+  if (hasProgramName(path)) return undefined;
+  return firstLine(path).startsWith("MZ")
+    ? `${path} lacks the extension of a program: rename it to ${
+      basename(path)
+    }.exe`
+    : `Windows can't start ${path}: name an .exe file, or a .cmd file that runs this one`;
+}
+
 function problemWithInterpreter(
   path: string,
   line: string,
@@ -149,7 +105,9 @@ function problemWithInterpreter(
       : undefined;
   }
   if (line.endsWith("\r")) {
-    return `${path} has Windows line breaks, so its interpreter can't be found: run sed -i 's/\\r$//' ${path}`;
+    return `${path} has Windows line breaks, so its interpreter can't be found: run perl -pi -e 's/\\r$//' ${
+      quoted(path)
+    }`;
   }
   const [interpreter = "", ...args] = line.slice(2).trim().split(/\s+/);
   if (interpreter !== "" && !existsSync(interpreter)) {

@@ -12,7 +12,7 @@ import {
   unlinkSync,
   writeFileSync,
 } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import type { HistoryEntry } from "../checkers/history.ts";
 import { isComplete } from "../runner/load.ts";
 import { stringifyExact } from "../util/exact_json.ts";
@@ -115,12 +115,19 @@ function link(path: string, target: string): boolean {
   } catch {
     // There is none, or it can't be removed: then the next call fails.
   }
-  try {
-    symlinkSync(target, path, "dir");
-    return true;
-  } catch {
-    return false; // Windows may not allow links
-  }
+  // Windows allows symbolic links only in developer mode, but junctions always.
+  return (["dir", "junction"] as const).some((type) => {
+    try {
+      symlinkSync(
+        type === "dir" ? target : resolve(dirname(path), target),
+        path,
+        type,
+      );
+      return existsSync(path);
+    } catch {
+      return false;
+    }
+  });
 }
 
 /** Writes `results.json`, `results.edn` and `history.jsonl`. */

@@ -1,6 +1,7 @@
 /** Finds the programs in a repository. It needs no compiler, so it also finds those that don't build. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, parse, relative, sep } from "node:path";
+import process from "node:process";
 import { all } from "./runtimes.ts";
 
 /** Folders with other people's code, or with output. `demo` has Maelstrom's own nodes. */
@@ -117,7 +118,8 @@ function read(path: string): SourceFile | undefined {
   let isExecutable: boolean;
   try {
     const stats = statSync(path);
-    isExecutable = (stats.mode & 0o111) !== 0;
+    // Windows has no such mode, and there Gyre reads the line with #! itself.
+    isExecutable = (stats.mode & 0o111) !== 0 || process.platform === "win32";
     if (!stats.isFile()) return undefined;
     if (stats.size <= MAX_BYTES && (language?.main || isExecutable)) {
       text = new TextDecoder().decode(readFileSync(path)); // without a byte order mark
@@ -144,7 +146,7 @@ function read(path: string): SourceFile | undefined {
   if (FOREIGN.test(path)) return found("foreign");
   // Some file systems make every file executable.
   const isBinary = isExecutable && parse(path).ext === "";
-  return language || isBinary || /\.(sh|exe|wasm)$/.test(path)
+  return language || isBinary || /\.(sh|exe|cmd|bat|wasm)$/.test(path)
     ? found("other")
     : undefined;
 }

@@ -12,7 +12,7 @@ export interface Runtime {
   /** Builds programs from source. */
   compiler?: Compiler;
   /** Starts scripts that the system can't start. */
-  scripts?: Scripts;
+  scripts?: Scripts | readonly Scripts[];
   /**
    * Adds variables to the environment. Each node gets those of all runtimes, as it may be a wrapper.
    *
@@ -118,8 +118,10 @@ export interface Scripts {
   interpreter: readonly [string, ...string[]];
   /** The change with which Maelstrom can start such a file. By default, that is a first line with `#!`. */
   forMaelstrom?: string;
-  /** Returns the interpreter that a version manager's shim stands for. */
-  resolve?(path: string): string;
+  /** The interpreter's names on Windows, the preferred one first, if the usual one may be missing there. */
+  aliases?: readonly string[];
+  /** A program on stdin with which the interpreter prints its own path in UTF-8. Its name may stand for a shim or a launcher. */
+  printsPath?: string;
 }
 
 /** A run in virtual time. */
@@ -208,8 +210,8 @@ export interface Probe {
     folder: string,
     program: ProbedProgram,
   ): (env: Variables) => Variables;
-  /** Returns a script that must start in place of the program, if there is one. It is written into the same folder. */
-  wrap?(folder: string, program: ProbedProgram): string | undefined;
+  /** Returns a command that must start in place of the program, if there is one. It may write a script into the same folder. */
+  wrap?(folder: string, program: ProbedProgram): NodeCommand | undefined;
   /** The signal that asks for a report, if the runtime has a report of its own. */
   signal?: "SIGQUIT";
   /** Returns a function that translates the lines of that report, and returns `undefined` for all others. */
@@ -218,9 +220,12 @@ export interface Probe {
   leakyLibrary?: LeakyLibrary;
 }
 
-/** The command of a node. */
-export interface ProbedProgram {
+export interface NodeCommand {
   readonly bin: string;
+  readonly args: readonly string[];
+}
+
+export interface ProbedProgram extends NodeCommand {
   /** The source that it was built from. */
   readonly source: Source | undefined;
 }

@@ -1,6 +1,7 @@
 /** The registry of languages. */
 import type { Buffer } from "node:buffer";
 import { listed } from "../util/listed.ts";
+import { withVariables } from "../util/shell.ts";
 import { c } from "./c.ts";
 import { dotnet } from "./dotnet.ts";
 import { go } from "./go/go.ts";
@@ -51,12 +52,15 @@ export function detectsRaces(file: ProgramFile): boolean {
   return file.has("__tsan_init") || file.has("ThreadSanitizer: ");
 }
 
-/** Returns one member of each runtime that has it. */
-export function all<Key extends keyof Runtime>(
-  key: Key,
-): NonNullable<Runtime[Key]>[] {
-  return RUNTIMES.flatMap((runtime) => runtime[key] ?? []) as NonNullable<
-    Runtime[Key]
+type Member<Key extends keyof Runtime> = Exclude<
+  Runtime[Key],
+  undefined | readonly unknown[]
+>;
+
+/** Returns one member of each runtime that has it. A member that is a list counts as several. */
+export function all<Key extends keyof Runtime>(key: Key): Member<Key>[] {
+  return RUNTIMES.flatMap<unknown>((runtime) => runtime[key] ?? []) as Member<
+    Key
   >[];
 }
 
@@ -84,7 +88,7 @@ export function compiledLanguages(): string {
 /** Shows how to build WebAssembly. */
 export function wasmExample(): string {
   const [command] = all("compiler").flatMap((one) => one.wasmCommand ?? []);
-  return `as in ${command} -o node.wasm`;
+  return `as in ${withVariables(`${command} -o node.wasm`)}`;
 }
 
 /** Says which programs get a probe. */

@@ -33,7 +33,7 @@ export function withProbe(
   const folder = Deno.makeTempDirSync({ dir: parent, prefix: "probe(" });
   const requests = `${folder}/${PROBE_FILE}`;
   Deno.writeTextFileSync(requests, "");
-  const program = { bin, source };
+  const program = { bin, args: [], source };
   const usual = {
     PATH: process.env["PATH"],
     [PROBE_VARIABLE]: requests,
@@ -41,7 +41,7 @@ export function withProbe(
   };
   const variables = probe!.install?.(folder, program)(usual) ?? usual;
   return {
-    bin: probe!.wrap?.(folder, program) ?? bin,
+    bin: probe!.wrap?.(folder, program)?.bin ?? bin,
     env: variables as Record<string, string>,
     requests,
   };

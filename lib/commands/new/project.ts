@@ -4,7 +4,7 @@ import { isAbsolute, join, relative, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { type Files, readFiles } from "../../process/files.ts";
 import { EXPORTS, IS_SOURCE, LIB } from "../../util/installation.ts";
-import { quoted } from "../../util/shell.ts";
+import { quotedForSh } from "../../util/shell.ts";
 import { ownPackage } from "./package.ts";
 
 /** The runtimes that have a template. */
@@ -85,7 +85,7 @@ function linkTo(checkout: string, config: DenoConfig): void {
   for (const task of Object.values(config.tasks)) {
     task.command = task.command.replace(
       /\.\.\/\.\.(\/\S+)/,
-      (_, script) => quoted(checkout + script),
+      (_, script) => quotedForSh(checkout + script),
     );
   }
 }

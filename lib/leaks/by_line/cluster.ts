@@ -56,12 +56,12 @@ export class Cluster {
     ended: (verdict: NoVerdict) => void,
   ) {
     const failed = (failure: string) => ended(failureOf(failure));
-    const { nodeIds, load: { peer }, seed, latency, bin, source } = options;
+    const { nodeIds, load: { peer }, seed, latency } = options;
     const services = maelstromServices(new Random(seed, "services"));
     this.#options = options;
     this.#machine = machine;
     this.#meter = meter;
-    this.#probes = new Probes({ bin, source });
+    this.#probes = new Probes(options);
     this.#allIds = peer ? [...nodeIds, peer.id] : nodeIds;
     this.#traffic = new Traffic(
       nodeIds.length,
@@ -89,7 +89,8 @@ export class Cluster {
     if (peer) {
       network.connect((message) => this.#answerAsPeer(message), peer.id);
     }
-    this.#processes = new Processes({ ...options, bin: this.#probes.bin }, {
+    const { bin, args } = this.#probes.command;
+    this.#processes = new Processes({ ...options, bin, args }, {
       machine,
       network,
       failed,
@@ -177,11 +178,12 @@ export class Cluster {
     const probes = this.#probes;
     const nodes = this.#options.nodeIds
       .map((node): [string, NodeProcess] => [node, this.#processes.get(node)!]);
-    // The probe of a wrapper says nothing of the program that it starts.
+    // The probe of a wrapper says nothing of the program that it starts. If Gyre can't
+    // name that program, a probe that answers is the best evidence of its language.
     const hasReported = ([node, process]: [string, NodeProcess]) => {
-      const coverage = process.coverage?.();
+      const named = process.coverage?.()?.runtime;
       return probes.reported.get(node)
-        ?.some((runtime) => !coverage || runtime === coverage.runtime);
+        ?.some((runtime) => named === undefined || runtime === named);
     };
     this.#activity = "reports";
     probes.ask();

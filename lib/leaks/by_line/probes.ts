@@ -1,10 +1,17 @@
 /** The probes in the nodes of one cluster. Each node gets those of all runtimes, as its program may be a wrapper. */
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ProcessOptions } from "../../process/machine.ts";
 import type {
   LeakyLibrary,
+  NodeCommand,
   ProbedProgram,
   Site,
   Variables,
@@ -43,9 +50,12 @@ export class Probes {
   live: Record<string, Held> = {};
   /** For each node, the runtimes that have completed such a report. */
   readonly reported: Map<string, string[]> = new Map();
-  /** The command that starts a node: the program, or a probe's wrapper. */
-  readonly bin: string;
-  readonly #folder: string = mkdtempSync(join(tmpdir(), "gyre-probes-"));
+  /** The command that starts a node: the user's, or one that a probe needs in its place. */
+  readonly command: NodeCommand;
+  /** Deno loads a probe without permissions only by its real path, and `TMPDIR` on a Mac is below a link. */
+  readonly #folder: string = realpathSync(
+    mkdtempSync(join(tmpdir(), "gyre-probes-")),
+  );
   readonly #requests: string = join(this.#folder, PROBE_FILE);
   readonly #loaders: ((env: Variables) => Variables)[];
 
@@ -53,10 +63,10 @@ export class Probes {
     writeFileSync(this.#requests, "");
     this.#loaders = all("probe")
       .flatMap((probe) => probe.install?.(this.#folder, program) ?? []);
-    this.bin =
+    this.command =
       all("probe").flatMap((probe) =>
         probe.wrap?.(this.#folder, program) ?? []
-      )[0] ?? program.bin;
+      )[0] ?? program;
   }
 
   /** Returns the options for a node's process. */

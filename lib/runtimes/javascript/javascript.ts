@@ -20,11 +20,15 @@ export const javascript: Runtime = {
   recognizes: ({ has }) => has("NODE_EXTRA_CA_CERTS") || has("libnode.so"),
   // The user's code has one thread, and the search varies the order of its callbacks.
   blindSpots: () => [],
-  scripts: {
+  scripts: [{
     files: /\.[cm]?js$/,
     main: /^(await |new )?([\w.()]+\.)?(main|run|serve|start|listen|on)\(/m,
     interpreter: ["node"],
-  },
+  }, {
+    // As in Node.js, a script that doesn't name its permissions after #! gets all.
+    files: /\.m?ts$/,
+    interpreter: ["deno", "run", "-A"],
+  }],
   variables: (env, virtual) =>
     virtual === undefined ? env : {
       DENO_NO_UPDATE_CHECK: "1",

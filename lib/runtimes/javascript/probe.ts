@@ -4,7 +4,7 @@ import { basename, delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import type { Probe } from "../runtime.ts";
 import { PROBE_FILE, PROBE_MARK, PROBE_POLL_MS } from "../shared/probe.ts";
-import { denoWrapper, nodeWrapper } from "./wrappers.ts";
+import { denoWrapper, nodeWrapper, withPermissions } from "./wrappers.ts";
 
 /** Compiled code would be memory of the user's functions that appears late, and inlining moves allocations. */
 const V8_FLAGS = [
@@ -91,9 +91,15 @@ try {
 const FILE = "gyre_probe.cjs";
 
 export const probe: Probe = {
-  // The user's own program may be called "node", so its wrapper stays off the PATH.
-  wrap: (folder, { bin, source }) =>
-    source ? undefined : wrapperOf(bin, folder, "bin"),
+  wrap(folder, { bin, args, source }) {
+    if (source) return undefined;
+    if (/\\deno\.(exe|cmd)$/i.test(bin)) {
+      return { bin, args: withPermissions(args, join(folder, PROBE_FILE)) };
+    }
+    // The user's own program may be called "node", so its wrapper stays off the PATH.
+    const wrapper = wrapperOf(bin, folder, "bin");
+    return wrapper === undefined ? undefined : { bin: wrapper, args };
+  },
   install(folder) {
     writeFileSync(join(folder, FILE), sourceFor(join(folder, PROBE_FILE)));
     const paths = (process.env["PATH"] ?? "").split(delimiter);

@@ -1,5 +1,5 @@
 /** Shell scripts that take the place of `deno` and `node`, as their permissions would stop the probe. */
-import { quoted } from "../../util/shell.ts";
+import { quotedForSh } from "../../util/shell.ts";
 
 /**
  * Returns a script that starts Deno with the probe's permissions: `--allow-sys`, and
@@ -11,7 +11,7 @@ export function denoWrapper(deno: string, requests: string): string {
   // A comma would split the path into a list.
   const read = requests.includes(",") ? "" : `--allow-read=${requests}`;
   return `#!/bin/sh
-read=${quoted(read)}
+read=${quotedForSh(read)}
 # The new flags go before the argument with this number.
 at=
 i=0 previous=
@@ -46,7 +46,7 @@ for word; do
   [ $i = "$at" ] && set -- "$@" --allow-sys \${read:+"$read"}
   set -- "$@" "$word"
 done
-exec ${quoted(deno)} "$@"
+exec ${quotedForSh(deno)} "$@"
 `;
 }
 
@@ -59,12 +59,27 @@ export function nodeWrapper(node: string, option: string): string {
 without() { case $1 in *"$2"*) rest=\${1%%"$2"*}\${1#*"$2"} ;; *) rest=$1 ;; esac; }
 case " $* $NODE_OPTIONS " in
   *" --permission "* | *" --experimental-permission "*)
-    without "$NODE_OPTIONS" ${quoted(option)}
+    without "$NODE_OPTIONS" ${quotedForSh(option)}
     NODE_OPTIONS=$rest ;;
 esac
 # A version manager's shim may search the PATH for "node", and must not find this script again.
 without "$PATH" "\${0%/*}:"
 PATH=$rest
-exec ${quoted(node)} "$@"
+exec ${quotedForSh(node)} "$@"
 `;
+}
+
+/** Adds the probe's permissions to Deno's arguments, for Windows, which can't run the script above. A node that has chosen some of them keeps its choice. */
+export function withPermissions(
+  args: readonly string[],
+  requests: string,
+): readonly string[] {
+  const [command, ...rest] = args;
+  const has = (flag: RegExp) => rest.some((arg) => flag.test(arg));
+  if (command !== "run" || has(/^(--allow-all|--permission-set|-\w*[AP])/)) {
+    return args;
+  }
+  const canRead = has(/^(--allow-read|-\w*R\w*)$/) || requests.includes(",");
+  const read = canRead ? [] : [`--allow-read=${requests}`];
+  return [command, "--allow-sys", ...read, ...rest];
 }

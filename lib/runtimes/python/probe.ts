@@ -9,15 +9,16 @@
  */
 import { PROBE_MARK, PROBE_POLL_MS, PROBE_VARIABLE } from "../shared/probe.ts";
 
-/** Matches the files of the standard library and of installed packages. */
-export const LIBRARY: RegExp =
-  /[/\\]lib(64)?[/\\](python|pypy)\d|Python\d*\\Lib\\|(site|dist)-packages|^<frozen/;
-
 /** Finds the line that first assigns a variable. */
 const SOURCES = String.raw`
 # The kind of a scope is "module", "class" or "function". Only a function has a line.
 Scope = namedtuple("Scope", "kind file name line", defaults=[None])
 OWN, DEPENDENCY, STANDARD = range(3)
+# The folders of the standard library: that of its source, and that of its compiled modules.
+STANDARD_FOLDERS = [
+    os.path.normcase(os.path.join(folder, ""))
+    for folder in [os.path.dirname(ast.__file__), *(path for path in sys.path if path.endswith(("lib-dynload", "DLLs")))]
+]
 
 
 def dependency_of(file):
@@ -29,7 +30,7 @@ def dependency_of(file):
 def origin_of(file):
     if dependency_of(file):
         return DEPENDENCY
-    return STANDARD if not file or re.search(r"${LIBRARY.source}", file) else OWN
+    return STANDARD if not file or os.path.normcase(file).startswith(("<frozen", *STANDARD_FOLDERS)) else OWN
 
 
 def module_scope(namespace):

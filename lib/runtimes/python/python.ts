@@ -1,12 +1,12 @@
 /** Python. */
-import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import process from "node:process";
 import type { Frame, Runtime, Wait } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
 import { borderOf, findCrash, placesOf } from "../shared/stacks.ts";
-import { LIBRARY, PROBE } from "./probe.ts";
+import { isLibrary } from "./libraries.ts";
+import { PROBE } from "./probe.ts";
 
 /** A frame of a traceback, or of `faulthandler`. */
 const FRAME = /^ *File "(.*)", line (\d+)(?:,? in (.*))?$/;
@@ -20,15 +20,17 @@ export const python: Runtime = {
     files: /\.py$/,
     main:
       /^(if __name__|for .*stdin|while |([\w.()]+\.)?(main|run|serve|start|loop)\w*\()/m,
-    interpreter: [process.platform === "win32" ? "python" : "python3"],
-    resolve: (path) =>
-      spawnSync(path, ["-c", "import sys; print(sys.executable)"], {
-        encoding: "utf8",
-      }).stdout?.trim() || path,
+    interpreter: ["python3"],
+    // A virtual environment has only the first, and the installer adds only the second to the PATH.
+    aliases: ["python", "py", "python3"],
+    printsPath:
+      "import os, sys; os.write(1, b'\\n' + os.fsencode(sys.executable))",
   },
   variables: (env, virtual) => ({
     // A stuck node prints its stacks on SIGABRT.
     PYTHONFAULTHANDLER: "1",
+    // On Windows, the paths in a traceback would be in a local code page.
+    ...process.platform === "win32" && { PYTHONIOENCODING: "utf-8" },
     // The first run would differ from those that find its cache.
     ...virtual && { PYTHONDONTWRITEBYTECODE: "1" },
     ...env,
@@ -60,7 +62,7 @@ function framesOf(lines: readonly string[]): Frame[] {
   return lines.flatMap((text) => {
     const [, file, line, name = "<module>"] = FRAME.exec(text) ?? [];
     if (file === undefined) return [];
-    return { name, file, line: Number(line), isOwn: !LIBRARY.test(file) };
+    return { name, file, line: Number(line), isOwn: !isLibrary(file) };
   });
 }
 

@@ -1,5 +1,5 @@
 /** The engine for `--bin` in real time, where a run may fail only because the machine is busy. */
-import { isPosix } from "../../process/guard.ts";
+import { system } from "../../process/system/system.ts";
 import { sizeText } from "../../report/short_run.ts";
 import {
   type Engine,
@@ -22,7 +22,7 @@ import { shrinkAtOnce } from "./shrink.ts";
 export const NOT_IN_REAL_TIME: readonly string[] = [
   "drift",
   "wall-clock",
-  ...isPosix ? [] : ["pause"],
+  ...system.hasSignals ? [] : ["pause"],
 ];
 /** The largest number of seeds at once. */
 export const MAX_RUNS = 64;

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { findProgram } from "../../../lib/process/program_file.ts";
+import { findProgram } from "../../../lib/process/find_program.ts";
 import { GYRE } from "../native/gyre.ts";
 import { PYTHON } from "../native/transcript.ts";
 

@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { findProgram } from "../../../lib/process/program_file.ts";
+import { findProgram } from "../../../lib/process/find_program.ts";
 import { go } from "../../../lib/runtimes/go/go.ts";
 import { javascript } from "../../../lib/runtimes/javascript/javascript.ts";
 import { jvm } from "../../../lib/runtimes/jvm.ts";

@@ -1,9 +1,5 @@
 /** Kills process groups when this process ends, even if it crashes or is killed. */
 import { type ChildProcess, spawn } from "node:child_process";
-import process from "node:process";
-
-/** Windows has neither process groups nor signals. */
-export const isPosix: boolean = process.platform !== "win32";
 
 /**
  * Reads process groups from stdin, `+ PID` or `- PID` in each line. The end of
@@ -29,7 +25,6 @@ const groups = new Set<number>();
  */
 export function guard(pid: number): void {
   groups.add(pid);
-  if (!isPosix) return;
   if (shell === undefined) {
     shell = spawn("/bin/sh", ["-c", SCRIPT], {
       detached: true, // Ctrl-C must not reach it

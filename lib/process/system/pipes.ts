@@ -5,15 +5,7 @@ import { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import type { Readable, Writable } from "node:stream";
-import { isPosix } from "./guard.ts";
-
-/** This process's ends of a child's standard streams. */
-export interface Streams {
-  stdin: Writable;
-  stdout: Readable;
-  stderr: Readable;
-}
+import type { Spawned, Streams } from "./interface.ts";
 
 /**
  * Starts a child with pipes. Node.js would give it sockets, on which a program
@@ -21,9 +13,8 @@ export interface Streams {
  */
 export function withPipes(
   spawn: (stdio: "pipe" | number[]) => ChildProcess,
-): { child: ChildProcess; streams: Streams } {
-  const hasSockets = isPosix &&
-    !("deno" in process.versions || "bun" in process.versions);
+): Spawned {
+  const hasSockets = !("deno" in process.versions || "bun" in process.versions);
   const pipes = hasSockets ? namedPipes() : undefined;
   if (pipes === undefined) {
     const child = spawn("pipe");

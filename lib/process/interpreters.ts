@@ -1,0 +1,113 @@
+/** Finds the interpreters of scripts that the system can't start. */
+import { spawnSync } from "node:child_process";
+import { existsSync, statSync } from "node:fs";
+import { parse, posix } from "node:path";
+import process from "node:process";
+import type { Scripts } from "../runtimes/runtime.ts";
+import { all } from "../runtimes/runtimes.ts";
+import { quoted } from "../util/shell.ts";
+import { findProgram } from "./find_program.ts";
+import { firstLine } from "./program_file.ts";
+import { isWindows, system } from "./system/system.ts";
+
+/** A script that Gyre starts with its interpreter. */
+export interface InterpretedScript {
+  /** The interpreter's name, and its path if it is installed. */
+  interpreter: string;
+  bin: string | undefined;
+  /** The arguments, up to the script. */
+  args: readonly string[];
+  /** The change with which Maelstrom could start it. */
+  forMaelstrom: string;
+}
+
+/** Returns the way to start a script in a known language or with `#!`, if the system can't start it. */
+export function interpreted(path: string): InterpretedScript | undefined {
+  if (!existsSync(path) || !statSync(path).isFile()) return undefined;
+  const scripts = all("scripts").find(({ files }) => files.test(path));
+  const line = firstLine(path);
+  const named = line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
+  return (isWindows ? onWindows : onPosix)(path, scripts, named);
+}
+
+/** @param named The words after `#!`. */
+function onPosix(
+  path: string,
+  scripts: Scripts | undefined,
+  named: readonly string[],
+): InterpretedScript | undefined {
+  const [bin, ...rest] = named;
+  if (!scripts || bin !== undefined && statSync(path).mode & 0o111) {
+    return undefined;
+  }
+  const [interpreter, ...args] = scripts.interpreter;
+  const chmod = `chmod +x ${quoted(path)}`;
+  // The script's own choice counts, unless that is just the usual one, or missing.
+  if (bin && existsSync(bin) && named.at(-1) !== interpreter) {
+    return {
+      interpreter: named.join(" "),
+      bin,
+      args: [...rest, path],
+      forMaelstrom: chmod,
+    };
+  }
+  const env = args.length > 0 ? "env -S" : "env";
+  const line = `#!/usr/bin/${env} ${scripts.interpreter.join(" ")}`;
+  return {
+    interpreter,
+    bin: locate(interpreter),
+    args: [...args, path],
+    forMaelstrom: bin !== undefined
+      ? chmod
+      : scripts.forMaelstrom ?? `the first line ${line}, and ${chmod}`,
+  };
+}
+
+/** Windows ignores `#!`, and lacks the folders in that line. So Gyre takes only the name and the arguments. */
+function onWindows(
+  path: string,
+  scripts: Scripts | undefined,
+  named: readonly string[],
+): InterpretedScript | undefined {
+  const at = named.findIndex((word) => !/(^|\/)env$|^-|=/.test(word));
+  const [program, ...args] = at === -1
+    ? scripts?.interpreter ?? []
+    : named.slice(at);
+  if (program === undefined) return undefined;
+  const name = posix.basename(program);
+  // Python has other names there.
+  const { aliases = [name] } = scriptsOf(name) ?? {};
+  const script = {
+    args: [...args, path],
+    forMaelstrom: "a .cmd file that starts it",
+  };
+  for (const interpreter of aliases) {
+    const bin = locate(interpreter);
+    if (bin !== undefined) return { ...script, interpreter, bin };
+  }
+  return { ...script, interpreter: aliases.join(" or "), bin: undefined };
+}
+
+function scriptsOf(name: string): Scripts | undefined {
+  return all("scripts").find(({ interpreter, aliases }) =>
+    interpreter[0] === name || aliases?.includes(name)
+  );
+}
+
+/** Returns the path of an interpreter. Gyre's own Deno or Node.js may not be in the PATH. */
+function locate(name: string): string | undefined {
+  const { execPath } = process;
+  const found = findProgram(name) ??
+    (parse(execPath).name === name ? execPath : undefined);
+  const input = scriptsOf(name)?.printsPath;
+  if (found === undefined || input === undefined) return found;
+  const { file, args, ...quoting } = system.commandOf(found, []);
+  const { status, stdout } = spawnSync(file, args, {
+    ...quoting,
+    input,
+    encoding: "utf8",
+  });
+  const path = status === 0 && stdout.split("\n").at(-1);
+  // Without Python, Windows has a program of that name that only points to the Store.
+  return path || (isWindows ? undefined : found);
+}

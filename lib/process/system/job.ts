@@ -1,0 +1,91 @@
+/**
+ * Job objects of Windows. A job holds a process and all its descendants, even those whose
+ * parents have ended. Windows kills them when Gyre ends, however that happens.
+ */
+import { Buffer } from "node:buffer";
+import type { ProcessTree } from "./interface.ts";
+import { type Kernel32, loadKernel32 } from "./kernel32.ts";
+
+/** The rights to a process. */
+const TERMINATE = 0x1;
+const SET_QUOTA = 0x100;
+const QUERY_LIMITED_INFORMATION = 0x1000;
+
+/** JOBOBJECT_EXTENDED_LIMIT_INFORMATION and JOBOBJECT_BASIC_PROCESS_ID_LIST, for 64 bits. */
+const LIMITS = { id: 9, bytes: 144, flagsAt: 16 };
+const PROCESS_IDS = { id: 3, countAt: 4, listAt: 8, entryBytes: 8 };
+const KILL_ON_JOB_CLOSE = 0x2000;
+
+const MAX_LISTED = 256;
+/** The longest path, in UTF-16 code units. */
+const MAX_PATH = 32_768;
+
+/**
+ * Puts a process into a new job. Call it right after the start, as the job gets only later children.
+ *
+ * @returns `undefined` if this runtime can't call Windows, or if Windows refuses.
+ */
+export function jobOf(pid: number): ProcessTree | undefined {
+  const api = loadKernel32();
+  const job = api?.CreateJobObjectW(null, null);
+  if (!api || !job) return undefined;
+  const limits = Buffer.alloc(LIMITS.bytes);
+  limits.writeUInt32LE(KILL_ON_JOB_CLOSE, LIMITS.flagsAt);
+  const isAssigned =
+    api.SetInformationJobObject(job, LIMITS.id, limits, limits.length) &&
+    withProcess(
+      api,
+      pid,
+      TERMINATE | SET_QUOTA,
+      (process) => api.AssignProcessToJobObject(job, process),
+    );
+  if (!isAssigned) return void api.CloseHandle(job);
+  // A closed handle may already stand for another job.
+  let isOpen = true;
+  return {
+    signal(name) {
+      if (isOpen && name === "SIGKILL") api.TerminateJobObject(job, 1);
+    },
+    programs: () => isOpen ? programsOf(api, job) : [],
+    release() {
+      if (isOpen) api.CloseHandle(job);
+      isOpen = false;
+    },
+  };
+}
+
+function programsOf(api: Kernel32, job: bigint): [pid: number, path: string][] {
+  const { id, countAt, listAt, entryBytes } = PROCESS_IDS;
+  const list = Buffer.alloc(listAt + MAX_LISTED * entryBytes);
+  api.QueryInformationJobObject(job, id, list, list.length, null);
+  return Array.from({ length: list.readUInt32LE(countAt) }, (_, i) => {
+    const pid = list.readUInt32LE(listAt + i * entryBytes);
+    return [pid, pathOf(api, pid) ?? ""];
+  });
+}
+
+function pathOf(api: Kernel32, pid: number): string | undefined {
+  const text = Buffer.alloc(2 * MAX_PATH);
+  const length = Uint32Array.of(MAX_PATH);
+  const isRead = withProcess(
+    api,
+    pid,
+    QUERY_LIMITED_INFORMATION,
+    (process) => api.QueryFullProcessImageNameW(process, 0, text, length),
+  );
+  return isRead ? text.toString("utf16le", 0, 2 * length[0]!) : undefined;
+}
+
+/** Makes a call with the handle of a process, and returns whether it has succeeded. */
+function withProcess(
+  api: Kernel32,
+  pid: number,
+  rights: number,
+  call: (process: bigint) => number,
+): boolean {
+  const process = api.OpenProcess(rights, 0, pid);
+  if (!process) return false;
+  const result = call(process);
+  api.CloseHandle(process);
+  return result !== 0;
+}

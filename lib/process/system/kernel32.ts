@@ -1,0 +1,84 @@
+/** The functions of Windows that jobs need, through Deno's FFI, or through Koffi in Node.js. */
+import { createRequire } from "node:module";
+import process from "node:process";
+
+/** The result and the parameters of each function. A result of 0 means that it has failed. */
+const SIGNATURES = {
+  CreateJobObjectW: ["usize", "buffer", "buffer"],
+  SetInformationJobObject: ["i32", "usize", "i32", "buffer", "u32"],
+  QueryInformationJobObject: ["i32", "usize", "i32", "buffer", "u32", "buffer"],
+  AssignProcessToJobObject: ["i32", "usize", "usize"],
+  TerminateJobObject: ["i32", "usize", "u32"],
+  OpenProcess: ["usize", "u32", "i32", "u32"],
+  QueryFullProcessImageNameW: ["i32", "usize", "u32", "buffer", "buffer"],
+  CloseHandle: ["i32", "usize"],
+} as const;
+
+/** The value for each type of a signature. A handle is a `usize`. */
+interface Values {
+  usize: bigint;
+  i32: number;
+  u32: number;
+  buffer: ArrayBufferView | null;
+}
+type Type = keyof Values;
+type FunctionOf<Signature> = Signature extends
+  readonly [infer Result extends Type, ...infer Parameters extends Type[]] ? (
+    ...args: { [At in keyof Parameters]: Values[Parameters[At]] }
+  ) => Values[Result]
+  : never;
+
+export type Kernel32 = {
+  [Name in keyof typeof SIGNATURES]: FunctionOf<typeof SIGNATURES[Name]>;
+};
+
+/** Returns a function of the library. */
+type Binder = (name: string, result: Type, parameters: Type[]) => unknown;
+
+const LIBRARY = "kernel32.dll";
+const KOFFI_TYPES: Readonly<Record<Type, string>> = {
+  usize: "uintptr_t",
+  i32: "int32_t",
+  u32: "uint32_t",
+  buffer: "void *",
+};
+
+let loaded: { api: Kernel32 | undefined } | undefined;
+
+/** Returns `undefined` if Deno lacks the permission, or if Koffi is not installed. */
+export function loadKernel32(): Kernel32 | undefined {
+  loaded ??= { api: bindAll("Deno" in globalThis ? inDeno() : inNode()) };
+  return loaded.api;
+}
+
+function bindAll(bind: Binder | undefined): Kernel32 | undefined {
+  if (bind === undefined) return undefined;
+  const functions = Object.entries(SIGNATURES).map((
+    [name, [result, ...parameters]],
+  ) => [name, bind(name, result, parameters)]);
+  return Object.fromEntries(functions);
+}
+
+function inDeno(): Binder | undefined {
+  const { state } = Deno.permissions.querySync({ name: "ffi" });
+  if (state !== "granted") return undefined;
+  return (name, result, parameters) =>
+    Deno.dlopen(LIBRARY, { call: { name, result, parameters } }).symbols.call;
+}
+
+/** The npm package depends only on Koffi's builds for Windows, so other systems install nothing. */
+function inNode(): Binder | undefined {
+  try {
+    const require = createRequire(import.meta.url);
+    const koffi = require(`@koromix/koffi-win32-${process.arch}`);
+    const library = koffi.load(LIBRARY);
+    return (name, result, parameters) =>
+      library.func(
+        name,
+        KOFFI_TYPES[result],
+        parameters.map((type) => KOFFI_TYPES[type]),
+      );
+  } catch {
+    return undefined;
+  }
+}

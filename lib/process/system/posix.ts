@@ -1,0 +1,51 @@
+/** Processes on Linux and macOS. Each program leads a process group of its own. */
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import process from "node:process";
+import { guard, release } from "./guard.ts";
+import type { ProcessTree, System } from "./interface.ts";
+import { withPipes } from "./pipes.ts";
+
+export const posix: System = {
+  hasSignals: true,
+  extensions: [],
+  commandOf: (file, args) => ({ file, args }),
+  spawn: (file, args, options) =>
+    withPipes((stdio) =>
+      spawn(file, args, { ...options, detached: true, stdio })
+    ),
+  treeOf,
+  maxOpenFiles: () => parseInt(shellOutput("ulimit -n")) || Infinity,
+};
+
+function treeOf(leader: ChildProcess): ProcessTree {
+  const group = leader.pid!;
+  guard(group);
+  return {
+    signal(name) {
+      try {
+        process.kill(-group, name);
+      } catch {
+        // All of them have ended.
+      }
+    },
+    programs: () => programsOf(group),
+    release: () => release(group),
+  };
+}
+
+/** Lists the processes of a group. Deno needs all permissions to read `/proc`, so a shell does that. */
+function programsOf(group: number): [pid: number, path: string][] {
+  const list = process.platform === "linux"
+    ? `for stat in $(grep -ls ") . [0-9]* ${group} " /proc/[0-9]*/stat); do
+        pid=\${stat#/proc/}; pid=\${pid%/stat}; echo ${group} $pid "$(readlink /proc/$pid/exe)"
+      done`
+    : "ps -A -o pgid= -o pid= -o comm=";
+  return [...shellOutput(list).matchAll(/^ *(\d+) +(\d+) +(.+)$/gm)]
+    .filter(([, its]) => Number(its) === group)
+    .map(([, , pid, path]) => [Number(pid), path!]);
+}
+
+function shellOutput(script: string): string {
+  return spawnSync("/bin/sh", ["-c", script], { encoding: "utf8" }).stdout ??
+    "";
+}

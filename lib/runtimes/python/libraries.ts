@@ -1,0 +1,25 @@
+/** Tells the files of Python's libraries from the user's. */
+import { existsSync } from "node:fs";
+import { dirname, isAbsolute, join } from "node:path";
+
+const INSTALLED = /(site|dist)-packages|^<frozen/;
+/** The usual places of the standard library, for a node in a container. */
+const ELSEWHERE = /[/\\]lib(64)?[/\\](python|pypy)\d/;
+
+/**
+ * Whether a file in a traceback belongs to the standard library or to an installed package.
+ * The interpreter has ended by then, and a wrapper may have chosen it. So this finds its
+ * library as the interpreter itself does: that is the folder with `os.py`.
+ */
+export function isLibrary(file: string): boolean {
+  if (INSTALLED.test(file)) return true;
+  return isAbsolute(file) && existsSync(file)
+    ? isStandard(dirname(file))
+    : ELSEWHERE.test(file);
+}
+
+function isStandard(folder: string): boolean {
+  const isRoot = ["os.py", "encodings"]
+    .every((name) => existsSync(join(folder, name)));
+  return isRoot || dirname(folder) !== folder && isStandard(dirname(folder));
+}
