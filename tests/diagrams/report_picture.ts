@@ -2,6 +2,8 @@
 import { assertEquals } from "@std/assert";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+// deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
+import UPNG from "npm:upng-js@2.1.0";
 import { readTask } from "../../scripts/options.ts";
 import { hasBrowser, launch } from "../browser.ts";
 import { outcome } from "../command.ts";
@@ -15,6 +17,7 @@ const BUG = BUGS.find(({ name }) => name === "stale-read")!;
 const RUN = ["--seed", "1", "--seeds", "1", "--date", "2026-12-01"];
 /** The width of the report's text with its margins, in px. */
 const WIDTH = 992;
+const COLOURS = 128;
 
 const inCheckout = (path: string) => fileURLToPath(new URL(path, root));
 
@@ -26,14 +29,21 @@ async function storeReport(dir: string): Promise<string> {
     Deno.execPath(),
     ...["run", "-A", inCheckout("main.ts"), "sim", ...BUG.options],
     ...["--bin", "./node", ...RUN, "--", ...args],
-  ], { cwd: dir });
+  ], {
+    cwd: dir,
+    env: { GYRE_INSTALLED: "1" }, // the report then says `gyre`, not the path of this checkout
+  });
   assertEquals(code, 1, `the seed must fail:\n${stdout}${stderr}`);
   return join(dir, "store/latest/index.html");
 }
 
-/** Returns the report's HTML with `gyre` in its command, instead of the path of this checkout. */
-function withoutPath(html: string): string {
-  return html.replace(/(?<=<p><code>)[^<]* sim /, "gyre sim ");
+/** Reduces a PNG to a few colours, which makes the file much smaller. */
+function withPalette(png: Uint8Array): Uint8Array {
+  const image = UPNG.decode(png);
+  const { width, height } = image;
+  return new Uint8Array(
+    UPNG.encode(UPNG.toRGBA8(image), width, height, COLOURS),
+  );
 }
 
 /** Saves a picture of a report, down to the end of its diagram. */
@@ -44,11 +54,9 @@ async function photograph(report: string, path: string): Promise<void> {
       viewport: { width: WIDTH, height: 1200 },
     });
     await page.goto(pathToFileURL(report).href);
-    // Text in a layer of its own has no coloured edges, which makes the file smaller.
-    await page.addStyleTag({ content: "body { will-change: opacity }" });
     const { y, height } = (await page.locator(".wide").boundingBox())!;
     const clip = { x: 0, y: 0, width: WIDTH, height: y + height };
-    await page.screenshot({ path, clip });
+    Deno.writeFileSync(path, withPalette(await page.screenshot({ clip })));
   } finally {
     await browser.close();
   }
@@ -62,6 +70,5 @@ readTask({
 if (!hasBrowser) Deno.exit(1);
 await using project = new Project();
 const report = await storeReport(project.dir);
-Deno.writeTextFileSync(report, withoutPath(Deno.readTextFileSync(report)));
 await photograph(report, inCheckout(PICTURE));
 console.log(`${PICTURE}: ${Deno.statSync(inCheckout(PICTURE)).size} bytes`);
