@@ -43,10 +43,11 @@ Deno.test("a race names the user's innermost frames, once for each pair of place
     "encoding/json.Marshal",
     `${LIBRARY}.Reply`,
     "example.com/x/set.(*Set).All x@v1.2.0/set.go:7",
-    "gossip/store.(*Store).Send store.go:12",
+    "example.com/y.Each vendor/example.com/y/each.go:3",
+    "gossip/store.(*Store).Send x@v2/store.go:12",
     "main.main.func1 main.go:30",
   );
-  const write = stack("runtime.mapassign", "main.add main.go:5");
+  const write = stack("runtime.mapassign", "main.add vendor/app/main.go:5");
   const log = [
     ...report(["Received a message", ...read], write),
     ...report(write, read),

@@ -1,10 +1,10 @@
 /** Builds a package or a file of Go. */
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, resolve, sep } from "node:path";
 import type { Compiler, Source, Target } from "../runtime.ts";
 import { BuildFailure, onlyProgram, runTool } from "../shared/toolchain.ts";
 import { withOverlay } from "./overlay.ts";
-import { PROBE } from "./probe.ts";
+import { probeSource } from "./probe.ts";
 import { filesWithSwitches } from "./switches.ts";
 
 const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
@@ -12,6 +12,15 @@ const WASM_COMMAND = "GOOS=wasip1 GOARCH=wasm go build";
 /** The template with which `go list` prints the paths of the files in a package `main`. */
 const MAIN_FILES =
   '{{if eq .Name "main"}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\\n"}}{{end}}{{end}}';
+const SETTINGS = [
+  "GOHOSTOS",
+  "GOHOSTARCH",
+  "GOMOD",
+  "GOMODCACHE",
+  "GOWORK",
+] as const;
+
+type Settings = Record<typeof SETTINGS[number], string>;
 
 export const compiler: Compiler = {
   files: /\.go$/,
@@ -29,9 +38,13 @@ async function build(
   isProbed: boolean,
 ): Promise<string> {
   const isWasm = target.startsWith("wasm");
-  const host = await thisSystem(source);
+  const settings: Settings = JSON.parse(
+    await runTool(source, ["go", "env", "-json", ...SETTINGS]),
+  );
+  // The user's own variables may be set for another system.
+  const host = { GOOS: settings.GOHOSTOS, GOARCH: settings.GOHOSTARCH };
   const env = isWasm ? WASM : host;
-  const choices = await inputsOf(source, env);
+  const choices = await inputsOf(source, env, isManifest(settings.GOMOD));
   const compile = (kind?: Target) =>
     withFirstThatBuilds(choices, async (inputs) => {
       const isList = inputs[0]!.endsWith(".go");
@@ -43,7 +56,12 @@ async function build(
           target: env,
         })
         : new Map<string, string>();
-      if (isProbed) files.set(resolve(source.folder, probe), PROBE);
+      if (isProbed) {
+        files.set(
+          resolve(source.folder, probe),
+          probeSource(librariesOf(settings)),
+        );
+      }
       await withOverlay(files, (overlay) =>
         runTool(source, [
           "go",
@@ -75,11 +93,17 @@ async function build(
   }
 }
 
-/** Returns the variables for this system. The user's own may be set for another. */
-async function thisSystem(source: Source): Promise<Record<string, string>> {
-  const text = await runTool(source, ["go", "env", "GOHOSTOS", "GOHOSTARCH"]);
-  const [GOOS = "", GOARCH = ""] = text.split(/\s+/);
-  return { GOOS, GOARCH };
+/** Returns the module cache and the vendor folders. Go's stacks have forward slashes on all systems. */
+function librariesOf({ GOMODCACHE, GOMOD, GOWORK }: Settings): string[] {
+  const vendors = [GOMOD, GOWORK].filter(isManifest)
+    .map((manifest) => join(dirname(manifest), "vendor"));
+  return [GOMODCACHE, ...vendors].filter((folder) => folder !== "")
+    .map((folder) => join(folder, sep).replaceAll(sep, "/"));
+}
+
+/** Without such a file, `go env` prints nothing, "off", or the null device. */
+function isManifest(path: string): boolean {
+  return /\.(mod|work)$/.test(path);
 }
 
 /** Tries each choice in turn. If none builds, it throws the failure of the first. */
@@ -102,13 +126,12 @@ async function withFirstThatBuilds(
 async function inputsOf(
   source: Source,
   env: Record<string, string>,
+  isModule: boolean,
 ): Promise<string[][]> {
   const { folder, file } = source;
   const go = async (args: string[], more = {}) =>
     (await runTool(source, ["go", ...args], { ...env, ...more }))
       .split("\n").filter((line) => line !== "");
-  const [manifest = ""] = await go(["env", "GOMOD"]);
-  const isModule = manifest.endsWith("go.mod");
   const files = await go(
     ["list", "-e", "-f", '{{join .GoFiles "\\n"}}\n{{join .CgoFiles "\\n"}}'],
     isModule ? {} : { GO111MODULE: "off" },
