@@ -23,7 +23,7 @@ export async function findLeaks(
 ): Promise<LeakResult> {
   const runOf = (nodeIds: readonly string[]) =>
     new LineRun({ ...options, nodeIds }, onSample, abandoned.promise);
-  const { nodeIds, pace } = options;
+  const { nodeIds, pace, source } = options;
   const [few, all] = [runOf(nodeIds.slice(0, FEW_NODES)), runOf(nodeIds)];
   const result = hasFixedSize || nodeIds.length <= FEW_NODES
     ? await all.run()
@@ -32,11 +32,13 @@ export async function findLeaks(
   // A probe may be what keeps a program from starting.
   const cannotStart = reason === "failed" && !few.hasStarted && !all.hasStarted;
   if (pace === undefined || reason !== "no-probe" && !cannotStart) {
-    return result;
+    return { ...result, source };
   }
   const early = { ...options, pace: { ...pace, collectsEarly: true } };
   const bySize = await new SizeRun(early, onSample, abandoned).run();
-  return cannotStart && reasonOf(bySize) === "failed" ? result : bySize;
+  return cannotStart && reasonOf(bySize) === "failed"
+    ? result
+    : { ...bySize, source };
 }
 
 function reasonOf({ verdict }: LeakResult): string | undefined {

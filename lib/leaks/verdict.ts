@@ -1,6 +1,6 @@
 /** The verdicts of `gyre leaks`. */
 import type { Usage } from "../process/machine.ts";
-import type { LeakyLibrary, Site } from "../runtimes/runtime.ts";
+import type { LeakyLibrary, Site, Source } from "../runtimes/runtime.ts";
 import type { LineSample, Question } from "./by_line/samples.ts";
 import type { Sample } from "./sample.ts";
 
@@ -108,6 +108,8 @@ export interface LeakResult {
   samples: readonly (Sample | LineSample)[];
   /** Missing if the program has no probe. */
   byLine?: ByLine;
+  /** The source that the program was built from. */
+  source?: Source | undefined;
   effort?: Effort;
   /** The library that has caused a leak. */
   library?: LeakyLibrary | undefined;

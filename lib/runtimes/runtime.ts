@@ -97,7 +97,7 @@ export interface Compiler {
   /**
    * Writes a program to `output`.
    *
-   * @param isProbed Whether to prepare it for the runtime's probe.
+   * @param isProbed Whether to add the runtime's probe.
    * @returns The command that has built it, for people.
    * @throws {BuildFailure | UsageError}
    */
@@ -216,6 +216,8 @@ export interface Probe {
   signal?: "SIGQUIT";
   /** Returns a function that translates the lines of that report, and returns `undefined` for all others. */
   reader?(): (line: string) => ProbeLine | undefined;
+  /** The condition under which a program gets the probe, such as "with the default allocator". */
+  condition?: string;
   /** A library that keeps the callback of each RPC until its reply comes. */
   leakyLibrary?: LeakyLibrary;
 }

@@ -7,13 +7,15 @@ import { dotnet } from "./dotnet.ts";
 import { go } from "./go/go.ts";
 import { haskell } from "./haskell.ts";
 import { javascript } from "./javascript/javascript.ts";
-import { jvm } from "./jvm.ts";
+import { jvm } from "./jvm/jvm.ts";
 import { otherInterpreter } from "./other_interpreter.ts";
 import { python } from "./python/python.ts";
 import type {
   Advice,
+  Compiler,
   ProgramFile,
   Runtime,
+  Source,
   Variables,
   VirtualRun,
 } from "./runtime.ts";
@@ -91,16 +93,26 @@ export function wasmExample(): string {
   return `as in ${withVariables(`${command} -o node.wasm`)}`;
 }
 
-/** Says which programs get a probe. */
-export function probedLanguages(): string {
-  const names = (isCompiled: boolean) =>
+/**
+ * Says how to get a probe.
+ *
+ * @param source The source that the user has named, if any.
+ */
+export function probeAdvice(source: Source | undefined): string {
+  const describe = (matches: (compiler?: Compiler) => boolean) =>
     listed(
-      RUNTIMES.filter(({ probe, compiler }) =>
-        probe && !!compiler === isCompiled
-      )
-        .map(({ name }) => name),
+      RUNTIMES.filter(({ probe, compiler }) => probe && matches(compiler))
+        .map(({ name, probe }) =>
+          probe!.condition ? `${name} (${probe!.condition})` : name
+        ),
     );
-  return `name the source with --bin. That works for ${names(true)}; ${
-    names(false)
-  } get a probe unless their variables are ignored or replaced`;
+  return source
+    ? `the node needs a probe that can write to its stderr. Gyre builds one into programs in ${
+      describe((compiler) => compiler === source.compiler)
+    }`
+    : `the node needs a probe. ${
+      describe(Boolean)
+    } get one if --bin names their source. ${
+      describe((compiler) => !compiler)
+    } get one unless their variables are ignored or replaced`;
 }

@@ -15,7 +15,9 @@ export interface Setting {
   nodes?: number;
   seed?: number;
   isSampled?: boolean;
+  isRealTime?: boolean;
   tableLimit?: number;
+  source?: LeakOptions["source"];
   /** The time limit, as the number of messages and timers that the nodes may handle. */
   steps?: number;
 }
@@ -23,7 +25,7 @@ export interface Setting {
 export async function experiment(program: Program, setting: Setting = {}) {
   const { workload = "broadcast", nodes = 3, seed = 1, steps = 1e6 } = setting;
   const { options: test } = testCommandOf(
-    { workload, "node-count": nodes, "virtual-time": true },
+    { workload, "node-count": nodes, "virtual-time": !setting.isRealTime },
     NO_WORDS,
     { bin: "fake", args: [] },
   );
@@ -37,7 +39,7 @@ export async function experiment(program: Program, setting: Setting = {}) {
   const options: LeakOptions = {
     ...test,
     seed,
-    source: undefined,
+    source: setting.source,
     load: createWorkload(workload, { ...test, seed }) as LeakOptions["load"],
     tableLimit: setting.tableLimit ?? THRESHOLDS.tableLimit,
     spent: () => done / steps,

@@ -1,6 +1,7 @@
 /** The whole experiment of `gyre leaks` on the fake machine: its verdicts, and their sentences. */
 import { assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
+import { compiler } from "../../lib/runtimes/rust/build.ts";
 import { experiment, type Setting } from "./experiment.ts";
 import type { Program } from "./fake_machine.ts";
 import { PLAIN, programOf, type Traits } from "./fake_nodes.ts";
@@ -87,6 +88,20 @@ Deno.test("leaks: nodes that answer no request don't pass", async () =>
     (await experiment(() => () => {})).text,
     /^No verdict: .*\nA healthy cluster answered only 0 of/,
   ));
+
+Deno.test("leaks: without a probe, a user who has named the source is told what the probe needs", async () => {
+  const unprobed: Program = (host) => {
+    host.heap.report = () => [];
+    return programOf(PLAIN)(host);
+  };
+  const source = { compiler, typed: ".", folder: "/", file: undefined };
+  const { text } = await experiment(unprobed, { source, isRealTime: true });
+  match(
+    text,
+    /into programs in Rust \(without their own #\[global_allocator\]/,
+  );
+  doesNotMatch(text, /--bin/);
+});
 
 Deno.test("leaks: what is never data leaks although the run without loss keeps it, too", async () => {
   match(

@@ -51,6 +51,7 @@ export function withProbe(
 export async function sitesOf(
   { bin, env, requests }: Probed,
   args: readonly string[] = [],
+  read: typeof probeLineOf = probeLineOf,
 ): Promise<Site[]> {
   const child = spawn(bin, args, { env, stdio: ["pipe", "ignore", "pipe"] });
   const closed = once(child, "close");
@@ -59,10 +60,10 @@ export async function sitesOf(
   try {
     for await (const text of createInterface({ input: child.stderr })) {
       if (text === "ready") appendFileSync(requests, ".");
-      const line = probeLineOf(text);
+      const line = read(text);
       if (line === undefined) log.push(text);
       else if ("site" in line) sites.push(line.site);
-      else return sites;
+      else if ("end" in line) return sites;
     }
     throw new Error(`the program ended without a report:\n${log.join("\n")}`);
   } finally {

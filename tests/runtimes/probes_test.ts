@@ -1,11 +1,12 @@
 /** The parts of the probes that need no other language. `tests/virtual/leaks/probes.ts` has the rest. */
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
+import { findProgram } from "../../lib/process/find_program.ts";
 import { javascript } from "../../lib/runtimes/javascript/javascript.ts";
 import { denoWrapper } from "../../lib/runtimes/javascript/wrappers.ts";
-import { jvm } from "../../lib/runtimes/jvm.ts";
+import { jvm } from "../../lib/runtimes/jvm/jvm.ts";
 import { outcome } from "../command.ts";
 import { Project } from "../project.ts";
-import { withProbe } from "./probed.ts";
+import { sitesOf, withProbe } from "./probed.ts";
 
 const ignore = Deno.build.os === "windows";
 
@@ -34,6 +35,27 @@ Deno.test("Java's probe names classes as in source", () => {
       bytes: 96,
     });
   }
+});
+
+Deno.test("on Windows, an agent reports Java's classes", {
+  ignore: Deno.build.os !== "windows" || !findProgram("javac"),
+}, async () => {
+  await using project = new Project();
+  project.write(
+    "Main.java",
+    `class Main {
+      static Main kept = new Main();
+      public static void main(String[] args) throws Exception { System.err.println("ready"); System.in.read(); }
+    }`,
+  );
+  await outcome(["javac", "Main.java"], { cwd: project.dir });
+  const java = withProbe(jvm, project.dir, findProgram("java")!);
+  const sites = await sitesOf(
+    java,
+    ["-cp", project.dir, "Main"],
+    jvm.probe!.reader!(),
+  );
+  assert(sites.some(({ name }) => name === "Main"));
 });
 
 Deno.test("Deno gets the probe's flags only where they take nothing away", {

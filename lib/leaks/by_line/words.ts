@@ -1,5 +1,5 @@
 /** The evidence of a run with probes. */
-import { probedLanguages } from "../../runtimes/runtimes.ts";
+import { probeAdvice } from "../../runtimes/runtimes.ts";
 import { listed } from "../../util/listed.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import { effortLines, reasonText, stormLines } from "../reasons.ts";
@@ -46,7 +46,7 @@ export function lineWords(result: LeakResult, byLine: ByLine): string[] {
   };
   if (verdict.verdict === "unknown") {
     if (verdict.reason === "no-probe") {
-      return [`To get one, ${probedLanguages()}.`];
+      return [`To get one, ${probeAdvice(result.source)}.`];
     }
     return [
       ...verdict.reason === "storm" ? stormLines(verdict.storm) : [],

@@ -1,21 +1,24 @@
 /** The evidence of a run that has measured the size of one node. */
-import { probedLanguages } from "../../runtimes/runtimes.ts";
+import { probeAdvice } from "../../runtimes/runtimes.ts";
 import { amount, counted, duration, NOUNS, rounded } from "../amounts.ts";
 import type { Sample } from "../sample.ts";
 import type { Leak, LeakResult } from "../verdict.ts";
 
-const FOR_LINES =
-  `For a run of all nodes that names the leaking line, ${probedLanguages()}.`;
 /** Memory counts as growing if the second half of the run has added this share. */
 const GROWING = 0.1;
 
 /** Returns the verdict and its evidence. Without a verdict, it returns only the evidence. */
 export function sizeWords(
-  { verdict, samples }: LeakResult,
+  { verdict, samples, source }: LeakResult,
   node: string,
 ): string[] {
   const last = samples.at(-1);
-  if (verdict.verdict === "leak") return leakLines(verdict, samples, node);
+  const forLines = `For a run of all nodes that names the leaking line, ${
+    probeAdvice(source)
+  }.`;
+  if (verdict.verdict === "leak") {
+    return [...leakLines(verdict, samples, node), forLines];
+  }
   if (last === undefined) return [];
   if (verdict.verdict === "unknown") {
     const { bytes } = samples.find(({ ms }) => ms >= last.ms / 2)!;
@@ -27,7 +30,7 @@ export function sizeWords(
         counted(last.requests, "request")
       }, and asked its silent peers for ${rounded(last.rpcs)} replies.`,
       `In the second half, its memory ${trend} ${amount("bytes", last.bytes)}.`,
-      FOR_LINES,
+      forLines,
     ];
   }
   const { bytes, messages, smallestLeak } = verdict;
@@ -41,7 +44,7 @@ export function sizeWords(
     } over the last ${span} (less than ${smallestLeak} bytes each).`,
     ...hasPeers ? [] : [`It sent nothing to peers in ${duration(last.ms)}.`],
     `Not checked: the other nodes, RPCs that are answered, and code that needs messages of peers, as only ${node} ran.`,
-    FOR_LINES,
+    forLines,
   ];
 }
 
@@ -89,6 +92,5 @@ function leakLines(
     }. It got nothing new to remember,`,
     `${sent}, and ${grew}${rate}.`,
     ...causes,
-    FOR_LINES,
   ];
 }

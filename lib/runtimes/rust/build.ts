@@ -1,9 +1,10 @@
 /** Builds a program of a Cargo project, or a single file of Rust. */
-import { copyFileSync, existsSync } from "node:fs";
-import { dirname, join, sep } from "node:path";
+import { copyFileSync, cpSync, existsSync } from "node:fs";
+import { basename, dirname, join, sep } from "node:path";
 import { workFolder } from "../shared/cache.ts";
 import type { Compiler, Source, Target } from "../runtime.ts";
-import { onlyProgram, runTool } from "../shared/toolchain.ts";
+import { BuildFailure, onlyProgram, runTool } from "../shared/toolchain.ts";
+import { probeFlags } from "./allocator.ts";
 
 /** The probe needs the lines of the code. */
 const WITH_LINES = {
@@ -28,6 +29,12 @@ interface Metadata {
   }[];
 }
 
+/** Cargo's message about a program that it has built. */
+interface Artifact {
+  executable: string;
+  filenames: string[];
+}
+
 interface Program {
   kind: string;
   name: string;
@@ -45,26 +52,49 @@ export const compiler: Compiler = {
   build,
 };
 
+/** A program that can't be built with the probe, such as one with its own allocator, is built without. */
 async function build(
   source: Source,
   _: Target,
   output: string,
   isProbed: boolean,
 ): Promise<string> {
-  if (!isInProject(source.folder)) {
-    const file = `./${source.file ?? "main.rs"}`;
-    const debug = isProbed ? ["-Cdebuginfo=1"] : [];
-    await runTool(source, [
-      "rustc",
-      "-O",
-      "--edition=2021",
-      ...debug,
-      "-o",
-      output,
-      file,
-    ]);
-    return "rustc -O";
+  const compile = isInProject(source.folder) ? buildProject : buildFile;
+  if (!isProbed) return await compile(source, output);
+  try {
+    return await compile(source, output, await probeFlags(source));
+  } catch (error) {
+    if (!(error instanceof BuildFailure)) throw error;
+    const command = await compile(source, output, []);
+    const [, reason = error.output] = /^error.*?: (.*)/m.exec(error.output) ??
+      [];
+    return `${command} but without a probe (adding it failed: ${reason})`;
   }
+}
+
+/** @param probe The flags that add the probe. If they are given, the program also gets debug information. */
+async function buildFile(
+  source: Source,
+  output: string,
+  probe?: string[],
+): Promise<string> {
+  await runTool(source, [
+    "rustc",
+    "-O",
+    "--edition=2021",
+    ...probe ? ["-Cdebuginfo=1", ...probe] : [],
+    "-o",
+    output,
+    `./${source.file ?? "main.rs"}`,
+  ]);
+  return "rustc -O";
+}
+
+async function buildProject(
+  source: Source,
+  output: string,
+  probe?: string[],
+): Promise<string> {
   const metadata: Metadata = JSON.parse(
     await runTool(source, [
       "cargo",
@@ -78,21 +108,32 @@ async function build(
   const [{ kind, name, packageName, manifest }] = programs as [Program];
   const messages = await runTool(source, [
     "cargo",
-    "build",
+    probe ? "rustc" : "build",
     "--release",
     "--quiet",
     `--package=${packageName}`,
     `--${kind}=${name}`,
     `--manifest-path=${manifest}`,
     `--target-dir=${
-      workFolder("cargo", metadata.workspace_root + (isProbed ? " probed" : ""))
+      workFolder("cargo", metadata.workspace_root + (probe ? " probed" : ""))
     }`,
     "--message-format=json-render-diagnostics",
-  ], isProbed ? WITH_LINES : {});
+    ...probe ? ["--", ...probe] : [],
+  ], probe ? WITH_LINES : {});
   // Macros may print to stdout, too.
-  const [, path] = [...messages.matchAll(/"executable":("(?:\\.|[^"])*")/g)]
-    .at(-1)!;
-  copyFileSync(JSON.parse(path!), output);
+  const { executable, filenames }: Artifact = JSON.parse(
+    messages.match(/\{"reason":"compiler-artifact".*"executable":".*/g)!.at(
+      -1,
+    )!,
+  );
+  copyFileSync(executable, output);
+  // A backtrace looks for a .pdb or a .dSYM beside the program, under its original name.
+  for (const path of filenames.filter((one) => one !== executable)) {
+    cpSync(path, join(dirname(output), basename(path)), {
+      recursive: true,
+      dereference: true,
+    });
+  }
   return `cargo build --release --${kind} ${name}`;
 }
 

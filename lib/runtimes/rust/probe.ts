@@ -1,86 +1,62 @@
-/** The probe for Rust: a shared library that takes the place of `malloc` in glibc. */
-import {
-  existsSync,
-  realpathSync,
-  renameSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { join } from "node:path";
-import process from "node:process";
-import type { Probe, Source } from "../runtime.ts";
-import { workFolder } from "../shared/cache.ts";
+/**
+ * The probe for Rust: a shared library that the program's allocator calls. The library has its own copy
+ * of `std`, so it neither calls that allocator again, nor waits for a lock that the program holds.
+ */
 import { PROBE_MARK, PROBE_POLL_MS, PROBE_VARIABLE } from "../shared/probe.ts";
-import { BuildFailure, runToolSync } from "../shared/toolchain.ts";
-import { compiler } from "./build.ts";
-import { leakyLibrary } from "./leaky_library.ts";
 
-const SOURCE = `
-use std::{backtrace::Backtrace, cell::Cell, collections::BTreeMap, io::Write};
-use std::sync::{atomic::{AtomicBool, Ordering::Relaxed}, Mutex};
+export const PROBE: string = `
+use std::{backtrace::Backtrace, collections::BTreeMap, io::Write, sync::{Mutex, Once}};
 
-type Stack = ([usize; 24], usize);
+type Stack = [usize; 24];
 /// The allocations with one stack. Its site is looked up when a report first needs it.
 struct Group { trace: Backtrace, site: Option<String>, objects: usize, bytes: usize }
 struct Heap { live: BTreeMap<usize, (usize, usize)>, ids: BTreeMap<Stack, usize>, groups: Vec<Group> }
 
 static HEAP: Mutex<Heap> = Mutex::new(Heap { live: BTreeMap::new(), ids: BTreeMap::new(), groups: Vec::new() });
-static IS_ON: AtomicBool = AtomicBool::new(false);
-thread_local!(static IN_PROBE: Cell<bool> = const { Cell::new(false) });
 
-extern "C" {
-    fn __libc_malloc(size: usize) -> usize;
-    fn __libc_calloc(count: usize, size: usize) -> usize;
-    fn __libc_realloc(old: usize, size: usize) -> usize;
-    fn __libc_memalign(align: usize, size: usize) -> usize;
-    fn __libc_free(old: usize);
-    fn _Unwind_Backtrace(visit: extern "C" fn(usize, &mut Stack) -> i32, stack: &mut Stack) -> i32;
-    fn _Unwind_GetIP(frame: usize) -> usize;
-}
-
-extern "C" fn visit(frame: usize, (addresses, length): &mut Stack) -> i32 {
-    addresses[*length] = unsafe { _Unwind_GetIP(frame) };
-    *length += 1;
-    (*length == addresses.len()) as i32
-}
-
-fn with_heap(change: impl FnOnce(&mut Heap)) {
-    if IS_ON.load(Relaxed) && !IN_PROBE.with(|flag| flag.replace(true)) {
-        change(&mut HEAP.lock().unwrap());
-        IN_PROBE.with(|flag| flag.set(false));
-    }
-}
-
-fn record(new: usize, size: usize) -> usize {
-    with_heap(|Heap { live, ids, groups }| {
-        let mut stack = ([0; 24], 0);
-        unsafe { _Unwind_Backtrace(visit, &mut stack) };
-        let id = *ids.entry(stack).or_insert_with(|| {
+/// Records an allocation. A size of 0 means that the memory is being freed.
+#[no_mangle]
+extern "C" fn gyre_count(address: usize, size: usize) {
+    static START: Once = Once::new();
+    START.call_once(|| drop(std::thread::spawn(watch)));
+    let Heap { live, ids, groups } = &mut *HEAP.lock().unwrap();
+    if size > 0 {
+        let id = *ids.entry(stack()).or_insert_with(|| {
             groups.push(Group { trace: Backtrace::force_capture(), site: None, objects: 0, bytes: 0 });
             groups.len() - 1
         });
         groups[id].objects += 1;
         groups[id].bytes += size;
-        live.insert(new, (id, size));
-    });
-    new
+        live.insert(address, (id, size));
+    } else if let Some((id, size)) = live.remove(&address) {
+        groups[id].objects -= 1;
+        groups[id].bytes -= size;
+    }
 }
 
-fn forget(old: usize) -> usize {
-    with_heap(|heap| if let Some((id, size)) = heap.live.remove(&old) {
-        heap.groups[id].objects -= 1;
-        heap.groups[id].bytes -= size;
-    });
-    old
+#[cfg(unix)]
+fn stack() -> Stack {
+    type Slots<'a> = std::slice::IterMut<'a, usize>;
+    extern "C" {
+        fn _Unwind_Backtrace(visit: extern "C" fn(usize, &mut Slots) -> i32, slots: &mut Slots) -> i32;
+        fn _Unwind_GetIP(frame: usize) -> usize;
+    }
+    extern "C" fn visit(frame: usize, slots: &mut Slots) -> i32 {
+        slots.next().map(|slot| *slot = unsafe { _Unwind_GetIP(frame) }).is_none() as i32
+    }
+    let mut stack = Stack::default();
+    unsafe { _Unwind_Backtrace(visit, &mut stack.iter_mut()) };
+    stack
 }
 
-#[no_mangle] unsafe extern "C" fn malloc(size: usize) -> usize { record(__libc_malloc(size), size) }
-#[no_mangle] unsafe extern "C" fn calloc(count: usize, size: usize) -> usize { record(__libc_calloc(count, size), count * size) }
-#[no_mangle] unsafe extern "C" fn realloc(old: usize, size: usize) -> usize { record(__libc_realloc(forget(old), size), size) }
-#[no_mangle] unsafe extern "C" fn free(old: usize) { __libc_free(forget(old)) }
-#[no_mangle] unsafe extern "C" fn posix_memalign(new: &mut usize, align: usize, size: usize) -> i32 {
-    *new = record(__libc_memalign(align, size), size);
-    if *new == 0 { 12 } else { 0 }
+#[cfg(windows)]
+fn stack() -> Stack {
+    extern "system" {
+        fn RtlCaptureStackBackTrace(skipped: u32, count: u32, stack: &mut Stack, hash: usize) -> u16;
+    }
+    let mut stack = Stack::default();
+    unsafe { RtlCaptureStackBackTrace(0, stack.len() as u32, &mut stack, 0) };
+    stack
 }
 
 /// A call in the user's code, or in a crate. Its path is that of the function, such as "tokio::spawn".
@@ -89,22 +65,24 @@ struct Frame<'a> { path: String, file: &'a str, line: &'a str, dependency: Optio
 /// Returns the frames of a printed backtrace, innermost first, without those of the standard library.
 fn frames_of(text: &str) -> Vec<Frame<'_>> {
     text.lines().zip(text.lines().skip(1)).filter_map(|(call, place)| {
-        let mut parts = place.trim().strip_prefix("at ")?.rsplitn(3, ':').skip(1);
-        let (line, file) = (parts.next()?, parts.next()?);
+        // A column follows the line, except with MSVC.
+        let place = place.trim().strip_prefix("at ")?;
+        let (file, numbers) = place.split_at(place.rfind(".rs:")? + ".rs".len());
+        let line = numbers.split(':').nth(1)?;
         let is_standard = ["/rustc/", "/rust/deps/", "/rustlib/"].iter().any(|one| file.contains(one));
         let symbol = call.split_once(": ").map_or(call, |(_, symbol)| symbol).trim();
-        (file.ends_with(".rs") && !is_standard).then(|| Frame { path: path_of(symbol), file, line, dependency: crate_of(file) })
+        (!is_standard).then(|| Frame { path: path_of(symbol), file, line, dependency: crate_of(file) })
     }).collect()
 }
 
-/// Removes the type arguments and closures from a symbol such as "<app::Node<T>>::call::{{closure}}".
+/// Removes the type arguments and closures from a symbol such as "<app::Node<T>>::call::{{closure}}". MSVC writes "closure$0".
 fn path_of(symbol: &str) -> String {
     let mut depth = 0usize;
     let plain: String = symbol.replace("->", "").trim_start_matches('<').chars().filter(|&one| {
         depth = match one { '<' => depth + 1, '>' => depth.saturating_sub(1), _ => depth };
         depth == 0 && one != '>'
     }).collect();
-    plain.split("::").filter(|name| !name.is_empty() && !name.starts_with('{')).collect::<Vec<_>>().join("::")
+    plain.split("::").filter(|name| !name.is_empty() && !name.contains(['{', '$'])).collect::<Vec<_>>().join("::")
 }
 
 /// Cargo keeps a crate in "registry/src/INDEX/NAME-1.2.3", or in "git/checkouts/NAME-HASH".
@@ -126,7 +104,7 @@ fn name_of(path: &str) -> String {
 
 /// Returns the fields of a site, from FILE to DEPENDENCY.
 fn site_of(trace: &Backtrace) -> String {
-    let text = trace.to_string();
+    let text = trace.to_string().replace(std::path::MAIN_SEPARATOR, "/");
     let frames = frames_of(&text);
     let own = frames.iter().position(|frame| frame.dependency.is_none());
     let inner = &frames[..own.unwrap_or(frames.len())];
@@ -151,63 +129,19 @@ fn report(heap: &mut Heap) {
             let _ = std::io::stderr().write_all(format!("${PROBE_MARK}{objects}\\t{bytes}\\t{site}\\n").as_bytes());
         }
     }
-    // A program with another allocator has no sites, and so no probe.
+    // A program without debug information has no sites, and so no probe.
     if heap.groups.iter().any(|one| one.site.as_ref().is_some_and(|site| !site.is_empty())) {
         let _ = std::io::stderr().write_all(b"${PROBE_MARK}end\\tRust\\n");
     }
 }
 
-#[used]
-#[link_section = ".init_array"]
-static START: extern "C" fn() = start;
-
-extern "C" fn start() {
-    // The shell that starts a node loads this library, too.
-    if std::env::current_exe().ok() != std::env::var_os("GYRE_PROBED").map(Into::into) { return }
-    let path = std::env::var_os("${PROBE_VARIABLE}").unwrap();
-    std::thread::spawn(move || {
-        let mut done = 0;
-        loop {
-            std::thread::sleep(std::time::Duration::from_millis(${PROBE_POLL_MS}));
-            let asked = std::fs::metadata(&path).map_or(0, |file| file.len());
-            if asked > std::mem::replace(&mut done, asked) { with_heap(report) }
-        }
-    });
-    IS_ON.store(true, Relaxed);
+fn watch() {
+    let Some(path) = std::env::var_os("${PROBE_VARIABLE}") else { return };
+    let mut done = 0;
+    loop {
+        std::thread::sleep(std::time::Duration::from_millis(${PROBE_POLL_MS}));
+        let asked = std::fs::metadata(&path).map_or(0, |file| file.len());
+        if asked > std::mem::replace(&mut done, asked) { report(&mut HEAP.lock().unwrap()) }
+    }
 }
 `;
-
-export const probe: Probe = {
-  install(folder, { bin, source }) {
-    const library = source?.compiler === compiler &&
-      process.platform === "linux" && libraryFor(source, folder);
-    return (env) =>
-      !library ? env : {
-        ...env,
-        GYRE_PROBED: realpathSync(bin),
-        // The user's own allocator comes first. The probe then sees no memory, and stays silent.
-        LD_PRELOAD: `${env["LD_PRELOAD"] ?? ""} ${library}`,
-      };
-  },
-  leakyLibrary,
-};
-
-/** Builds the library once, and links to it from a path without spaces. A system without glibc gets none. */
-function libraryFor(source: Source, folder: string): string | undefined {
-  const cached = join(workFolder("cargo", SOURCE), "probe.so");
-  const [file, link] = [join(folder, "probe.rs"), join(folder, "probe.so")];
-  if (!existsSync(cached)) {
-    const draft = `${cached}.${process.pid}`;
-    const flags = ["-O", "--edition=2021", "--crate-type=cdylib", "-o", draft];
-    writeFileSync(file, SOURCE);
-    try {
-      runToolSync(source, ["rustc", ...flags, file]);
-    } catch (error) {
-      if (error instanceof BuildFailure) return undefined;
-      throw error;
-    }
-    renameSync(draft, cached);
-  }
-  symlinkSync(cached, link);
-  return link;
-}

@@ -3,7 +3,7 @@ import type { Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
 import { mutexSites } from "../shared/machine_code.ts";
 import { compiler } from "./build.ts";
-import { probe } from "./probe.ts";
+import { leakyLibrary } from "./leaky_library.ts";
 import { pathsOf } from "./symbols.ts";
 
 /** The locks of the standard library and of `parking_lot`, and the semaphore in those of Tokio. */
@@ -37,7 +37,10 @@ export const rust: Runtime = {
     return { at, text: lines.join(" ").trim(), places: [] };
   },
   lockSites: (elf) => mutexSites(elf, LOCK, hasOwnLocks),
-  probe,
+  probe: {
+    leakyLibrary,
+    condition: "without their own #[global_allocator]",
+  },
   advice: { launcher: "cargo run" },
 };
 

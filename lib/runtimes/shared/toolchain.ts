@@ -1,5 +1,5 @@
 /** Runs the user's compilers. */
-import { execFile, spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { relative } from "node:path";
 import process from "node:process";
 import { UsageError } from "../../util/command_line.ts";
@@ -41,77 +41,38 @@ export class UnbuiltProgram extends ProgramError {
 type Command = readonly [string, ...string[]];
 type Variables = Readonly<Record<string, string>>;
 
-/** The end of a tool. `error` means that it could not be started. */
-interface ToolExit {
-  error?: Error | undefined;
-  status: number | null;
-  stdout: string;
-  stderr: string;
-}
-
 /**
  * Runs a tool in the source's folder, whose files may choose its version and settings.
  *
  * @returns Its stdout.
  * @throws {BuildFailure | ProgramError} It fails, or is not installed.
  */
-export async function runTool(
-  source: Source,
+export function runTool(
+  { folder, typed }: Source,
   [tool, ...args]: Command,
   env: Variables = {},
 ): Promise<string> {
-  const exit = await new Promise<ToolExit>((resolve) => {
-    execFile(
-      tool,
-      args,
-      optionsFor(source, env),
-      (error, stdout, stderr) =>
-        resolve({
-          error: typeof error?.code === "string" ? error : undefined,
-          status: error ? 1 : 0,
-          stdout,
-          stderr,
-        }),
-    ).stdin?.end();
-  });
-  return outputOf(source, tool, exit);
-}
-
-/** Runs a tool as {@linkcode runTool} does, but blocks until it has ended. */
-export function runToolSync(source: Source, [tool, ...args]: Command): string {
-  return outputOf(source, tool, spawnSync(tool, args, optionsFor(source)));
-}
-
-function optionsFor(
-  { folder }: Source,
-  env: Variables = {},
-): {
-  cwd: string;
-  env: NodeJS.ProcessEnv;
-  encoding: "utf8";
-  maxBuffer: number;
-} {
-  return {
+  const options = {
     cwd: folder,
     env: { ...process.env, PWD: folder, ...env },
-    encoding: "utf8",
     maxBuffer: 1 << 28,
   };
-}
-
-function outputOf(
-  { typed }: Source,
-  tool: string,
-  { error, status, stdout, stderr }: ToolExit,
-): string {
-  if (status === 0) return stdout;
-  if (!error) throw new BuildFailure(tool, stderr.trimEnd());
-  const problem = "code" in error && error.code === "ENOENT"
-    ? "is not in the PATH"
-    : `can't be started (${error.message})`;
-  throw new ProgramError(
-    `${typed} is source code, but ${tool} ${problem}: install it, or name a program that is already built`,
-  );
+  return new Promise((resolve, reject) => {
+    execFile(tool, args, options, (error, stdout, stderr) => {
+      if (!error) return resolve(stdout);
+      if (typeof error.code !== "string") {
+        return reject(new BuildFailure(tool, stderr.trimEnd()));
+      }
+      const problem = error.code === "ENOENT"
+        ? "is not in the PATH"
+        : `can't be started (${error.message})`;
+      reject(
+        new ProgramError(
+          `${typed} is source code, but ${tool} ${problem}: install it, or name a program that is already built`,
+        ),
+      );
+    }).stdin?.end();
+  });
 }
 
 /**

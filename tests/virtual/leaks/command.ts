@@ -179,12 +179,12 @@ Deno.test("leaks: without a probe, a verdict says what it did not check, and no 
   );
   match(
     passed.stdout,
-    /^No leak: .*\n.*\nNot checked: the other nodes.*\n.*name the source/,
+    /^No leak: .*\n.*\nNot checked: the other nodes.*\n.*names their source/,
   );
   const open = await leaks(project, PATIENT, ...argsOf("python-isolated/once"));
   match(
     open.stdout,
-    /^No verdict: .*\n.*\n.*was not growing.*\n.*name the source/,
+    /^No verdict: .*\n.*\n.*was not growing.*\n.*names their source/,
   );
 });
 

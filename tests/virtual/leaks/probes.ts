@@ -1,12 +1,13 @@
 /** The sites that the probes report for dependencies, and the users' settings that they must not disturb. */
-import { assert, assertEquals } from "@std/assert";
+import { assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { findProgram } from "../../../lib/process/find_program.ts";
 import { go } from "../../../lib/runtimes/go/go.ts";
 import { javascript } from "../../../lib/runtimes/javascript/javascript.ts";
-import { jvm } from "../../../lib/runtimes/jvm.ts";
+import { jvm } from "../../../lib/runtimes/jvm/jvm.ts";
 import type { Runtime, Site, Source } from "../../../lib/runtimes/runtime.ts";
 import { rust } from "../../../lib/runtimes/rust/rust.ts";
 import { outcome } from "../../command.ts";
@@ -20,7 +21,7 @@ function write(project: Project, files: Record<string, string>): void {
   }
 }
 
-function sourceOf({ compiler }: Runtime, { dir }: Project): Source {
+function sourceOf({ compiler }: Runtime, { dir }: { dir: string }): Source {
   return { compiler: compiler!, typed: dir, folder: dir, file: undefined };
 }
 
@@ -40,49 +41,62 @@ Deno.test("Go's probe tells the library's table from its other memory", async ()
   await using project = new Project();
   const name = "github.com/jepsen-io/maelstrom/demo/go";
   const library = fileURLToPath(new URL("go/library", import.meta.url));
+  // Neither name in this path makes the code a dependency.
+  const app = "x@v2/vendor/app";
   write(project, {
-    "go.mod":
-      `module app\ngo 1.21\nrequire ${name} v0.0.0\nreplace ${name} => "${library}"`,
-    "main.go": `package main
-import ("context"; "os"; maelstrom "${name}")
+    [`${app}/go.mod`]: `module app\ngo 1.21
+require ${name} v0.0.0\nreplace ${name} => "${library}"
+require example.com/table v0.0.0\nreplace example.com/table => ../table`,
+    [`${app}/../table/go.mod`]: "module example.com/table",
+    [`${app}/../table/table.go`]:
+      "package table\nfunc New() []int { return make([]int, 99) }",
+    [`${app}/main.go`]: `package main
+import ("context"; "os"; "example.com/table"; maelstrom "${name}")
 type sent struct{}
 func (sent) MarshalJSON() ([]byte, error) { println("ready"); return []byte("{}"), nil }
-var n = maelstrom.NewNode()
+var n, kept = maelstrom.NewNode(), []int{}
 func main() {
   n.RPC("n1", struct{ Type string }{}, nil) // encoding/json remembers this type
+  kept = table.New()
   go func() { n.SyncRPC(context.Background(), "n1", sent{}) }()
   os.Stdin.Read([]byte{0})
 }`,
   });
   const bin = `${project.dir}/node`;
-  await go.compiler!.build(sourceOf(go, project), "plain", bin, true);
+  const source = sourceOf(go, { dir: `${project.dir}/${app}` });
+  await outcome(["go", "mod", "vendor"], { cwd: source.folder });
+  await go.compiler!.build(source, "plain", bin, true);
   const sites = await sitesOf(withProbe(go, project.dir, bin));
   assertEquals(described(go, sites.filter(({ line }) => line! > 6)), [
     `7 ${name} Node.RPC`,
     `7 ${name} RPC leaks`,
-    `8 ${name} Node.SyncRPC`,
-    `8 ${name} Node.SyncRPC goroutine`,
-    `8 ${name} SyncRPC leaks`,
+    "8 example.com/table New",
+    `9 ${name} Node.SyncRPC`,
+    `9 ${name} Node.SyncRPC goroutine`,
+    `9 ${name} SyncRPC leaks`,
   ]);
 });
 
 Deno.test("Rust's probe names crates, tasks, and the table of maelstrom-node", async () => {
   await using project = new Project();
   const [tokio, maelstrom] = ["tokio-1.0.0-rc.1", "maelstrom-node-0.1.6"]
-    .map((name) => `${project.dir}/registry/src/index/${name}/lib.rs`) as [
+    .map((name) => `registry/src/index/${name}/lib.rs`) as [
       string,
       string,
     ];
+  const manifest = (name: string, target: string, path: string) =>
+    `package = { name = "${name}", version = "0.1.0", edition = "2021" }
+    ${target}\nname = "${name}"\npath = "${path}"\n[dependencies]`;
   // These imitate the crates: they have the same paths of functions.
   write(project, {
-    [tokio.slice(project.dir.length)]: `
+    [tokio]: `
       pub mod runtime { pub mod task { pub mod core {
         pub struct Cell<T>(T);
         impl<T> Cell<T> { pub fn new(future: T) -> Box<Self> { Box::new(Cell(future)) } }
       } } }
       pub fn spawn<T>(future: T) -> impl Sized { runtime::task::core::Cell::new(future) }
       pub fn channel() -> Box<u64> { Box::new(1) }`,
-    [maelstrom.slice(project.dir.length)]: `
+    [maelstrom]: `
       #[derive(Default)]
       pub struct Runtime { table: Vec<Box<u64>>, output: String }
       impl Runtime {
@@ -96,34 +110,30 @@ Deno.test("Rust's probe names crates, tasks, and the table of maelstrom-node", a
           runtime.send_raw();
         }
       }`,
-    "main.rs": `fn main() {
+    "main.rs": `#![forbid(unsafe_code)] #![deny(warnings)] fn main() {
       let mut runtime = maelstrom::Runtime::default();
       runtime.call();
       let _task = tokio::spawn(7u64);
       let _channel = tokio::channel();
+      let _trace = std::backtrace::Backtrace::force_capture(); // it allocates while it holds a lock
       eprintln!("ready");
       std::io::stdin().lines().next();
     }`,
   });
-  for (
-    const args of [
-      ["--crate-type=lib", "--crate-name=tokio", tokio],
-      [
-        "--crate-type=lib",
-        "--crate-name=maelstrom",
-        "--extern=tokio",
-        maelstrom,
-      ],
-      ["--extern=tokio", "--extern=maelstrom", "-o", "node", "main.rs"],
-    ]
-  ) {
-    const { code, stderr } = await outcome(
-      ["rustc", "--edition=2021", "-Cdebuginfo=1", "-L.", ...args],
-      { cwd: project.dir },
-    );
-    assertEquals(code, 0, stderr);
-  }
+  write(project, {
+    "Cargo.toml": `${manifest("node", "[[bin]]", "main.rs")}
+      tokio.path = "${dirname(tokio)}"
+      maelstrom.path = "${dirname(maelstrom)}"
+      [profile.release]
+      opt-level = 0`,
+    [`${dirname(tokio)}/Cargo.toml`]: manifest("tokio", "[lib]", "lib.rs"),
+    [`${dirname(maelstrom)}/Cargo.toml`]: `${
+      manifest("maelstrom", "[lib]", "lib.rs")
+    }
+      tokio.path = "../../../../${dirname(tokio)}"`,
+  });
   const [bin, source] = [`${project.dir}/node`, sourceOf(rust, project)];
+  await rust.compiler!.build(source, "plain", bin, true);
   const sites = await sitesOf(withProbe(rust, project.dir, bin, { source }));
   assertEquals(described(rust, sites), [
     "3 maelstrom-node Runtime::call",
@@ -131,9 +141,14 @@ Deno.test("Rust's probe names crates, tasks, and the table of maelstrom-node", a
     "4 tokio spawn task",
     "5 tokio channel",
   ]);
-  const env = { LD_PRELOAD: "allocator.so" };
-  const { LD_PRELOAD } = withProbe(rust, project.dir, bin, { source, env }).env;
-  assert(LD_PRELOAD!.startsWith("allocator.so "), LD_PRELOAD);
+  project.write(
+    "main.rs",
+    "#[global_allocator] static OWN: std::alloc::System = std::alloc::System; fn main() {}",
+  );
+  match(
+    await rust.compiler!.build(source, "plain", bin, true),
+    /without a probe \(adding it failed: .*global_allocator/,
+  );
   // The wrapper for Node.js leaves a compiled program of that name alone.
   assertEquals(withProbe(javascript, project.dir, bin, { source }).bin, bin);
 });

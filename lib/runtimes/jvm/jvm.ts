@@ -1,8 +1,11 @@
 /** Java, and the other languages of its virtual machine. */
-import type { Frame, ProbeLine, Runtime, Wait } from "./runtime.ts";
-import { betweenThreads } from "./shared/blind_spots.ts";
-import { borderOf, findCrash, placesOf } from "./shared/stacks.ts";
+import process from "node:process";
+import type { Frame, ProbeLine, Runtime, Wait } from "../runtime.ts";
+import { betweenThreads } from "../shared/blind_spots.ts";
+import { borderOf, findCrash, placesOf } from "../shared/stacks.ts";
+import { AGENT_HEADING, agentFor } from "./agent.ts";
 
+const isWindows = process.platform === "win32";
 const STATE = /^\s+java\.lang\.Thread\.State: (\w+)/;
 const FRAME =
   /^\tat (?:[\w.@-]*\/)*?([^/\s]+|\S+\$\$Lambda\S+)\((?:.*\/)?([^:]*)(?::(\d+))?\)$/;
@@ -56,20 +59,26 @@ export const jvm: Runtime = {
     waitOf,
   },
   probe: {
-    install: () => (env) => ({
-      ...env,
-      // Unlike JAVA_TOOL_OPTIONS, this variable overrides the command line.
-      _JAVA_OPTIONS: `${env["_JAVA_OPTIONS"] ?? ""} ${HISTOGRAM}`.trim(),
-    }),
+    install(folder, { bin, source }) {
+      const agent = isWindows && !source && agentFor(folder, bin);
+      const options = agent ? `${HISTOGRAM} "-javaagent:${agent}"` : HISTOGRAM;
+      return (env) => ({
+        ...env,
+        // Unlike JAVA_TOOL_OPTIONS, this variable overrides the command line.
+        _JAVA_OPTIONS: `${env["_JAVA_OPTIONS"] ?? ""} ${options}`.trim(),
+      });
+    },
     signal: "SIGQUIT",
     reader: histogramReader,
+    ...isWindows && { condition: "with a JDK, whose javac is in the PATH" },
   },
 };
 
 function histogramReader(): (line: string) => ProbeLine | undefined {
   let isInReport = false;
   return (line) => {
-    isInReport ||= line.startsWith("Full thread dump ");
+    isInReport ||= line.startsWith("Full thread dump ") ||
+      line.endsWith(AGENT_HEADING);
     if (!isInReport) {
       return REPORT_START.test(line) ? { ignored: true } : undefined;
     }

@@ -1,0 +1,112 @@
+/** Adds the probe to a program, whose files stay as they are. */
+import {
+  existsSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import type { Source } from "../runtime.ts";
+import { workFolder } from "../shared/cache.ts";
+import { runTool } from "../shared/toolchain.ts";
+import { PROBE } from "./probe.ts";
+
+/**
+ * The standard library, and a global allocator that tells the probe about each allocation. The compiler
+ * links only the crates that a program names, and every program names `std`, so this crate takes its place.
+ */
+const ALLOCATOR = `
+pub use std::*;
+
+type Count = extern "C" fn(address: *mut u8, size: usize);
+
+#[cfg(unix)]
+unsafe fn load() -> Option<Count> {
+    extern "C" {
+        fn dlopen(path: *const u8, flags: i32) -> usize;
+        fn dlsym(library: usize, name: *const u8) -> Option<Count>;
+    }
+    const RTLD_NOW: i32 = 2;
+    dlsym(dlopen(concat!(env!("GYRE_LIBRARY"), "\\0").as_ptr(), RTLD_NOW), b"gyre_count\\0".as_ptr())
+}
+
+#[cfg(windows)]
+unsafe fn load() -> Option<Count> {
+    extern "system" {
+        fn LoadLibraryW(path: *const u16) -> usize;
+        fn GetProcAddress(library: usize, name: *const u8) -> Option<Count>;
+    }
+    let mut path = [0; env!("GYRE_LIBRARY").len() + 1];
+    path.iter_mut().zip(env!("GYRE_LIBRARY").encode_utf16()).for_each(|(slot, unit)| *slot = unit);
+    GetProcAddress(LoadLibraryW(path.as_ptr()), b"gyre_count\\0".as_ptr())
+}
+
+fn count(address: *mut u8, size: usize) -> *mut u8 {
+    static COUNT: sync::OnceLock<Option<Count>> = sync::OnceLock::new();
+    if let Some(count) = COUNT.get_or_init(|| unsafe { load() }) { count(address, size) }
+    address
+}
+
+struct Counting;
+
+#[global_allocator]
+static COUNTING: Counting = Counting;
+
+unsafe impl alloc::GlobalAlloc for Counting {
+    unsafe fn alloc(&self, layout: alloc::Layout) -> *mut u8 { count(alloc::System.alloc(layout), layout.size()) }
+    unsafe fn alloc_zeroed(&self, layout: alloc::Layout) -> *mut u8 { count(alloc::System.alloc_zeroed(layout), layout.size()) }
+    unsafe fn realloc(&self, old: *mut u8, layout: alloc::Layout, size: usize) -> *mut u8 { count(alloc::System.realloc(count(old, 0), layout, size), size) }
+    unsafe fn dealloc(&self, old: *mut u8, layout: alloc::Layout) { alloc::System.dealloc(count(old, 0), layout) }
+}
+`;
+/** Only Windows cares about the extension of a shared library. */
+const LIBRARY = "probe.dll";
+const CRATE = "libgyre_std.rlib";
+
+/**
+ * Returns the flags of `rustc` that add the probe. It builds the probe once for each compiler.
+ *
+ * @throws {BuildFailure}
+ */
+export async function probeFlags(source: Source): Promise<string[]> {
+  const version = await runTool(source, ["rustc", "-vV"]);
+  const cache = workFolder("cargo", version + ALLOCATOR + PROBE);
+  const built = join(cache, "built");
+  if (!existsSync(built)) {
+    const draft = mkdtempSync(join(cache, "draft-"));
+    const compile = (
+      name: string,
+      text: string,
+      type: string,
+      output: string,
+    ) => {
+      const file = join(draft, `${name}.rs`);
+      writeFileSync(file, text);
+      return runTool(
+        source,
+        [
+          "rustc",
+          "-O",
+          "--edition=2021",
+          `--crate-type=${type}`,
+          "-o",
+          join(draft, output),
+          file,
+        ],
+        { GYRE_LIBRARY: join(built, LIBRARY) },
+      );
+    };
+    try {
+      await compile("gyre_std", ALLOCATOR, "rlib", CRATE);
+      await compile("gyre_probe", PROBE, "cdylib", LIBRARY);
+      renameSync(draft, built);
+    } catch (error) {
+      // Another command may have been faster.
+      if (!existsSync(built)) throw error;
+    } finally {
+      rmSync(draft, { recursive: true, force: true });
+    }
+  }
+  return ["--extern", `std=${join(built, CRATE)}`];
+}
