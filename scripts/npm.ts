@@ -9,7 +9,7 @@ import { readPackage } from "../lib/commands/new/package.ts";
 import { writeFiles } from "../lib/process/files.ts";
 import { nonEmpty } from "../lib/util/command_line.ts";
 import { buildAsset } from "./assets.ts";
-import { runTool } from "./npm/compile.ts";
+import { create } from "./npm/tar.ts";
 import { readTask } from "./options.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
@@ -32,7 +32,9 @@ try {
   await buildAsset("package.json.gz"); // and with it `dist/npm/`
   writeFiles(join(stage, "package"), readPackage(root, config.version));
   Deno.mkdirSync(dirname(output), { recursive: true });
-  await runTool("tar", ["-czf", output, "package"], stage);
+  create({ file: output, cwd: stage, gzip: true, portable: true, sync: true }, [
+    "package",
+  ]);
   console.log(`npm: ${output}`);
 } catch (error) {
   console.error(`npm: ${(error as Error).message}`);

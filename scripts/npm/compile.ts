@@ -7,6 +7,7 @@ import config from "../../deno.json" with { type: "json" };
 import manifest from "../../package.json" with { type: "json" };
 import { runBundler } from "../bundler.ts";
 import { ENTRIES } from "../entries.ts";
+import { extract } from "./tar.ts";
 
 const NATS = "@nats-io/transport-node";
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -29,7 +30,7 @@ function filesOf(dir: string): string[] {
 }
 
 /** Runs a program. Returns its stderr, or throws that if the program fails. */
-export async function runTool(
+async function runTool(
   program: string,
   args: string[],
   cwd: string,
@@ -127,7 +128,7 @@ export async function compilePackage(assets: readonly string[]): Promise<void> {
     writeSources(stage);
     const args = ["pack", "--allow-dirty", "--output", "packed.tgz"];
     const diagnostics = await runTool(Deno.execPath(), args, stage);
-    await runTool("tar", ["-xzf", "packed.tgz"], stage);
+    extract({ file: join(stage, "packed.tgz"), cwd: stage, sync: true });
     const compiled = join(stage, "package");
     // If one export lacks a type, Deno leaves out all declarations and still succeeds.
     if (!existsSync(join(compiled, "mod.d.ts"))) {
