@@ -113,6 +113,10 @@ async function measure(
     ...new Set(run.flatMap((name) => benchmarks[name]!.variants)),
   ];
   const wanted = chosen("variant", options.variants ?? [], offered) ?? offered;
+  if (Deno.build.os !== "linux") {
+    console.error("bench: needs Linux, for CPU times and memory");
+    Deno.exit(1);
+  }
   const { missing = [], versions = {}, end } = await prepare?.(wanted) ?? {};
   const results = [];
   for (const name of run) {
@@ -193,6 +197,4 @@ async function bench(args: readonly string[]): Promise<number> {
   return code;
 }
 
-if (Deno.build.os === "linux") Deno.exit(await bench(Deno.args));
-console.error("bench: needs Linux, for CPU times and memory");
-Deno.exit(1);
+Deno.exit(await bench(Deno.args));

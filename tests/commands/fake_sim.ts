@@ -17,6 +17,7 @@ import { parseFlags } from "../../lib/util/command_line.ts";
 import { stringifyExact } from "../../lib/util/exact_json.ts";
 import { quoted } from "../../lib/util/shell.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
+import { latestRun } from "../latest_run.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 
 const STORED = [
@@ -85,9 +86,11 @@ export async function sim(
     const lines = plan.json
       ? [stringifyExact(result.json)]
       : [...result.lines, ...detailsLines(result)];
-    const files = STORED.map((name) => `${directory}/store/latest/${name}`)
+    const files = STORED.map((name) => `${latestRun(directory)}/${name}`)
       .filter(existsSync).map((path) => Deno.readTextFileSync(path));
-    const text = lines.join("\n").replace(quoted(Deno.execPath()), "BIN");
+    // Commands for Windows have more quotes, which no shell removes here.
+    const text = lines.join("\n").replace(quoted(Deno.execPath()), "BIN")
+      .replace(/Repeat: .*/, (command) => command.replaceAll('"', ""));
     return { code, text, files, failed };
   } finally {
     Deno.removeSync(directory, { recursive: true });

@@ -1,6 +1,7 @@
 /** `gyre sim --bin --real-time`, with nodes that are functions. */
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import type { Load } from "../../lib/process/capacity.ts";
+import { system } from "../../lib/process/system/system.ts";
 import { Dropped } from "../../lib/search/engine.ts";
 import { cutRun } from "../../lib/search/programs/cut_run.ts";
 import { drawRun } from "../../lib/search/programs/draw_run.ts";
@@ -124,15 +125,21 @@ Deno.test("real time: faults of clocks are refused, or named if all faults are a
   assertThrows(drift, UsageError, "can't cause the fault drift");
   const { space, warnings } = read(`3b ${REAL} --faults all`);
   assertEquals(space.faults.at(-1), "crash");
-  assertMatch(warnings.join(), /no drift and wall-clock faults/);
+  const missing = system.hasSignals
+    ? "drift and wall-clock"
+    : "drift, wall-clock and pause";
+  assertMatch(warnings.join(), RegExp(`no ${missing} faults`));
 });
 
 Deno.test("real time: it is chosen where virtual time lacks native programs, and one line says so", () => {
   const lack = { reason: "this is a Mac", step: "use Linux" };
   const { isRealTime, plan, warnings } = read("1 --bin BIN", lack);
   assertEquals([isRealTime, plan.offersRealTime], [true, false]);
+  const faults = system.hasSignals
+    ? ""
+    : " The runs have no drift, wall-clock and pause faults.";
   assertEquals(warnings, [
-    "running in real time, as this is a Mac. A seed repeats only the requests and faults.",
+    `running in real time, as this is a Mac. A seed repeats only the requests and faults.${faults}`,
   ]);
   assertEquals(read("1 --bin BIN").isRealTime, false);
 });

@@ -1,7 +1,9 @@
 /** `deno task sim`: options, exit codes, files. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { diagram } from "../../lib/sim/mod.ts";
+import { quoted } from "../../lib/util/shell.ts";
 import { outcome } from "../command.ts";
+import { latestRun } from "../latest_run.ts";
 import { runScriptIn } from "../script.ts";
 
 const script = new URL("../../lib/commands/sim/cli.ts", import.meta.url);
@@ -124,7 +126,7 @@ Deno.test("sim: --node runs a module's export `setUp` or its default export", as
   const { code, stdout } = await run(file);
   assertEquals(code, 1);
   assertStringIncludes(stdout, "came back as 1");
-  assertStringIncludes(stdout, `--node ${file}`);
+  assertStringIncludes(stdout, `--node ${quoted(file)}`);
   const wrong = await run(write("no node", "export const x = 1;"));
   assertEquals(wrong.code, 2);
   assertStringIncludes(wrong.stderr, "must export a function 'setUp'");
@@ -689,10 +691,10 @@ Deno.test("sim: --node takes -w, and a challenge with Maelstrom's checks and fau
     stdout,
   );
   assertStringIncludes(
-    Deno.readTextFileSync(`${directory}/store/latest/index.html`),
+    Deno.readTextFileSync(`${latestRun(directory)}/index.html`),
     "lost (partition)",
   );
-  const [, flags] = /Repeat: .* 3c --node '.*' (.*)$/m.exec(stdout)!;
+  const [, flags] = /Repeat: .* 3c --node ['"].*\.ts['"] (.*)$/m.exec(stdout)!;
   const again = await sim(
     "3c",
     "--node",

@@ -1,5 +1,6 @@
 /** The commands that Gyre prints for the user to run. */
 import { assertEquals } from "@std/assert";
+import { quoted } from "../../lib/util/shell.ts";
 import { outcome } from "../command.ts";
 
 const module = new URL("../../lib/commands/typed.ts", import.meta.url);
@@ -11,7 +12,7 @@ Deno.test("a printed command starts Deno through npx if the user did", async () 
     (await outcome([Deno.execPath(), "eval", code], { env: { npm_command } }))
       .stdout;
   assertEquals(await Promise.all(["", "exec"].map(printed)), [
-    "deno run 'my gyre.js'\n",
-    `npx -y deno@${Deno.version.deno} run 'my gyre.js'\n`,
+    `deno run ${quoted("my gyre.js")}\n`,
+    `npx -y deno@${Deno.version.deno} run ${quoted("my gyre.js")}\n`,
   ]);
 });

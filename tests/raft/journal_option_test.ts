@@ -1,5 +1,6 @@
 /** `--journal DIR`: the state of nodes after they were killed and restarted. */
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { resolve } from "node:path";
 import { UsageError } from "../../lib/util/command_line.ts";
 import { SUBCOMMANDS } from "../../lib/commands/nodes.ts";
 import { TestNode } from "../../lib/testing/mod.ts";
@@ -112,7 +113,8 @@ Deno.test({
     "--journal without file permissions prints one line that says how to grant them",
   ignore: program.length === 0 || nodeJs !== undefined,
   fn: async () => {
-    const journal = ["--journal", "/nowhere"];
+    const nowhere = resolve("/nowhere");
+    const journal = ["--journal", nowhere];
     const { code, stderr } = await outcome(
       [Deno.execPath(), "run", "--no-prompt", "main.ts", "lin-kv", ...journal],
       { cwd: root },
@@ -120,7 +122,7 @@ Deno.test({
     assertEquals([code, linesOf(stderr).length], [2, 1]);
     assertStringIncludes(
       stderr,
-      '--journal can\'t use /nowhere: Requires write access to "/nowhere": run the program with --allow-read and --allow-write, or build it with deno task compile --allow read,write',
+      `--journal can't use ${nowhere}: Requires write access to "${nowhere}": run the program with --allow-read and --allow-write, or build it with deno task compile --allow read,write`,
     );
   },
 });

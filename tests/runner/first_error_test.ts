@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { dirname } from "node:path";
 import { firstError } from "../../lib/runner/first_error.ts";
 
 /** The ends of logs and the expected error. */
@@ -42,3 +43,22 @@ for (const [name, [log, error]] of Object.entries(CASES)) {
   Deno.test(`firstError finds the first error in a log: ${name}`, () =>
     assertEquals(firstError(log.split("\n")), error));
 }
+
+Deno.test("firstError finds Python's standard library in any folder, and only there", () => {
+  const dir = Deno.makeTempDirSync();
+  const [own, standard] = ["lib/python3/a.py", "conda/Lib/json/decoder.py"];
+  for (
+    const path of [own, standard, "conda/Lib/os.py", "conda/Lib/encodings/a"]
+  ) {
+    Deno.mkdirSync(dirname(`${dir}/${path}`), { recursive: true });
+    Deno.writeTextFileSync(`${dir}/${path}`, "");
+  }
+  const frames = [own, standard].map((path) =>
+    `  File "${dir}/${path}", line 6, in f`
+  );
+  assertEquals(
+    firstError([...frames, "ValueError: no"]),
+    `ValueError: no (${dir}/${own}:6)`,
+  );
+  Deno.removeSync(dir, { recursive: true });
+});

@@ -1,6 +1,7 @@
 /** `gyre test` as a program, with nodes that are processes. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "node:path";
+import { latestRun } from "../latest_run.ts";
 import {
   gyreTest,
   nodeArguments,
@@ -33,7 +34,7 @@ Deno.test("a crashed node ends the test, and the output has its exit code and fi
     ...["-w", "echo", "--rate", "50", "--time-limit", "60"],
     ...nodeArguments("crash"),
   ], (directory) => {
-    const log = join(directory, "store/latest/node-logs/n1.log");
+    const log = join(latestRun(directory), "node-logs/n1.log");
     assert(Deno.statSync(log).isFile);
   });
   assertEquals(code, 255);
@@ -141,12 +142,13 @@ Deno.test("invalid arguments cause one error line and exit code 254", async () =
     Deno.writeTextFileSync(path, text, { mode });
     return path;
   };
+  const shell = posix ? "sh" : "cmd";
   const cases: [args: string[], text: string][] = [
     [[], "--bin is missing"],
     [["--bin", join(directory, "none")], "does not exist"],
     [["--bin", directory], "is a directory"],
-    [["--bin", "sh", "node.sh"], "name it instead of sh: --bin ./SCRIPT"],
-    [["--bin", "sh ./node.sh"], "name it instead of sh: --bin ./node.sh"],
+    [["--bin", shell, "node.sh"], `instead of ${shell}: --bin ./SCRIPT`],
+    [["--bin", `${shell} ./node.sh`], `instead of ${shell}: --bin ./node.sh`],
     [["g-counter", "--bin", "sh"], "did you mean -w g-counter?"],
     [
       ["--bin", "sh", "--nemesis", "partition", "kill"],
@@ -163,7 +165,15 @@ Deno.test("invalid arguments cause one error line and exit code 254", async () =
         [["--bin", file("d", "#!/bin/sh\r\n")], "Windows line breaks"],
         [["--bin", file("e", "import sys\n")], "has no interpreter"],
       ] satisfies [string[], string][]
-      : [],
+      : [
+        [["--bin", file("a", "MZ\0")], "rename it to a.exe"],
+        [["--bin", file("b.sh", "echo\n")], "Windows can't start"],
+        [["--bin", file("c", "#!/usr/bin/env nope\n")], "needs nope"],
+        [
+          ["-w", "echo", "--bin", Deno.execPath(), "--nemesis", "pause"],
+          "can't pause",
+        ],
+      ] satisfies [string[], string][],
   ];
   for (const [args, text] of cases) {
     const { code, stdout, stderr } = await gyreTest(args);

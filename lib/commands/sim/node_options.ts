@@ -1,5 +1,5 @@
 /** Reads the flags of `gyre sim` without `--bin`. */
-import { closeSync, openSync } from "node:fs";
+import { appendFileSync, statSync } from "node:fs";
 import type { NodeSettings } from "../../search/nodes/engine.ts";
 import { replayed } from "../../search/nodes/plan.ts";
 import type { SearchPlan } from "../../search/search.ts";
@@ -184,7 +184,12 @@ function hintFor(argument: string): string {
 /** Fails before a long run instead of after it. */
 function checkWritable(name: string, file: string | undefined): void {
   try {
-    if (file !== undefined) closeSync(openSync(file, "a"));
+    if (file === undefined) return;
+    // Windows lets a program open a directory for appending.
+    if (statSync(file, { throwIfNoEntry: false })?.isDirectory()) {
+      throw new Error("EISDIR: it is a directory");
+    }
+    appendFileSync(file, "");
   } catch (error) {
     const { message } = error as Error;
     throw new UsageError(`--${name} can't be written to '${file}': ${message}`);

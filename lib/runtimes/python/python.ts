@@ -21,7 +21,7 @@ export const python: Runtime = {
     main:
       /^(if __name__|for .*stdin|while |([\w.()]+\.)?(main|run|serve|start|loop)\w*\()/m,
     interpreter: ["python3"],
-    // A virtual environment has only the first, and the installer adds only the second to the PATH.
+    // "python" comes first, as it respects a virtual environment. The installer puts only "py" on the PATH.
     aliases: ["python", "py", "python3"],
     printsPath:
       "import os, sys; os.write(1, b'\\n' + os.fsencode(sys.executable))",
