@@ -18,6 +18,10 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     does: "the npm package in Node.js and Chromium, and all commands",
     deno: `${TEST} tests/npm/package.ts`,
   },
+  smoke: {
+    does: "a learner's steps on this system; needs Go, Python and Node.js",
+    deno: `${TEST} --parallel tests/smoke/deno.ts tests/smoke/node.ts`,
+  },
   projects: {
     does: "types and tests of projects that use Gyre",
     deno: `${TEST} tests/projects.ts`,

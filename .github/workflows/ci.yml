@@ -16,7 +16,7 @@ jobs:
         os: [ubuntu-latest, macos-latest, windows-latest]
         deno: [2.9.6, 2.7.11]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 20
+    timeout-minutes: 40
     env:
       NO_COLOR: 1
     steps:
@@ -38,6 +38,15 @@ jobs:
         run: npx -y deno@${{ matrix.deno }} task test
       - name: Projects that use Gyre
         run: npx -y deno@${{ matrix.deno }} task verify projects
+      - name: Go
+        if: matrix.deno == '2.9.6'
+        uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache: false
+      - name: Smoke test
+        if: matrix.deno == '2.9.6'
+        run: npx -y deno@${{ matrix.deno }} task verify smoke
       - name: Coverage
         if: matrix.deno == '2.9.6' && matrix.os == 'ubuntu-latest'
         run: npx -y deno@${{ matrix.deno }} task verify coverage

@@ -1,0 +1,4 @@
+/** The smoke test for the npm package. */
+import { smokeTest } from "./steps.ts";
+
+smokeTest("Node.js");
