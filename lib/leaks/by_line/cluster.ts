@@ -181,7 +181,10 @@ export class Cluster {
     // The probe of a wrapper says nothing of the program that it starts. If Gyre can't
     // name that program, a probe that answers is the best evidence of its language.
     const hasReported = ([node, process]: [string, NodeProcess]) => {
-      const named = process.coverage?.()?.runtime;
+      // A program that Gyre has built is no wrapper.
+      const named = this.#options.source
+        ? undefined
+        : process.coverage?.()?.runtime;
       return probes.reported.get(node)
         ?.some((runtime) => named === undefined || runtime === named);
     };
