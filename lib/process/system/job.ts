@@ -3,6 +3,7 @@
  * parents have ended. Windows kills them when Gyre ends, however that happens.
  */
 import { Buffer } from "node:buffer";
+import process from "node:process";
 import type { ProcessTree } from "./interface.ts";
 import { type Kernel32, loadKernel32 } from "./kernel32.ts";
 
@@ -20,6 +21,18 @@ const MAX_LISTED = 256;
 /** The longest path, in UTF-16 code units. */
 const MAX_PATH = 32_768;
 
+let hasOwnJob = false;
+
+/**
+ * Puts Gyre itself into a job. Call it before a start: a process can't start in a job of
+ * its own, so on a busy machine it may have a child before it gets one.
+ */
+export function guardDescendants(): void {
+  const api = loadKernel32();
+  if (api && !hasOwnJob) newJob(api, process.pid);
+  hasOwnJob = true;
+}
+
 /**
  * Puts a process into a new job. Call it right after the start, as the job gets only later children.
  *
@@ -27,19 +40,8 @@ const MAX_PATH = 32_768;
  */
 export function jobOf(pid: number): ProcessTree | undefined {
   const api = loadKernel32();
-  const job = api?.CreateJobObjectW(null, null);
+  const job = api && newJob(api, pid);
   if (!api || !job) return undefined;
-  const limits = Buffer.alloc(LIMITS.bytes);
-  limits.writeUInt32LE(KILL_ON_JOB_CLOSE, LIMITS.flagsAt);
-  const isAssigned =
-    api.SetInformationJobObject(job, LIMITS.id, limits, limits.length) &&
-    withProcess(
-      api,
-      pid,
-      TERMINATE | SET_QUOTA,
-      (process) => api.AssignProcessToJobObject(job, process),
-    );
-  if (!isAssigned) return void api.CloseHandle(job);
   // A closed handle may already stand for another job.
   let isOpen = true;
   return {
@@ -52,6 +54,23 @@ export function jobOf(pid: number): ProcessTree | undefined {
       isOpen = false;
     },
   };
+}
+
+/** Returns the handle of a new job with one process. Closing it kills all processes of the job. */
+function newJob(api: Kernel32, pid: number): bigint | undefined {
+  const job = api.CreateJobObjectW(null, null);
+  if (!job) return undefined;
+  const limits = Buffer.alloc(LIMITS.bytes);
+  limits.writeUInt32LE(KILL_ON_JOB_CLOSE, LIMITS.flagsAt);
+  const isAssigned =
+    api.SetInformationJobObject(job, LIMITS.id, limits, limits.length) &&
+    withProcess(
+      api,
+      pid,
+      TERMINATE | SET_QUOTA,
+      (handle) => api.AssignProcessToJobObject(job, handle),
+    );
+  return isAssigned ? job : void api.CloseHandle(job);
 }
 
 function programsOf(api: Kernel32, job: bigint): [pid: number, path: string][] {
@@ -71,7 +90,7 @@ function pathOf(api: Kernel32, pid: number): string | undefined {
     api,
     pid,
     QUERY_LIMITED_INFORMATION,
-    (process) => api.QueryFullProcessImageNameW(process, 0, text, length),
+    (handle) => api.QueryFullProcessImageNameW(handle, 0, text, length),
   );
   return isRead ? text.toString("utf16le", 0, 2 * length[0]!) : undefined;
 }
@@ -81,11 +100,11 @@ function withProcess(
   api: Kernel32,
   pid: number,
   rights: number,
-  call: (process: bigint) => number,
+  call: (handle: bigint) => number,
 ): boolean {
-  const process = api.OpenProcess(rights, 0, pid);
-  if (!process) return false;
-  const result = call(process);
-  api.CloseHandle(process);
+  const handle = api.OpenProcess(rights, 0, pid);
+  if (!handle) return false;
+  const result = call(handle);
+  api.CloseHandle(handle);
   return result !== 0;
 }

@@ -7,7 +7,7 @@ import type {
   System,
   SystemCommand,
 } from "./interface.ts";
-import { jobOf } from "./job.ts";
+import { guardDescendants, jobOf } from "./job.ts";
 
 const BATCH_FILE = /\.(cmd|bat)$/i;
 
@@ -17,6 +17,7 @@ export const windows: System = {
   commandOf,
   spawn(program, words, options) {
     const { file, args, ...quoting } = commandOf(program, words);
+    guardDescendants();
     const child = spawn(file, args, {
       ...options,
       ...quoting,

@@ -47,6 +47,7 @@ class Program implements AsyncDisposable {
       this.#project.write(name, text);
     }
     const load = python.probe!.install!(dir, {
+      args: [],
       bin: PYTHON,
       source: undefined,
     });
