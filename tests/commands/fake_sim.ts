@@ -90,7 +90,7 @@ export async function sim(
       .filter(existsSync).map((path) => Deno.readTextFileSync(path));
     // Commands for Windows have more quotes, which no shell removes here.
     const text = lines.join("\n").replace(quoted(Deno.execPath()), "BIN")
-      .replace(/Repeat: .*/, (command) => command.replaceAll('"', ""));
+      .replace(/^Details: .*/m, (command) => command.replaceAll('"', ""));
     return { code, text, files, failed };
   } finally {
     Deno.removeSync(directory, { recursive: true });

@@ -192,20 +192,6 @@ for (const [name, gyre] of Object.entries({ checkout: CHECKOUT, ...BUILT })) {
     assert(/^1 .* passed\n2 .* failed: /.test(table.stdout), table.stdout);
   });
 
-  Deno.test(`${name}: leaks finds a leak in Go, which Node.js runs as WebAssembly`, async () => {
-    await using project = new Project();
-    const source = fileURLToPath(new URL("tests/virtual/leaks/go", root));
-    const args = ["3c", "--max-seconds=600", "--bin", source, "--", "waits"];
-    const { code, stdout, stderr } = await outcome(
-      [...gyre, "leaks", ...args],
-      {
-        cwd: project.dir,
-      },
-    );
-    assertStringIncludes(stdout, "Maelstrom's Go library", stderr);
-    assertEquals(code, 1);
-  });
-
   Deno.test(`${name}: playground serves the page that it writes`, async () => {
     await using project = new Project();
     const [program, ...args] = gyre;

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # Solves challenges 1 and 2. The argument "crash" or "leak" adds that fault.
 import json
 import sys
