@@ -45,7 +45,7 @@ Deno.test("on Windows, an agent reports Java's classes", {
     "Main.java",
     `class Main {
       static Main kept = new Main();
-      public static void main(String[] args) throws Exception { System.err.println("ready"); System.in.read(); }
+      public static void main(String[] args) throws Exception { System.err.println("ready"); Thread.sleep(60_000); }
     }`,
   );
   await outcome(["javac", "Main.java"], { cwd: project.dir });
