@@ -10,6 +10,7 @@ import { ENTRIES } from "../entries.ts";
 import { extract } from "./tar.ts";
 
 const NATS = "@nats-io/transport-node";
+const KOFFI = { name: "@koromix/koffi-win32-x64", version: "3.3.6" };
 const root = fileURLToPath(new URL("../../", import.meta.url));
 /** The compiled package, which `package.json` refers to. */
 const built = join(root, "dist/npm");
@@ -116,6 +117,31 @@ async function bundlePackages(compiled: string): Promise<void> {
   }
 }
 
+/** Adds the library with which Node.js calls Windows. Deno installs it on any system, unlike npm. */
+async function addKoffi(stage: string, compiled: string): Promise<void> {
+  const project = join(stage, "koffi");
+  Deno.mkdirSync(project);
+  const manifest = { dependencies: { [KOFFI.name]: KOFFI.version } };
+  Deno.writeTextFileSync(
+    join(project, "package.json"),
+    JSON.stringify(manifest),
+  );
+  await runTool(
+    Deno.execPath(),
+    ["install", "--os=win32", "--arch=x64"],
+    project,
+  );
+  const file = join(compiled, "lib/process/system/koffi.node");
+  cpSync(
+    join(project, "node_modules", KOFFI.name, "win32_x64/koffi.node"),
+    file,
+  );
+  Deno.writeTextFileSync(
+    `${file}.txt`,
+    `Koffi ${KOFFI.version} by Niels Martignène: https://koffi.dev/ (MIT licence)\n`,
+  );
+}
+
 /**
  * Compiles the package.
  *
@@ -139,6 +165,7 @@ export async function compilePackage(assets: readonly string[]): Promise<void> {
       else if (!file.endsWith(".d.ts")) Deno.removeSync(file);
     }
     await bundlePackages(compiled);
+    await addKoffi(stage, compiled);
     // Without exports, TypeScript doesn't take the declarations for a module.
     Deno.writeTextFileSync(
       join(compiled, "lib/commands/sim/cli.d.ts"),

@@ -22,16 +22,17 @@ export class Learner {
     Deno.makeTempDirSync({ prefix: "gyre é@v2 " }),
   );
   readonly solutions = join(this.home, "solutions");
-  /** The command that the learner types, and the words that start it without a shell. */
+  /** The command that the learner types. */
   readonly gyre: string;
-  readonly words: readonly [string, ...string[]];
+  /** The words that start Gyre without a shell. */
+  readonly #words: readonly [string, ...string[]];
   readonly #host: Host;
   readonly #env: Record<string, string>;
 
   constructor(host: Host) {
     this.#host = host;
     this.gyre = host === "Deno" ? "gyre" : "npx gyre";
-    this.words = host === "Deno"
+    this.#words = host === "Deno"
       ? [Deno.execPath(), "run", "-A", join(CHECKOUT, "main.ts")]
       : ["node", join(this.home, "node_modules/@gyre/node/dist/npm/gyre.js")];
     cpSync(new URL("nodes", import.meta.url), this.solutions, {
@@ -48,7 +49,6 @@ export class Learner {
       TEMP: temporary,
       TMP: temporary,
       NO_COLOR: "1",
-      npm_config_yes: "false", // npx must not fetch another package called gyre
     };
   }
 
@@ -61,7 +61,18 @@ export class Learner {
     const archive = built ?? join(this.home, "gyre.tgz");
     if (built === undefined) await task("npm", "--output", archive);
     this.write("../package.json", "{}");
-    await this.expect(0, `npm install --no-audit ${quoted(archive)}`, "..");
+    // The package needs no other one.
+    const { code, stderr } = await outcome(
+      [
+        isWindows ? "npm.cmd" : "npm",
+        "install",
+        "--offline",
+        "--legacy-peer-deps",
+        archive,
+      ],
+      { cwd: this.home },
+    );
+    assertEquals(code, 0, stderr);
   }
 
   /** Writes a file below the solutions. A script becomes executable. */
@@ -82,7 +93,12 @@ export class Learner {
     folder = ".",
     shell: Shell = isWindows ? "cmd" : "sh",
   ): Promise<string> {
-    const result = await type(shell, line, {
+    // npx would only find the same script, which costs a second each time.
+    const direct = line.replace(
+      /^npx gyre/,
+      () => this.#words.map(quoted).join(" "),
+    );
+    const result = await type(shell, direct, {
       cwd: join(this.solutions, folder),
       env: this.#env,
     });
@@ -93,7 +109,7 @@ export class Learner {
 
   /** Starts Gyre without a shell, so that it can be killed. */
   start(...args: string[]): Deno.ChildProcess {
-    const [program, ...first] = this.words;
+    const [program, ...first] = this.#words;
     return new Deno.Command(program, {
       args: [...first, ...args],
       cwd: this.solutions,

@@ -121,9 +121,7 @@ async function repository(learner: Learner): Promise<void> {
 async function project(learner: Learner): Promise<void> {
   await learner.expect(0, `${learner.gyre} new mine`);
   const readme = learner.read("mine/README.md");
-  if (readme.includes("`npm install`")) {
-    await learner.expect(0, "npm install --no-audit --omit=dev", "mine");
-  }
+  // A project for Node.js finds the package that is installed above it.
   const [command] = /^.*gyre test .*?(?= --time-limit)/m.exec(readme)!;
   const output = await learner.expect(0, `${command} ${SHORT}`, "mine");
   assertStringIncludes(output, "Valid");

@@ -1,6 +1,5 @@
 /** The functions of Windows that jobs need, through Deno's FFI, or through Koffi in Node.js. */
 import { createRequire } from "node:module";
-import process from "node:process";
 
 /** The result and the parameters of each function. A result of 0 means that it has failed. */
 const SIGNATURES = {
@@ -45,7 +44,7 @@ const KOFFI_TYPES: Readonly<Record<Type, string>> = {
 
 let loaded: { api: Kernel32 | undefined } | undefined;
 
-/** Returns `undefined` if Deno lacks the permission, or if Koffi is not installed. */
+/** Returns `undefined` if Deno lacks the permission, or if Node.js can't load Koffi. */
 export function loadKernel32(): Kernel32 | undefined {
   loaded ??= { api: bindAll("Deno" in globalThis ? inDeno() : inNode()) };
   return loaded.api;
@@ -66,11 +65,11 @@ function inDeno(): Binder | undefined {
     Deno.dlopen(LIBRARY, { call: { name, result, parameters } }).symbols.call;
 }
 
-/** The npm package depends only on Koffi's builds for Windows, so other systems install nothing. */
+/** The npm package has Koffi's build for x86-64 beside this file. */
 function inNode(): Binder | undefined {
   try {
     const require = createRequire(import.meta.url);
-    const koffi = require(`@koromix/koffi-win32-${process.arch}`);
+    const koffi = require("./koffi.node");
     const library = koffi.load(LIBRARY);
     return (name, result, parameters) =>
       library.func(
