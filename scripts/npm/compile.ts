@@ -128,7 +128,7 @@ async function addKoffi(stage: string, compiled: string): Promise<void> {
   );
   await runTool(
     Deno.execPath(),
-    ["install", "--os=win32", "--arch=x64"],
+    ["install", "--os=win32", "--arch=x64", "--node-modules-linker=hoisted"],
     project,
   );
   const file = join(compiled, "lib/process/system/koffi.node");
