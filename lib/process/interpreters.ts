@@ -85,6 +85,8 @@ function onWindows(
     const bin = locate(interpreter);
     if (bin !== undefined) return { ...script, interpreter, bin };
   }
+  // The line may name a version, such as python3.11, which Windows doesn't have by that name.
+  if (scripts && at !== -1) return onWindows(path, scripts, []);
   return { ...script, interpreter: aliases.join(" or "), bin: undefined };
 }
 

@@ -79,7 +79,7 @@ Deno.test({
       "python.cmd": "@exit /b 9009\r\n",
       "py.cmd":
         `@"${Deno.execPath()}" eval "Deno.stdout.writeSync(new TextEncoder().encode('\\xe9.exe'))"\r\n`,
-      "node.py": "#!/usr/bin/python3\n",
+      "node.py": "#!/usr/bin/python3.11\n",
     }, (dir) => {
       const script = join(dir, "node.py");
       assertEquals(commandFor(script), ["é.exe", script]);
