@@ -8,6 +8,7 @@ import {
   readdirSync,
   readFileSync,
   readSync,
+  rmdirSync,
   symlinkSync,
   unlinkSync,
   writeFileSync,
@@ -110,24 +111,24 @@ function createRunFolder(parent: string): string {
 
 /** Makes a link, in place of an earlier one; returns whether that was possible. */
 function link(path: string, target: string): boolean {
-  try {
-    unlinkSync(path);
-  } catch {
-    // There is none, or it can't be removed: then the next call fails.
-  }
+  succeeds(() => unlinkSync(path));
+  const folder = resolve(dirname(path), target);
   // Windows allows symbolic links only in developer mode, but junctions always.
-  return (["dir", "junction"] as const).some((type) => {
-    try {
-      symlinkSync(
-        type === "dir" ? target : resolve(dirname(path), target),
-        path,
-        type,
-      );
-      return existsSync(path);
-    } catch {
-      return false;
-    }
-  });
+  const tries = (to: string, type: "dir" | "junction") =>
+    succeeds(() => symlinkSync(to, path, type)) && existsSync(path);
+  const isLinked = tries(target, "dir") || tries(folder, "junction");
+  // On a file system without junctions, the attempt leaves an empty folder.
+  if (!isLinked) succeeds(() => rmdirSync(path));
+  return isLinked;
+}
+
+function succeeds(change: () => void): boolean {
+  try {
+    change();
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Writes `results.json`, `results.edn` and `history.jsonl`. */
