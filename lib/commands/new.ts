@@ -50,7 +50,7 @@ const NEXT: Readonly<Record<Runtime, { steps: string[]; notes: string }>> = {
   },
   node: {
     steps: ["npm install", "npm test", "npm run sim"],
-    notes: "The node is in node.js.",
+    notes: "The node is in node.mjs.",
   },
 };
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { TestNode } from "@gyre/node/testing";
-import { setUp } from "./node.js";
+import { setUp } from "./node.mjs";
 
 test("echo", async () => {
   const tested = new TestNode(setUp);

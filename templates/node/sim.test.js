@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { echoWorkload, Simulation } from "@gyre/node/sim";
-import { setUp } from "./node.js";
+import { setUp } from "./node.mjs";
 
 /**
  * Like `echo`, but n0 answers all requests.
