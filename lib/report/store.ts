@@ -7,6 +7,7 @@ import {
   openSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
   readSync,
   rmdirSync,
   symlinkSync,
@@ -115,16 +116,17 @@ function link(path: string, target: string): boolean {
   const folder = resolve(dirname(path), target);
   // Windows allows symbolic links only in developer mode, but junctions always.
   const tries = (to: string, type: "dir" | "junction") =>
-    succeeds(() => symlinkSync(to, path, type)) && existsSync(path);
+    succeeds(() => symlinkSync(to, path, type)) &&
+    succeeds(() => readlinkSync(path));
   const isLinked = tries(target, "dir") || tries(folder, "junction");
   // On a file system without junctions, the attempt leaves an empty folder.
   if (!isLinked) succeeds(() => rmdirSync(path));
   return isLinked;
 }
 
-function succeeds(change: () => void): boolean {
+function succeeds(call: () => unknown): boolean {
   try {
-    change();
+    call();
     return true;
   } catch {
     return false;
