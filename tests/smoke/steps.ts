@@ -65,7 +65,7 @@ async function testAndSim(learner: Learner, file: string): Promise<void> {
   for (const [code, command] of [[255, test], [1, sim]] as const) {
     const output = await learner.expect(code, `${command} -- crash`);
     const [verdict = ""] = /crashed: .*/.exec(output) ?? [];
-    assertStringIncludes(verdict, placeOf(learner, file, "crashes here"));
+    assert(verdict.includes(placeOf(learner, file, "crashes here")), output);
   }
 }
 
@@ -97,11 +97,14 @@ async function leaks(learner: Learner): Promise<void> {
       await learner.expect(0, `${command} ${file}`),
       "No leak",
     );
-  await Promise.all([
+  const checks = [
     ...Object.values(NODES).map((file) => findsLeak(file, `${file} --`)),
     ...Object.values(NODES).map(passes),
     findsLeak("node.py", `${WRAPPER} --real-time -- node.py`),
-  ]);
+  ];
+  // After a failure, the others must not run on into the next test.
+  await Promise.allSettled(checks);
+  await Promise.all(checks);
 }
 
 async function repository(learner: Learner): Promise<void> {
