@@ -20,7 +20,10 @@ export function firstMistakeLines(result: TestResult): string[] {
       "  Fix: put a 'type' into the body of each message.",
     ];
   }
-  const [fix] = allAdvice("fixFor").flatMap((fixFor) => fixFor(crash) ?? []);
+  // A main loop may catch an error, and so never get to read "init".
+  const silent = result.findings.find(({ kind }) => kind === "no-set-up");
+  const error = silent ? result.warnings[silent.nodes![0]!] ?? "" : crash;
+  const [fix] = allAdvice("fixFor").flatMap((fixFor) => fixFor(error) ?? []);
   if (fix !== undefined) return [`  Fix: ${fix}.`];
   // Only an addition can be answered before its work is done.
   const late = history.findLast((one) =>

@@ -164,6 +164,7 @@ export function problemLines(result: TestResult): string[] {
       : listOf(problems),
   ];
   const isUnanswered = first?.kind === "no-final-read" ||
+    first?.kind === "no-set-up" ||
     history.some(({ index, unanswered }) =>
       unanswered && index === first?.operations?.[0]
     );

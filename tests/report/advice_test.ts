@@ -362,6 +362,14 @@ const ADVICE: Record<string, Advice> = {
         body.type ? handle(body, src) : (node.crash("KeyError: 'type'"), NEVER);
     },
   },
+  "select() on stdin under Windows": {
+    args: "1",
+    fix: "on Windows, select() takes only sockets",
+    program: (isFixed) => (node) => ({ echo }) =>
+      isFixed
+        ? { echo }
+        : (node.crash("OSError: [WinError 10038] Not a socket"), NEVER),
+  },
   "select() on a buffered stdin": {
     args: "2 --nodes 1 --concurrency 1 --ops 3 --shrink-seconds 0",
     fix: "the usual reason is select() or poll() on a buffered stdin",

@@ -699,3 +699,22 @@ Deno.test("a counter in a message is not taken for the missing value", () => {
   const lost = sent(1000, "n0", "n1", tell(8), "partition");
   assertEquals(reasons(missing([lost, ...beats])), reasons(missing([lost])));
 });
+
+Deno.test("a node that never replies to init is shown with the error in its log", () => {
+  const failure = 'n1 has not replied to "init"';
+  const error = "OSError: [WinError 10038] (raft.py:86)";
+  const lines = verdictOn("echo", [], {
+    outcome: "failed",
+    failure,
+    findings: [{
+      check: "set-up",
+      outcome: "fail",
+      text: failure,
+      kind: "no-set-up",
+      nodes: ["n1"],
+    }],
+    warnings: { n0: "warning: other", n1: error },
+  });
+  assertEquals(lines[1], `  The log of n1: ${error}`);
+  assertEquals(lines[2].startsWith("  Fix: on Windows, select()"), true);
+});

@@ -56,6 +56,12 @@ export const python: Runtime = {
       });
     },
   },
+  advice: {
+    fixFor: (crash) =>
+      crash.includes("[WinError 10038]")
+        ? "on Windows, select() takes only sockets: read stdin in a thread, and pass on its lines through a queue.Queue"
+        : undefined,
+  },
 };
 
 function framesOf(lines: readonly string[]): Frame[] {
