@@ -1,5 +1,6 @@
 /** The parts of starting a program that differ between systems. */
 import { assertEquals, assertThrows } from "@std/assert";
+import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import process from "node:process";
 import { readArguments } from "../../lib/commands/test_options.ts";
@@ -40,6 +41,19 @@ Deno.test("a batch file starts through cmd, and its arguments stay text", () => 
   );
   assertThrows(() => windows.commandOf("node.bat", ["a\nb"]), Error, "break");
   assertEquals(windows.commandOf("node.exe", args), { file: "node.exe", args });
+});
+
+Deno.test({
+  name: "on Windows, a batch file without @echo off doesn't print its commands",
+  ignore: !isWindows,
+  fn: () =>
+    withPath({ "node.cmd": "echo {}\r\n" }, (dir) => {
+      const { file, args, ...quoting } = windows.commandOf(
+        join(dir, "node.cmd"),
+        [],
+      );
+      assertEquals(String(spawnSync(file, args, quoting).stdout), "{}\r\n");
+    }),
 });
 
 Deno.test("a program of which macOS gives only the name is found in the PATH", () =>

@@ -42,8 +42,8 @@ function commandOf(file: string, args: readonly string[]): SystemCommand {
   const line = [file, ...args].map(forCmd).join(" ");
   return {
     file: process.env["ComSpec"] ?? "cmd.exe",
-    // No start-up scripts, no !variables!, and only the outer quotes are removed.
-    args: ["/d", "/e:on", "/v:off", "/s", "/c", `"${line}"`],
+    // No start-up scripts, no echo to stdout, no !variables!, and only the outer quotes are removed.
+    args: ["/d", "/q", "/e:on", "/v:off", "/s", "/c", `"${line}"`],
     windowsVerbatimArguments: true,
   };
 }
