@@ -121,9 +121,9 @@ test("a stopped client handles all replies that arrived meanwhile when it contin
   assertEquals((await lines.read()).value, "2000 are pending");
   await allAsked.promise;
   process.kill("SIGSTOP");
-  const resume = new Promise((resolve) => setTimeout(resolve, 1500));
+  const resume = new Promise((resolve) => setTimeout(resolve, 4500));
   release.resolve({});
-  await resume; // longer than the RPCs' timeout of 1 s
+  await resume; // longer than the RPCs' timeout of 4 s
   process.kill("SIGCONT");
   assertEquals((await lines.read()).value, "2000 replies, 0 timeouts");
   await lines.cancel();

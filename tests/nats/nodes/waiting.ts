@@ -7,7 +7,7 @@ const client = new Node();
 const membership = await connect(client, { id: "c1", server: Deno.args[0] });
 const calls = Array.from(
   { length: COUNT },
-  () => client.rpc("n1", { type: "wait" }, { timeoutMs: 1000 }),
+  () => client.rpc("n1", { type: "wait" }, { timeoutMs: 4000 }),
 );
 console.log(`${client.stats().pending} are pending`);
 const results = await Promise.allSettled(calls);
