@@ -76,10 +76,11 @@ async function repeat(learner: Learner): Promise<void> {
     1,
     `${learner.gyre} sim 1 --bin ${quoted(file)} --seed 1 -- crash`,
   );
-  const [, command] = /Repeat: (.*)/.exec(first)!;
+  const [, command] = /Repeat: (.*)/.exec(first) ?? [];
+  assert(command, first);
   for (const shell of await shells()) {
     console.log(`${shell}: ${command}`);
-    const again = await learner.expect(1, command!, ".", shell);
+    const again = await learner.expect(1, command, ".", shell);
     assertStringIncludes(again, "JSONDecodeError");
   }
 }
