@@ -716,5 +716,5 @@ Deno.test("a node that never replies to init is shown with the error in its log"
     warnings: { n0: "warning: other", n1: error },
   });
   assertEquals(lines[1], `  The log of n1: ${error}`);
-  assertEquals(lines[2].startsWith("  Fix: on Windows, select()"), true);
+  assertEquals(lines[2]!.startsWith("  Fix: on Windows, select()"), true);
 });
