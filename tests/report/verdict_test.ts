@@ -561,19 +561,28 @@ Deno.test("a reply right after the next input is pointed out, unless the node ma
   ], Array(7).fill(false));
 });
 
-Deno.test("flushing is blamed only if the reply came when the input was closed", () => {
-  const failure = 'n0 has not replied to "init"';
-  const said = (...replyMs: number[]) =>
-    verdictOn("echo", [], {
-      outcome: "failed",
-      failure,
-      findings: [{
+/** Returns the result of a test in which a node has not replied to `init`. */
+function withoutInit(node: string): Partial<TestResult> {
+  const text = `${node} has not replied to "init"`;
+  return {
+    outcome: "failed",
+    failure: text,
+    findings: [
+      {
         check: "set-up",
         outcome: "fail",
-        text: failure,
+        text,
         kind: "no-set-up",
-        nodes: ["n0"],
-      }],
+        nodes: [node],
+      },
+    ],
+  };
+}
+
+Deno.test("flushing is blamed only if the reply came when the input was closed", () => {
+  const said = (...replyMs: number[]) =>
+    verdictOn("echo", [], {
+      ...withoutInit("n0"),
       messages: [
         sent(0, "c0", "n0", { type: "init", msg_id: 1 }),
         ...replyMs.map((ms) =>
@@ -701,18 +710,9 @@ Deno.test("a counter in a message is not taken for the missing value", () => {
 });
 
 Deno.test("a node that never replies to init is shown with the error in its log", () => {
-  const failure = 'n1 has not replied to "init"';
   const error = "OSError: [WinError 10038] (raft.py:86)";
   const lines = verdictOn("echo", [], {
-    outcome: "failed",
-    failure,
-    findings: [{
-      check: "set-up",
-      outcome: "fail",
-      text: failure,
-      kind: "no-set-up",
-      nodes: ["n1"],
-    }],
+    ...withoutInit("n1"),
     warnings: { n0: "warning: other", n1: error },
   });
   assertEquals(lines[1], `  The log of n1: ${error}`);
