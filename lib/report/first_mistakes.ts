@@ -21,8 +21,9 @@ export function firstMistakeLines(result: TestResult): string[] {
     ];
   }
   // A main loop may catch an error, and so never get to read "init".
-  const silent = result.findings.find(({ kind }) => kind === "no-set-up");
-  const error = silent ? result.warnings[silent.nodes![0]!] ?? "" : crash;
+  const setUp = result.findings.find(({ kind }) => kind === "no-set-up");
+  const [silent] = setUp?.nodes ?? [];
+  const error = silent ? result.warnings[silent] ?? "" : crash;
   const [fix] = allAdvice("fixFor").flatMap((fixFor) => fixFor(error) ?? []);
   if (fix !== undefined) return [`  Fix: ${fix}.`];
   // Only an addition can be answered before its work is done.

@@ -283,6 +283,6 @@ export interface Advice {
   browserBuild?: { imports: RegExp; fix: string };
   /** A function that rounds large numbers. */
   rounding?: string;
-  /** Returns the fix for a crash that beginners meet. */
+  /** Returns the fix for a crash that beginners meet, or for such an error in a node's log. */
   fixFor?(crash: string): string | undefined;
 }

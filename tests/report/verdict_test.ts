@@ -718,3 +718,12 @@ Deno.test("a node that never replies to init is shown with the error in its log"
   assertEquals(lines[1], `  The log of n1: ${error}`);
   assertEquals(lines[2]!.startsWith("  Fix: on Windows, select()"), true);
 });
+
+Deno.test("a failed set-up gets a verdict also if its finding names no node", () => {
+  const text = 'set-up: n0 replied to "topology" with error 13';
+  const lines = verdictOn("echo", [], {
+    outcome: "invalid",
+    findings: [{ check: "set-up", outcome: "fail", text, kind: "no-set-up" }],
+  });
+  assertEquals(lines[0], `Invalid: ${text}.`);
+});
