@@ -67,6 +67,8 @@ export class Inbox {
   #emptiedAt = -Infinity;
   /** Until this time, an empty pipe proves nothing: see {@linkcode QUIET_MS}. */
   #unsureUntil = -Infinity;
+  /** Whether the latest read found the pipe full of messages. */
+  #wasBacklog = false;
   #waiter: Waiter | undefined;
   #looking: Promise<void> | undefined;
   #readableAt = 0;
@@ -89,6 +91,10 @@ export class Inbox {
     // Not before the first message has been handled: the first timer takes 10 ms.
     if (this.#begun === 2) arrivalTimes?.watch();
     arrivalTimes?.begin();
+    // Counted from now: handling the backlog may have taken longer than that.
+    if (this.#wasBacklog && arrivalTimes) {
+      this.#unsureUntil = loop.now() + QUIET_MS;
+    }
     this.#look();
     const count = await input.read(decoder.room);
     const now = loop.now();
@@ -102,9 +108,8 @@ export class Inbox {
       this.#emptiedAt = now;
     }
     // One large message is no backlog.
-    const isBacklog = bytes >= FULL_PIPE_BYTES &&
+    this.#wasBacklog = bytes >= FULL_PIPE_BYTES &&
       text.indexOf("\n") < text.length - 1;
-    if (isBacklog && arrivalTimes) this.#unsureUntil = now + QUIET_MS;
     return text;
   }
 

@@ -192,7 +192,7 @@ Deno.test({
     );
     try {
       // The system schedules the threads. On an overloaded machine, the one that
-      // reads may sometimes be too late.
+      // reads may be too late. A node that doesn't wait for it fails every time.
       for (let attempt = 1;; attempt++) {
         const { stderr } = await new Deno.Command("sh", {
           args: [
@@ -206,7 +206,7 @@ Deno.test({
         }).output();
         const said = new TextDecoder().decode(stderr);
         if (said.includes("1 RPC: 1 answered, 0 reaped")) break;
-        assert(attempt < 3, said);
+        assert(attempt < 10, said);
       }
     } finally {
       await Deno.remove(file);

@@ -762,7 +762,7 @@ for (
 }
 
 /** Creates an inbox whose reads and timers are completed by the test. */
-function inboxByHand(prompt = false) {
+function inboxByHand(prompt = false, handlingMs = 0) {
   const reads: ((text: string) => void)[] = [];
   const timers: (() => void)[] = [];
   const delays: number[] = [];
@@ -795,7 +795,10 @@ function inboxByHand(prompt = false) {
     }),
   });
   (async () => {
-    for (;;) texts.push((await inbox.read())!);
+    for (;;) {
+      texts.push((await inbox.read())!);
+      now += handlingMs;
+    }
   })();
   return {
     inbox,
@@ -819,9 +822,15 @@ function inboxByHand(prompt = false) {
 /** Returns the ms that `caughtUp` takes if it is called `afterMs` after some input. */
 async function msToCatchUp(
   before: string,
-  { prompt = false, lateMs = 0, afterMs = 0, timersLateMs = 0 } = {},
+  {
+    prompt = false,
+    lateMs = 0,
+    afterMs = 0,
+    timersLateMs = 0,
+    handlingMs = 0,
+  } = {},
 ): Promise<number> {
-  const { inbox, delays, read, look } = inboxByHand(prompt);
+  const { inbox, delays, read, look } = inboxByHand(prompt, handlingMs);
   await read(before);
   await look(afterMs);
   let known = false;
@@ -846,6 +855,7 @@ Deno.test("caughtUp needs one look at an empty pipe, whatever came before", asyn
 Deno.test("caughtUp waits until 25 ms after a backlog, whose writer may have more", async () => {
   const backlog = "message\n".repeat(8000);
   assertEquals(await msToCatchUp(backlog), 28);
+  assertEquals(await msToCatchUp(backlog, { handlingMs: 30 }), 28);
   assertEquals(await msToCatchUp(backlog, { prompt: true, afterMs: 10 }), 15);
   assertEquals(await msToCatchUp(backlog, { afterMs: 25 }), 4);
 });
