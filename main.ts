@@ -3,12 +3,21 @@ import config from "./deno.json" with { type: "json" };
 import type { Self } from "./lib/commands/commands.ts";
 import { dispatch } from "./lib/commands/dispatcher.ts";
 
+const PERMISSIONS = [
+  "run",
+  "env",
+  "read",
+  "write",
+  "net",
+  "sys",
+  "ffi",
+  "import",
+] as const;
+
 /** A node needs no permissions, except for the files of `--journal`. */
 function dropPermissions(): void {
   const hasJournal = Deno.args.some((arg) => arg.split("=")[0] === "--journal");
-  for (
-    const name of ["run", "env", "read", "write", "net", "sys", "ffi"] as const
-  ) {
+  for (const name of PERMISSIONS) {
     if (hasJournal && (name === "read" || name === "write")) continue;
     Deno.permissions.revokeSync({ name });
   }

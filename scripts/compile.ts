@@ -71,10 +71,13 @@ const { values } = readTask({
 const { target, runtime, output = join(root, "dist/gyre") } = values;
 const entry = resolve(values.entry ?? join(root, "main.ts"));
 const isGyre = entry === join(root, "main.ts");
-const permissions =
-  (values.allow ?? (isGyre ? "read,write,run,env,net,sys,ffi" : ""))
-    .split(",").filter((name) => name !== "").map((name) => `--allow-${name}`);
-const extension = target.includes("windows") ? ".exe" : "";
+const isForWindows = target.includes("windows");
+/** On Windows, Gyre opens named pipes. Deno allows that only with every permission. */
+const ownPermissions = "read,write,run,env,net,sys,ffi" +
+  (isForWindows ? ",import" : "");
+const permissions = (values.allow ?? (isGyre ? ownPermissions : ""))
+  .split(",").filter((name) => name !== "").map((name) => `--allow-${name}`);
+const extension = isForWindows ? ".exe" : "";
 const binary = resolve(output.replace(/\.exe$/, "") + extension);
 /** The path during the build. The previous binary stays until this one has started. */
 const fresh = join(dirname(binary), `new-${basename(binary)}`);

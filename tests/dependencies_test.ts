@@ -109,6 +109,7 @@ const LAYERS = [
   "lib/sim/trace",
   "lib/sim/cluster",
   "lib/sim",
+  "lib/process/system",
   "lib/runtimes",
   "lib/process",
   "lib/nats",

@@ -3,10 +3,12 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import process from "node:process";
+import { fileURLToPath } from "node:url";
 import { readArguments } from "../../lib/commands/test_options.ts";
 import { coverageOf } from "../../lib/process/stack_signals.ts";
 import { isWindows } from "../../lib/process/system/system.ts";
 import { windows } from "../../lib/process/system/windows.ts";
+import { outcome } from "../command.ts";
 
 /** Runs a function with a folder of files as the whole PATH. */
 function withPath(files: Record<string, string>, run: (dir: string) => void) {
@@ -98,4 +100,15 @@ Deno.test({
       const script = join(dir, "node.py");
       assertEquals(commandFor(script), ["é.exe", script]);
     }),
+});
+
+Deno.test({
+  name: "on Windows, a child's output stays open until the child has ended",
+  ignore: !isWindows,
+  async fn() {
+    // Named pipes need all permissions, which these tests don't have.
+    const script = fileURLToPath(new URL("closing_child.ts", import.meta.url));
+    const { stdout } = await outcome([Deno.execPath(), "run", "-A", script]);
+    assertEquals(stdout, "hello\nexit\nend\n");
+  },
 });

@@ -1,5 +1,9 @@
 /** All that differs between operating systems when Gyre starts and ends real processes. */
-import type { ChildProcess, SpawnOptions } from "node:child_process";
+import type {
+  ChildProcess,
+  SpawnOptions,
+  StdioOptions,
+} from "node:child_process";
 import type { Readable, Writable } from "node:stream";
 
 export interface System {
@@ -11,6 +15,8 @@ export interface System {
   commandOf(file: string, args: readonly string[]): SystemCommand;
   /** Starts a program. Its `child` has no id if that fails, and then emits an error. */
   spawn(file: string, args: readonly string[], options: SpawnOptions): Spawned;
+  /** Gives a child the kind of pipes that work on this system. */
+  withPipes(spawn: Spawn): Spawned;
   /** Takes charge of a process that has just started, and of all that it will start. */
   treeOf(child: ChildProcess): ProcessTree;
   /** Returns the number of files that this process may have open. */
@@ -29,6 +35,9 @@ export interface Streams {
   stdout: Readable;
   stderr: Readable;
 }
+
+/** Starts a child with the given standard streams. */
+export type Spawn = (stdio: StdioOptions) => ChildProcess;
 
 export interface Spawned {
   child: ChildProcess;

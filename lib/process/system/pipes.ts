@@ -1,19 +1,17 @@
 /** The standard streams of a child process, as real pipes. */
-import { type ChildProcess, execFileSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { closeSync, constants, mkdtempSync, openSync, rmSync } from "node:fs";
 import { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import type { Spawned, Streams } from "./interface.ts";
+import type { Spawn, Spawned, Streams } from "./interface.ts";
 
 /**
  * Starts a child with pipes. Node.js would give it sockets, on which a program
  * can't open `/dev/stderr`, so there the pipes are named ones.
  */
-export function withPipes(
-  spawn: (stdio: "pipe" | number[]) => ChildProcess,
-): Spawned {
+export function withPipes(spawn: Spawn): Spawned {
   const hasSockets = !("deno" in process.versions || "bun" in process.versions);
   const pipes = hasSockets ? namedPipes() : undefined;
   if (pipes === undefined) {

@@ -13,6 +13,7 @@ export const posix: System = {
     withPipes((stdio) =>
       spawn(file, args, { ...options, detached: true, stdio })
     ),
+  withPipes,
   treeOf,
   maxOpenFiles: () => parseInt(shellOutput("ulimit -n")) || Infinity,
 };

@@ -1,12 +1,8 @@
 /** Processes on Windows, which has neither signals nor process groups. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import process from "node:process";
-import type {
-  ProcessTree,
-  Streams,
-  System,
-  SystemCommand,
-} from "./interface.ts";
+import { withHeldPipes } from "./held_pipes.ts";
+import type { ProcessTree, System, SystemCommand } from "./interface.ts";
 import { guardDescendants, jobOf } from "./job.ts";
 
 const BATCH_FILE = /\.(cmd|bat)$/i;
@@ -18,13 +14,11 @@ export const windows: System = {
   spawn(program, words, options) {
     const { file, args, ...quoting } = commandOf(program, words);
     guardDescendants();
-    const child = spawn(file, args, {
-      ...options,
-      ...quoting,
-      windowsHide: true,
-    });
-    return { child, streams: child as Streams };
+    return withHeldPipes((stdio) =>
+      spawn(file, args, { ...options, ...quoting, stdio, windowsHide: true })
+    );
   },
+  withPipes: withHeldPipes,
   treeOf: (child) => jobOf(child.pid!) ?? withTaskkill(child),
   maxOpenFiles: () => Infinity,
 };

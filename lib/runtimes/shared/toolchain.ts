@@ -1,7 +1,10 @@
 /** Runs the user's compilers. */
-import { execFile } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { relative } from "node:path";
 import process from "node:process";
+import { text } from "node:stream/consumers";
+import { system } from "../../process/system/system.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
 import type { Source } from "../runtime.ts";
@@ -47,32 +50,32 @@ type Variables = Readonly<Record<string, string>>;
  * @returns Its stdout.
  * @throws {BuildFailure | ProgramError} It fails, or is not installed.
  */
-export function runTool(
+export async function runTool(
   { folder, typed }: Source,
   [tool, ...args]: Command,
   env: Variables = {},
 ): Promise<string> {
-  const options = {
-    cwd: folder,
-    env: { ...process.env, PWD: folder, ...env },
-    maxBuffer: 1 << 28,
-  };
-  return new Promise((resolve, reject) => {
-    execFile(tool, args, options, (error, stdout, stderr) => {
-      if (!error) return resolve(stdout);
-      if (typeof error.code !== "string") {
-        return reject(new BuildFailure(tool, stderr.trimEnd()));
-      }
-      const problem = error.code === "ENOENT"
-        ? "is not in the PATH"
-        : `can't be started (${error.message})`;
-      reject(
-        new ProgramError(
-          `${typed} is source code, but ${tool} ${problem}: install it, or name a program that is already built`,
-        ),
-      );
-    }).stdin?.end();
+  const options = { cwd: folder, env: { ...process.env, PWD: folder, ...env } };
+  const { child, streams } = system.withPipes((stdio) =>
+    spawn(tool, args, { ...options, stdio })
+  );
+  const exit = once(child, "exit").catch((error: NodeJS.ErrnoException) => {
+    const problem = error.code === "ENOENT"
+      ? "is not in the PATH"
+      : `can't be started (${error.message})`;
+    throw new ProgramError(
+      `${typed} is source code, but ${tool} ${problem}: install it, or name a program that is already built`,
+    );
   });
+  if (child.pid === undefined) await exit;
+  streams.stdin.end();
+  const [[code], stdout, stderr] = await Promise.all([
+    exit,
+    text(streams.stdout),
+    text(streams.stderr),
+  ]);
+  if (code !== 0) throw new BuildFailure(tool, stderr.trimEnd());
+  return stdout;
 }
 
 /**

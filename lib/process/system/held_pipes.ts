@@ -1,0 +1,64 @@
+/**
+ * Pipes for Deno on Windows. Deno panics if a child closes a pipe just as a read begins
+ * (https://github.com/tokio-rs/mio/issues/1819). So Gyre holds the child's end open too,
+ * and closes it on the thread that reads, which can't be in the middle of a read then.
+ */
+import { randomUUID } from "node:crypto";
+import { closeSync, constants, openSync } from "node:fs";
+import { createServer } from "node:net";
+import { PassThrough, type Readable } from "node:stream";
+import type { Spawn, Spawned, Streams } from "./interface.ts";
+
+/** Starts a child with pipes. Its stdout and stderr end no earlier than the child does. */
+export function withHeldPipes(spawn: Spawn): Spawned {
+  const stdout = "Deno" in globalThis ? openPipe() : undefined;
+  const stderr = stdout && openPipe();
+  if (stdout === undefined || stderr === undefined) {
+    stdout?.close();
+    const child = spawn("pipe");
+    return { child, streams: child as Streams };
+  }
+  const close = () => [stdout, stderr].forEach((pipe) => pipe.close());
+  try {
+    const child = spawn(["pipe", stdout.write, stderr.write]);
+    child.once(child.pid === undefined ? "error" : "exit", close);
+    return {
+      child,
+      streams: {
+        stdin: child.stdin!,
+        stdout: stdout.read,
+        stderr: stderr.read,
+      },
+    };
+  } catch (error) {
+    close();
+    throw error;
+  }
+}
+
+interface Pipe {
+  read: Readable;
+  /** The descriptor for the child. */
+  write: number;
+  /** Closes this process's copy of that descriptor. */
+  close(): void;
+}
+
+/** Returns `undefined` if Deno refuses: a named pipe needs all permissions. */
+function openPipe(): Pipe | undefined {
+  const path = `\\\\.\\pipe\\gyre-${randomUUID()}`;
+  const read = new PassThrough();
+  const server = createServer((socket) => {
+    server.close();
+    socket.on("error", () => read.end()).pipe(read);
+  });
+  server.on("error", () => {}); // then the pipe can't be opened either
+  try {
+    server.listen(path);
+    const write = openSync(path, constants.O_WRONLY);
+    return { read, write, close: () => closeSync(write) };
+  } catch {
+    server.close();
+    return undefined;
+  }
+}
