@@ -116,6 +116,7 @@ const LAYERS = [
   "lib/explain",
   "lib/runner",
   "lib/report",
+  "lib/inspect",
   "lib/sim/mod.ts",
   "lib/sim/scenarios",
   "lib/search",

@@ -16,7 +16,8 @@ export type Purpose =
   | "real-time"
   | "virtual-time"
   | "search"
-  | "real-time-search";
+  | "real-time-search"
+  | "debugger";
 
 /**
  * Builds a program, and says so on stderr.
@@ -50,7 +51,8 @@ export async function build(
   isProbed = false,
 ): Promise<string> {
   const { compiler } = source;
-  const lack = compiler.wasmCommand && !purpose.startsWith("real-time")
+  const isVirtual = purpose === "virtual-time" || purpose === "search";
+  const lack = compiler.wasmCommand && isVirtual
     ? await lackOfNative()
     : undefined;
   const needsWasm = lack !== undefined;
@@ -58,6 +60,8 @@ export async function build(
     ? needsWasm ? "wasm-with-switches" : "race"
     : needsWasm
     ? "wasm"
+    : purpose === "debugger"
+    ? "debug"
     : "plain";
   const timer = setTimeout(
     () => note(`Building ${source.typed} …`),

@@ -8,6 +8,8 @@ export const COMMANDS = {
   test: "tests nodes in any language with Maelstrom's exercises",
   serve: "lists the stored runs in your browser",
   sim: "finds bugs in many short runs with faults",
+  show: "prints the messages and logs of a run on one clock",
+  replay: "gives one node its input of a run again, for a debugger",
   leaks: "finds leaked callbacks in nodes in any language",
   new: "creates a project with a node, its tests and types",
   playground: "shows a simulated cluster in your browser",

@@ -37,21 +37,24 @@ interface SimOptions extends Prepared {
 
 /** Runs `gyre sim`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
-  return sim(args, [...self.typed, "sim"]);
+  return sim(args, [...self.typed, "sim"], typedCommand(self.typed));
 }
 
 /**
  * Runs the command, and returns its exit code.
  *
  * @param typed The command as the user types it, for the lines that repeat a run.
+ * @param gyre The command that starts Gyre's other commands, if there is one.
  */
 export function sim(
   args: readonly string[],
   typed: readonly string[],
+  gyre?: string,
 ): Promise<number> {
   const isHelp = args.join(" ") === "--bin --help";
   return eachChallenge<typeof SIM.flags, SimOptions>({
     line: SIM,
+    gyre,
     exitCodes: EXIT_CODES,
     async prepare(request, workshop) {
       const prepared = request.parsed.given.includes("bin")

@@ -8,15 +8,17 @@ import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
 import { system } from "../process/system/system.ts";
 import { withStore } from "../report/command_result.ts";
+import { leadOf } from "../report/focus.ts";
 import { progressText } from "../report/progress.ts";
 import { saveTest } from "../report/save.ts";
-import { createStore, lastLimits } from "../report/store.ts";
+import { createStore, lastRun } from "../report/store.ts";
 import {
   gradeOf,
   type Grading,
   limitsOf,
   summaryOf,
 } from "../report/summary.ts";
+import { countFrom, TimedLogs } from "../report/timed_logs.ts";
 import { shortVerdict, verdictLines } from "../report/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -31,6 +33,7 @@ import type {
   TaskResult,
   Workshop,
 } from "./challenges/command.ts";
+import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
 import { onAbort } from "./interrupt.ts";
 import { mayBeDelayed } from "./test_delays.ts";
@@ -40,6 +43,7 @@ import {
   type TestCommand,
   testCommandOf,
 } from "./test_options.ts";
+import { typedCommand } from "./typed.ts";
 
 /** The interval between two descriptions of a test's progress, in ms. */
 const PROGRESS_MS = 200;
@@ -67,8 +71,9 @@ export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
 };
 
 /** Runs `gyre test`, and returns its exit code. */
-export function main(args: readonly string[]): Promise<number> {
-  return eachChallenge(TEST_COMMAND, args);
+export function main(args: readonly string[], self: Self): Promise<number> {
+  const gyre = typedCommand(self.typed);
+  return eachChallenge({ ...TEST_COMMAND, gyre }, args);
 }
 
 async function prepare(
@@ -139,11 +144,13 @@ async function run(
   const wasFreeBefore = await isFree();
   const machine = await openMachine({ ...options, core: context.core });
   const { directory, shown } = createStore(options.workload);
-  const result = await play(options, machine, directory, context);
+  const logs = new TimedLogs();
+  const result = await play(options, machine, directory, logs, context);
+  countFrom(result, logs.lines);
   const ms = performance.now() - start;
   const wasFree = wasFreeBefore && await isFree();
   const summary = summaryOf(result, options, { ...grading, wasFree }, ms);
-  const lines = verdictLines(result, options, summary, lastLimits(summary));
+  const lines = verdictLines(result, options, summary, lastRun(summary));
   const stored = { ...summary, text: lines };
   const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
   const grade = context.signal.aborted ? "interrupted" : gradeOf(summary);
@@ -153,8 +160,11 @@ async function run(
     lines,
     json: stored,
     repeat: `add --seed ${options.seed}${date}`,
+    lead: summary.passed || grade === "interrupted"
+      ? undefined
+      : leadOf(result, options, summary),
   }, () => {
-    saveTest(directory, stored, result, options.nodeIds);
+    saveTest(directory, stored, result, options, logs);
     return context.isRow ? directory : shown;
   });
   const isDoubtful = !options.pace && grade !== "interrupted" &&
@@ -167,14 +177,16 @@ async function play(
   options: TestOptions,
   machine: Machine,
   directory: string,
+  logs: TimedLogs,
   { note, progress, started, signal }: RunContext,
 ): Promise<TestResult> {
   const test = new TestRun(options, machine, {
     logDirectory: join(process.cwd(), directory, "node-logs"),
     print: note,
-    onLog: options.logStderr
-      ? (node, line) => note(`${node}: ${line}`)
-      : undefined,
+    onLog(node, text) {
+      logs.add({ atMs: machine.time.nowUs() / 1000, node, text });
+      if (options.logStderr) note(`${node}: ${text}`);
+    },
   });
   const timer = setInterval(() => {
     if (test.progress.nowMs > 0) started();

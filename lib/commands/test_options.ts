@@ -347,6 +347,7 @@ export function testCommandOf(
       `--nodes takes ids: did you mean --node-count ${values.nodes}?`,
     );
   }
+  const named = program ? undefined : { bin: values.bin!, args: programArgs };
   const source = program || !values.bin ? undefined : sourceAt(values.bin);
   if (source) program = { bin: source.folder, args: programArgs };
   const { warning, ...command }: Program = program ??
@@ -366,6 +367,7 @@ export function testCommandOf(
     options: {
       workload: values.workload,
       ...command,
+      named,
       pace: values["virtual-time"] ? USUAL_PACE : undefined,
       date: values.date ?? firstOfMonth(),
       nodeIds,
@@ -467,7 +469,11 @@ export function hasNoEffect(flag: string): string {
 /** The command of a node, and a line if Maelstrom couldn't start it. */
 type Program = Pick<TestOptions, "bin" | "args"> & { warning?: string };
 
-function programOf(bin: string | undefined, args: readonly string[]): Program {
+/** @throws {UsageError} The file can't be started. */
+export function programOf(
+  bin: string | undefined,
+  args: readonly string[],
+): Program {
   if (bin === undefined || bin === "") {
     throw new UsageError(
       "--bin is missing: name the program that runs a node, or its source, such as --bin .",

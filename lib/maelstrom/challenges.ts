@@ -14,6 +14,8 @@ export interface Challenge {
   options: string;
   /** They apply only to runs without faults. */
   limits?: Limits;
+  /** Whether its aim is fewer requests to services, without a limit. */
+  showsRequests?: boolean;
 }
 
 const BROADCAST = "-w broadcast --node-count 5 --time-limit 20 --rate 10";
@@ -72,7 +74,7 @@ export const CHALLENGES: ReadonlyMap<string, Challenge> = new Map([
       "-w kafka --node-count 1 --concurrency 2n --time-limit 20 --rate 1000",
   }],
   ["5b", { title: "multi-node log", options: LOG }],
-  ["5c", { title: "efficient log", options: LOG }],
+  ["5c", { title: "efficient log", options: LOG, showsRequests: true }],
   ["6a", {
     title: "single-node transactions",
     options: transactions(1, "read-uncommitted"),

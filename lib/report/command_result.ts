@@ -1,6 +1,7 @@
 /** The result of `gyre test`, `gyre sim` or `gyre leaks` for one program. */
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { TestResult } from "../runner/result.ts";
+import { quoted } from "../util/shell.ts";
 
 /** An outcome of a run, or the reason why it had none. "refused" means that an argument proved wrong. */
 export type Grade = TestResult["outcome"] | "refused" | "interrupted";
@@ -19,8 +20,37 @@ export interface CommandResult {
   directory?: string | undefined;
   /** The command, or the flags to add, that repeat the run. */
   repeat?: string | undefined;
+  /** The place at which to look into a stored run that has failed. */
+  lead?: Lead | undefined;
   /** An error of Gyre or of the system, for stderr. */
   error?: string;
+}
+
+/** A value that was too slow, or else a node that may be to blame. */
+export interface Lead {
+  value?: number | undefined;
+  node?: string | undefined;
+  /** Whether the nodes were programs, which can run again as processes. */
+  canReplay?: boolean;
+}
+
+/**
+ * Returns the line with the commands that look into a failed run.
+ *
+ * @param gyre The command that starts Gyre, for a shell.
+ */
+export function leadLines(
+  { lead, directory }: CommandResult,
+  gyre: string | undefined,
+): string[] {
+  if (!lead || !directory || !gyre) return [];
+  const { value, node, canReplay } = lead;
+  const run = basename(directory) === "latest" ? "" : ` ${quoted(directory)}`;
+  const filter = value === undefined ? "" : ` --value ${value}`;
+  const replay = node && canReplay
+    ? `    Debug: ${gyre} replay ${quoted(node)}${run}`
+    : "";
+  return [`Messages and logs: ${gyre} show${run}${filter}${replay}`];
 }
 
 /** Returns the line that names the report and the way to repeat the run, if there is a run. */

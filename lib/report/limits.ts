@@ -1,6 +1,8 @@
 /** The table of a challenge's limits. */
 import type { Limits } from "../maelstrom/challenges.ts";
 import type { CheckedLimit } from "./summary.ts";
+import type { TrafficFigures } from "./traffic_figures.ts";
+import { figureLines, lackLines } from "./traffic_lines.ts";
 
 /** The name of each figure. */
 export const FIGURE_NAMES: Readonly<Record<keyof Limits, string>> = {
@@ -23,10 +25,12 @@ export function figureText(
 /**
  * Compares the figures of a run with their limits.
  *
+ * @param traffic It explains the figures that miss their limits.
  * @param last The limits of the previous run. Without them, the table lacks that column.
  */
 export function limitLines(
   limits: readonly CheckedLimit[],
+  traffic: TrafficFigures | undefined,
   last: readonly CheckedLimit[],
 ): string[] {
   const row = (name: string, now: string, before: string, limit: string) =>
@@ -35,16 +39,23 @@ export function limitLines(
     }${limit.padStart(8)}`;
   return [
     row("", "this run", "last run", "limit"),
-    ...limits.map((one) => {
+    ...limits.flatMap((one) => {
       const { figure, value, limit } = one;
       const before = last.find((other) => other.figure === figure)?.value;
-      return row(
-        FIGURE_NAMES[figure],
-        figureText(figure, value),
-        figureText(figure, before),
-        limit.toLocaleString("en"),
-      ) + remarkOn(one);
+      const reasons = traffic && !one.met
+        ? figureLines(figure, traffic, value)
+        : [];
+      return [
+        row(
+          FIGURE_NAMES[figure],
+          figureText(figure, value),
+          figureText(figure, before),
+          limit.toLocaleString("en"),
+        ) + remarkOn(one),
+        ...reasons.map((line) => `    ${line}`),
+      ];
     }),
+    ...traffic && limits.some(({ met }) => !met) ? lackLines(traffic) : [],
   ];
 }
 

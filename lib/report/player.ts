@@ -6,9 +6,12 @@ import type { SentMessage } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { eventsOf, labelOf, traceOf } from "../runner/trace.ts";
 import { baseType, inColourOrder } from "./colours.ts";
+import { plainText, withoutStamp } from "./event_words.ts";
 import type { Focus } from "./focus.ts";
+import { MAX_LINE } from "./hints.ts";
+import type { LogLine } from "./timeline.ts";
 
-/** The largest number of messages in the player. */
+/** The largest number of messages in the player, and of log lines. */
 const MAX_MESSAGES = 20_000;
 /** The largest number of characters of these messages. */
 const MAX_CHARACTERS = 10_000_000;
@@ -34,6 +37,7 @@ export function playerPart(
   { messages, messageCount, causedFaults }: TestResult,
   nodeIds: readonly string[],
   focus: Focus,
+  logs: readonly LogLine[] = [],
 ): string {
   if (messages.length === 0) return "<p>No messages were sent.</p>";
   const page = readPlayer();
@@ -48,6 +52,7 @@ export function playerPart(
     trace,
     startMs,
     involved: focus.lanes,
+    logs: logsDuring(part, logs, part.length === messageCount),
   })
     .replaceAll("<", "\\u003c"); // it becomes part of a script element
   const data = gzipSync(recording).toString("base64");
@@ -77,6 +82,21 @@ export function playerTypes({ messages }: TestResult, focus: Focus): string[] {
 /** A long test's last messages were not kept, so the focus may be after them. */
 function startMsOf(messages: readonly SentMessage[], focus: Focus): number {
   return Math.min(focus.startMs, messages.at(-1)!.sentUs / 1000);
+}
+
+/** Returns the first log lines in the time of some messages. */
+function logsDuring(
+  part: readonly SentMessage[],
+  logs: readonly LogLine[],
+  isWhole: boolean,
+): Pick<LogLine, "atMs" | "node" | "text">[] {
+  const [from, to] = [part[0]!.sentUs / 1000, part.at(-1)!.sentUs / 1000];
+  return logs.filter(({ atMs }) => isWhole || from <= atMs && atMs <= to)
+    .slice(0, MAX_MESSAGES).map(({ atMs, node, text }) => ({
+      atMs,
+      node,
+      text: withoutStamp(plainText(text)).slice(0, MAX_LINE),
+    }));
 }
 
 /** Returns the player's compressed page. A report is still useful without it. */

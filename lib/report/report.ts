@@ -8,6 +8,8 @@ import { escape, page } from "./html.ts";
 import { conflictChart } from "./conflict_chart.ts";
 import { gradeOf, type Summary } from "./summary.ts";
 import { causesOfTest } from "./test_causes.ts";
+import type { LogLine } from "./timeline.ts";
+import { trafficPart } from "./traffic_part.ts";
 import { traceOf } from "../runner/trace.ts";
 
 /** A report's contents besides the result. */
@@ -19,6 +21,8 @@ export interface ReportContext {
   verdict: readonly string[];
   /** By node: the end of its log. */
   logs: Readonly<Record<string, string>>;
+  /** The log lines for the player. */
+  logLines?: readonly LogLine[];
 }
 
 /** Size of the charts, in px. */
@@ -54,8 +58,9 @@ ${details.length > 0 ? `<pre>${escape(details.join("\n"))}</pre>` : ""}
 <p><code>${escape(summary.command)}</code>${seedPart(summary)}</p>
 ${conflictPart(result)}
 ${evidencePart(focus, result)}
+${trafficPart(summary.traffic)}
 <h2>All messages</h2>
-${playerPart(result, nodeIds, focus)}
+${playerPart(result, nodeIds, focus, context.logLines)}
 ${chartsPart(result)}
 <h2>Node logs</h2>
 ${logParts.join("\n")}`,

@@ -5,11 +5,12 @@ import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { plural } from "../util/plural.ts";
 import { causeLines } from "./cause_lines.ts";
+import { preciseSeconds } from "./event_words.ts";
 import { firstMistakeLines } from "./first_mistakes.ts";
 import { MAX_LINE } from "./hints.ts";
 import { causesOfTest, messagesPerRequest, problemsOf } from "./test_causes.ts";
 import { threadLines } from "./thread_lines.ts";
-import { type LogLine, preciseSeconds, timelineOf } from "./timeline.ts";
+import { type LogLine, timelineOf } from "./timeline.ts";
 import { problemLines } from "./verdict.ts";
 
 /** A run of `gyre sim`. */

@@ -16,10 +16,11 @@ import {
 } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import type { HistoryEntry } from "../checkers/history.ts";
+import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { isComplete } from "../runner/load.ts";
 import { stringifyExact } from "../util/exact_json.ts";
 import { resultsEdn } from "./edn.ts";
-import type { CheckedLimit, Summary } from "./summary.ts";
+import type { Summary } from "./summary.ts";
 
 /** Maximum length of a node's log in the report, in bytes. */
 const MAX_LOG = 100_000;
@@ -195,9 +196,10 @@ export function readResults(
     if (isLeaks(results)) {
       return Array.isArray(results.text) ? results : undefined;
     }
-    const { figures, limits, text } = results;
+    const { figures, limits, text, traffic } = results;
     const isWhole = typeof figures.messagesPerOperation === "number" &&
       Array.isArray(text) &&
+      (traffic?.types.every(({ type }) => typeof type === "string") ?? true) &&
       limits.every(({ value = 0 }) => typeof value === "number");
     return isWhole ? results : undefined;
   } catch {
@@ -211,22 +213,24 @@ export function isLeaks(
   return "kind" in results && results.kind === "leaks";
 }
 
-/** Returns the limits of the latest stored run of the same challenge that has any, and in which Gyre was on time. */
-export function lastLimits(
+/** Returns the latest stored test of the same challenge with figures to compare: a valid one, in which Gyre was on time. */
+export function lastRun(
   { workload, challenge, limits }: Summary,
   store = "store",
-): readonly CheckedLimit[] {
-  if (limits.length === 0) return [];
+): Summary | undefined {
+  const comparesRequests = CHALLENGES.get(challenge?.id ?? "")?.showsRequests;
+  if (limits.length === 0 && !comparesRequests) return undefined;
   for (const run of storedRuns(store)) {
     const last = run.workload === workload && readResults(store, run);
-    if (
-      last && !isLeaks(last) && last.challenge?.id === challenge?.id &&
-      last.limits.length > 0 && !last.late
-    ) {
-      return last.limits;
+    if (!last || isLeaks(last) || last.challenge?.id !== challenge?.id) {
+      continue;
     }
+    const hasFigures = comparesRequests
+      ? last.verdict === "valid" && last.traffic?.operations
+      : last.limits.length > 0;
+    if (hasFigures && !last.late) return last;
   }
-  return [];
+  return undefined;
 }
 
 /** Returns the end of each node's log. */

@@ -11,6 +11,7 @@ import { quoted } from "../util/shell.ts";
 import { type Figures, figuresOf, limitedFigures } from "./figures.ts";
 import { cautionsOf, hintsOf, replicationHints } from "./hints.ts";
 import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
+import { type TrafficFigures, trafficOf } from "./traffic_figures.ts";
 
 /** The challenge that a command line names. */
 export interface ChosenChallenge {
@@ -66,6 +67,8 @@ export interface Summary {
   /** The reason why a valid run proves less than it should. */
   gap?: Gap | undefined;
   figures: Figures;
+  /** The messages behind the figures. Runs of earlier versions lack them. */
+  traffic?: TrafficFigures;
   limits: readonly CheckedLimit[];
   /** Gyre's own delays, if they were long enough to change the figures that have limits. */
   late?: LateRun | undefined;
@@ -88,7 +91,8 @@ export function summaryOf(
 ): Summary {
   const { workload, seed } = options;
   const tested = WORKLOADS[workload]?.create(options);
-  const figures = figuresOf(result, tested?.hasStableLatencies ?? false);
+  const isSet = tested?.hasStableLatencies ?? false;
+  const figures = figuresOf(result, isSet);
   const isValid = result.outcome === "valid";
   const hints = isValid ? hintsOf(result) : [];
   const official = limitsOf(challenge, options);
@@ -120,6 +124,7 @@ export function summaryOf(
       ? gapOf(tested, result.history, options.nodeIds)
       : undefined,
     figures,
+    traffic: trafficOf(result, options.nodeIds, isSet),
     limits,
     late,
     undecided: passesChecks && missed.length > 0 &&

@@ -1,16 +1,26 @@
 /** The timeline of a run: its faults, requests, messages and log lines, with repetition folded. */
-import { stripVTControlCharacters } from "node:util";
 import type { HistoryEntry } from "../checkers/history.ts";
 import { clientOf, type TracedMessage, Traffic } from "../explain/traffic.ts";
 import { isSetUpClient } from "../maelstrom/clients.ts";
 import type { CausedFault } from "../runner/nemesis.ts";
-import type { Fault } from "../runner/network.ts";
+import type { Fault, SentMessage } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { eventsOf } from "../runner/trace.ts";
-import { describeFault, partitionText } from "../sim/trace/fault.ts";
 import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
 import { bodyText, operationText, stepLine } from "./cause_lines.ts";
+import {
+  contentText,
+  fateOf,
+  faultText,
+  plainText,
+  preciseSeconds,
+  rejectionText,
+  repeatsMessage,
+  sentText,
+  verbOf,
+  withoutStamp,
+} from "./event_words.ts";
 import { MAX_LINE } from "./hints.ts";
 import { type Silence, silencesOf } from "./silences.ts";
 import { causesOfTest, problemsOf } from "./test_causes.ts";
@@ -54,20 +64,6 @@ const PLAIN = 0;
 const MAX_EVIDENCE = 6;
 /** The largest number of log lines that a node writes in a row, as for a stack trace. */
 const MAX_BURST = 8;
-/** The date and time at the start of a log line. */
-const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;
-/** The words around a message in a log line that add nothing to it. */
-const FILLER =
-  /\b(received?|receiving|recv|got|sent|send(ing)?|in|out|from|to|message|msg|request|reply|info|debug|trace|root|__main__|line|input|output|[nc]\d+|\w+-kv)\b|[\W\d]/gi;
-
-/** A message as JSON, or as a language prints its own types. A structured log line has a level. */
-const MESSAGE =
-  /^(?!.*\blevel\b)(\{\S+ \S+ \{|.*\b(msg_id|in_reply_to|body)\b)/i;
-
-/** Formats a time in seconds, with whole ms. */
-export function preciseSeconds(ms: number): string {
-  return `${(ms / 1000).toFixed(3)} s`;
-}
 
 /** Returns at most `most` lines about the events of a run, and one about those that it leaves out. */
 export function timelineOf(
@@ -144,15 +140,11 @@ function lineOf(step: Step): string {
     return `${steps.length} ${kind}${until}`;
   });
   const more = counts.length === 0 ? "" : ` (${counts.join("; ")})`;
-  // Nodes choose this text, so it must not control the terminal.
-  const plain = stripVTControlCharacters(text).replace(/\p{Cc}/gu, " ");
-  return stepLine([atMs, plain + more], timeOf);
+  return stepLine([atMs, plainText(text) + more], timeOf);
 }
 
 function faultStep({ fromUs, untilUs, nodes, scripted }: CausedFault): Step {
-  const what = scripted!.kind === "partition" && scripted!.shape === "links"
-    ? `partition: ${partitionText(scripted!.drops ?? {})}`
-    : describeFault(scripted!);
+  const what = faultText(scripted!);
   const end = untilUs < Infinity ? untilUs / 1000 : scripted!.until;
   const text = `until ${preciseSeconds(end)}, ${what}`;
   const { kind } = scripted!;
@@ -173,9 +165,7 @@ function silenceStep({ node, fromMs, untilMs }: Silence): Step {
 
 function rejectionStep({ atUs, nodes, line }: Fault): Step[] {
   if (atUs === undefined) return [];
-  const text = `${nodes![0]} printed ${
-    line.slice(0, MAX_LINE)
-  }, and is ignored from now on`;
+  const text = rejectionText(nodes![0]!, line);
   const keys = [text, text, text] as const;
   return [{
     atMs: atUs / 1000,
@@ -211,7 +201,7 @@ function trafficSteps(result: TestResult): Step[] {
     const { type } = traffic.at(reply)?.body ?? body;
     return lost || type === "error" ? UNUSUAL : PLAIN;
   };
-  const operations = operationsOf(result.history, traffic);
+  const operations = operationsOf(result.history, result.messages);
   return traffic.messages.flatMap((message) => {
     const { m, src, dest, request } = message;
     const entry = operations.get(m);
@@ -232,22 +222,24 @@ function trafficSteps(result: TestResult): Step[] {
 }
 
 /** Returns the operations by the number of their request. */
-function operationsOf(
+export function operationsOf(
   history: readonly HistoryEntry[],
-  { messages }: Traffic,
+  messages: readonly SentMessage[],
 ): Map<number, HistoryEntry> {
   const waiting = new Map<string, HistoryEntry[]>();
   for (const entry of history) {
     const client = clientOf(entry);
     if (!waiting.get(client)?.push(entry)) waiting.set(client, [entry]);
   }
-  return new Map(messages.flatMap(({ m, src, sentMs }) => {
-    const entries = waiting.get(src) ?? [];
+  const operations = new Map<number, HistoryEntry>();
+  messages.forEach(({ src, sentUs }, m) => {
+    const entries = waiting.get(src);
     // In real time, a request leaves a little after its operation has begun. Times are whole µs.
-    const hasBegun = entries[0] && entries[0].invokedAt < sentMs + 0.0005;
-    const entry = hasBegun && entries.shift();
-    return entry ? [[m, entry] as const] : [];
-  }));
+    if (entries?.[0] && entries[0].invokedAt < sentUs / 1000 + 0.0005) {
+      operations.set(m, entries.shift()!);
+    }
+  });
+  return operations;
 }
 
 function operationStep(
@@ -278,27 +270,18 @@ function messageStep(
   weight: number,
 ): Step {
   const { m, src, dest, body, sentMs } = message;
-  const textOf = (
-    { body: { msg_id: _, in_reply_to: __, ...body } }: TracedMessage,
-  ) => bodyText(body);
   const fate = fateOf(message);
   const answer = reply?.lost && reply.arrivals === 0 ? "lost reply" : "reply";
-  const verb = body.in_reply_to == null ? "sent" : "replied";
-  const text = `${src} ${verb} ${textOf(message)} to ${dest}${
-    fate && `, ${fate}`
-  }${reply ? `, ${answer}: ${textOf(reply)}` : ""}`;
+  const verb = verbOf(body);
+  const text = `${sentText(message)}${fate && `, ${fate}`}${
+    reply ? `, ${answer}: ${contentText(reply.body)}` : ""
+  }`;
   const shape = `${verb} ${body.type} ${fate} ${answer} ${reply?.body.type} ${
     (reply?.body ?? body)["code"]
   }`;
   const keys = [text, `${src} ${dest} ${shape}`, shape] as const;
   const ends = { node: src, dest };
   return { atMs: sentMs, order: m, text, ...ends, keys, alike: 3, weight };
-}
-
-/** Describes what the network did to a message; "" if it delivered it once. */
-function fateOf({ lost, arrivals }: TracedMessage): string {
-  if (arrivals > 1) return "delivered twice";
-  return lost && arrivals === 0 ? `lost (${lost})` : "";
 }
 
 /** @param startMs The time of the first request. */
@@ -310,7 +293,7 @@ function logSteps(logs: readonly LogLine[], startMs: number): Step[] {
       sent === (before.sent ?? 0);
     burst = isInRow ? burst + 1 : 0;
     if (burst >= MAX_BURST) return [];
-    const words = whole.replace(STAMP, "").slice(0, MAX_LINE);
+    const words = withoutStamp(whole).slice(0, MAX_LINE);
     const text = `${node} logged: ${words}`;
     const shape = `log ${words.replace(/[[{].*[\]}]|\d+/g, "0")}`;
     const isSetUp = atMs < startMs && sent > 0 || atMs <= Math.min(0, startMs);
@@ -326,13 +309,4 @@ function logSteps(logs: readonly LogLine[], startMs: number): Step[] {
         : PLAIN,
     };
   });
-}
-
-/** Whether a log line only says that a message was sent or received. */
-function repeatsMessage(line: string): boolean {
-  const [start, end] = [line.indexOf("{"), line.lastIndexOf("}")];
-  const message = line.slice(start, end < start ? undefined : end);
-  const around = line.slice(0, start) + (end < start ? "" : line.slice(end));
-  return start >= 0 && MESSAGE.test(message) &&
-    around.replace(STAMP, "").replace(FILLER, "") === "";
 }

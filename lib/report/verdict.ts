@@ -14,9 +14,10 @@ import { gapText, shownText } from "./gap_words.ts";
 import { cautionsOf, MAX_LINE, MAX_SHOWN, rejectionsOf } from "./hints.ts";
 import { lagText } from "./lag.ts";
 import { limitLines } from "./limits.ts";
-import { type CheckedLimit, gradeOf, type Summary } from "./summary.ts";
+import { gradeOf, type Summary } from "./summary.ts";
 import { causesOfTest, problemsOf } from "./test_causes.ts";
 import { threadLines } from "./thread_lines.ts";
+import { lackLines, serviceLines } from "./traffic_lines.ts";
 
 const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
   valid: "Valid",
@@ -31,13 +32,13 @@ const PARTIAL_LATENCIES =
 /**
  * Returns the verdict as lines of text.
  *
- * @param last The limits of the previous run of the challenge.
+ * @param last The previous run of the challenge.
  */
 export function verdictLines(
   result: TestResult,
   options: TestOptions,
   summary: Summary,
-  last: readonly CheckedLimit[] = [],
+  last?: Pick<Summary, "limits" | "traffic">,
 ): string[] {
   const { outcome, history } = result;
   const { limits, hints, figures, passed } = summary;
@@ -55,15 +56,17 @@ export function verdictLines(
       ...challengeNotes(summary),
     ];
   }
-  const { gap } = summary;
+  const { gap, traffic, challenge } = summary;
   const claim = createWorkload(options.workload, options).summary(history);
   const shown = shownText(gap, claim);
   const table = limits.length > 0
     ? [
-      ...limitLines(limits, last),
+      ...limitLines(limits, traffic, last?.limits ?? []),
       ...gap ? [PARTIAL_LATENCIES] : [],
       ...lateLines(summary),
     ]
+    : traffic && CHALLENGES.get(challenge?.id ?? "")?.showsRequests
+    ? [...serviceLines(traffic, last?.traffic), ...lackLines(traffic)]
     : gap
     ? []
     : latencyLines(figures);

@@ -10,6 +10,8 @@ const MAX_CHARACTERS = 100_000_000;
 export class MessageLog {
   /** The first messages. */
   readonly kept: SentMessage[] = [];
+  /** The messages before the first request. */
+  setUp: SentMessage[] = [];
   /** The number of all messages. */
   count = 0;
   /** The number of messages between nodes, and with services. */
@@ -25,9 +27,9 @@ export class MessageLog {
     if (isInternal(message)) this.betweenNodes++;
   }
 
-  /** Forgets all messages so far. Those between nodes still count, as in Maelstrom. */
-  forgetSetUp(): void {
-    this.kept.length = 0;
+  /** Sets all messages so far aside. Those between nodes still count, as in Maelstrom. */
+  endSetUp(): void {
+    this.setUp = this.kept.splice(0);
     this.count = 0;
     this.#characters = 0;
   }

@@ -19,6 +19,8 @@ export interface SentMessage {
   sentUs: number;
   /** When it arrived, in µs; `undefined` if it did not. */
   arrivedUs?: number;
+  /** The number of messages that had arrived before it. */
+  turn?: number;
   /** When a duplicate arrived, in µs. */
   againUs?: number;
   /** Why it got lost, such as "partition", "down" or "loss". */
@@ -98,6 +100,7 @@ export class TestNetwork {
   readonly #killed = new Set<string>();
   #nextClient = 0;
   #nextId = 0;
+  #arrivals = 0;
 
   constructor(nodeIds: readonly string[], options: TestNetworkOptions) {
     this.#options = options;
@@ -290,6 +293,7 @@ export class TestNetwork {
     }
     if (sent.arrivedUs === undefined) sent.arrivedUs = time.nowUs();
     else sent.againUs = time.nowUs();
+    sent.turn ??= this.#arrivals++;
     this.#options.onArrive(sent);
     if (write) return write(sent.line, src);
     if (receive) {

@@ -3,6 +3,7 @@ import type { TopologyShape } from "../maelstrom/topology.ts";
 import type { Latency } from "../maelstrom/latency.ts";
 import type { WorkloadOptions } from "../maelstrom/test_workload.ts";
 import type { Pace } from "../process/machine.ts";
+import type { NodeCommand } from "../runtimes/runtime.ts";
 import type { Script } from "./script.ts";
 
 /** A kind of fault that a test causes. */
@@ -23,6 +24,8 @@ export interface TestOptions extends WorkloadOptions {
   bin: string;
   /** The program's arguments. */
   args: readonly string[];
+  /** The value of `--bin` and its arguments, as the user has named them. */
+  named?: NodeCommand | undefined;
   /** The timing of the program in virtual time. Without it, time is real. */
   pace?: Pace | undefined;
   /** The day on which virtual time starts, such as "2026-12-01". */

@@ -42,6 +42,10 @@ export interface TestResult {
   history: readonly HistoryEntry[];
   /** The indices of the operations without a reply that got one when they were sent again. */
   answeredAgain?: readonly number[] | undefined;
+  /** The messages of the set-up, if that has ended. Their times are negative. */
+  setUp?: readonly SentMessage[];
+  /** The time of the first request on the machine's clock, in µs. The other times count from it. */
+  startUs?: number;
   /** The messages that were sent after the set-up; the first ones, if there are very many. */
   messages: readonly SentMessage[];
   /** The number of all messages after the set-up. */

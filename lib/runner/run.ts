@@ -239,7 +239,7 @@ export class TestRun {
       logDirectory,
     );
     await this.#setUp();
-    this.#messages.forgetSetUp();
+    this.#messages.endSetUp();
     this.#startUs = this.#time.nowUs();
     this.#nemesis.start();
     this.#load.start();
@@ -396,6 +396,8 @@ export class TestRun {
       stacks: this.#processes.threads.stacks,
       looping: this.#processes.threads.looping,
       history,
+      setUp: this.#messages.setUp,
+      startUs: this.#startUs,
       messages: this.#messages.kept,
       messageCount: this.#messages.count,
       messagesBetweenNodes: this.#messages.betweenNodes,
@@ -411,7 +413,7 @@ export class TestRun {
       entry.invokedAt -= startUs / 1000;
       entry.completedAt -= startUs / 1000;
     }
-    for (const message of this.#messages.kept) {
+    for (const message of this.#messages.setUp.concat(this.#messages.kept)) {
       message.sentUs -= startUs;
       if (message.arrivedUs !== undefined) message.arrivedUs -= startUs;
       if (message.againUs !== undefined) message.againUs -= startUs;

@@ -1,5 +1,6 @@
 /** A test's messages and faults in the format of a simulation's trace. */
 import type { TracedBody, TraceEvent } from "../sim/trace/event.ts";
+import type { Fault } from "../sim/trace/fault.ts";
 import { bigintOf, parseExact, stringifyExact } from "../util/exact_json.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { SentMessage } from "./network.ts";
@@ -21,23 +22,26 @@ export function eventsOf(
     }
   });
   const last = events.reduce((last, { t }) => Math.max(last, t), 0);
-  let fault = 0;
-  for (const { kind, fromUs, untilUs, nodes, drops, scripted } of faults) {
-    if (fromUs / 1000 > last) continue;
-    const { at: _, until: __, ...details } = scripted ?? {};
-    const each = kind === "partition"
-      ? [{ shape: "links", drops }]
-      : scripted
-      ? [details]
-      : nodes.map((node) => ({ node }));
-    for (const fields of each) {
-      const what = { fault, kind: kind === "kill" ? "crash" : kind, ...fields };
-      events.push({ t: fromUs / 1000, e: "fault", ...what });
-      events.push({ t: untilUs / 1000, e: "heal", fault });
-      fault++;
-    }
-  }
+  plainFaults(faults).filter(({ at }) => at <= last).forEach(
+    ({ at, until, ...what }, fault) => {
+      events.push({ t: at, e: "fault", fault, ...what });
+      events.push({ t: until, e: "heal", fault });
+    },
+  );
   return events.sort((a, b) => a.t - b.t);
+}
+
+/** Returns faults in the simulator's terms, with the times at which they happened. */
+export function plainFaults(faults: readonly CausedFault[]): Fault[] {
+  return faults.flatMap(({ kind, fromUs, untilUs, nodes, drops, scripted }) => {
+    const each = kind === "partition"
+      ? [{ kind, shape: "links", drops }]
+      : scripted
+      ? [scripted]
+      : nodes.map((node) => ({ kind: kind === "kill" ? "crash" : kind, node }));
+    const times = { at: fromUs / 1000, until: untilUs / 1000 };
+    return each.map((fields) => ({ ...fields, ...times }) as Fault);
+  });
 }
 
 /** Returns the same events as lines, for diagrams and the player. */

@@ -80,7 +80,7 @@ export interface Source {
 }
 
 /** The kind of program to build. A compiler without a race detector builds "race" as "plain". */
-export type Target = "plain" | "race" | "wasm" | "wasm-with-switches";
+export type Target = "plain" | "debug" | "race" | "wasm" | "wasm-with-switches";
 
 /** The target "wasm-with-switches" calls this function before each lock. It returns the time to sleep, in ns. */
 export const HOLD_IMPORT = { module: "gyre", name: "hold" } as const;

@@ -7,7 +7,9 @@ import {
   detailsLines,
   type Grade,
   LateError,
+  type Lead,
 } from "../report/command_result.ts";
+import { leadOf } from "../report/focus.ts";
 import { NOTHING_CUT, replicationHints } from "../report/hints.ts";
 import { saveTest } from "../report/save.ts";
 import {
@@ -24,6 +26,7 @@ import {
   type StoredResults,
 } from "../report/store.ts";
 import { summaryOf } from "../report/summary.ts";
+import { TimedLogs } from "../report/timed_logs.ts";
 import type { TestResult } from "../runner/result.ts";
 import { raceKey } from "../runner/threads/races.ts";
 import { plural } from "../util/plural.ts";
@@ -88,6 +91,7 @@ export class Search {
   /** Stores the run that the lines show. */
   #save: (() => StoredResults & Store) | undefined;
   #repeat: string | undefined;
+  #lead: Lead | undefined;
 
   constructor(plan: SearchPlan, context: SearchContext) {
     this.#plan = plan;
@@ -125,6 +129,7 @@ export class Search {
       lines: this.#text,
       headline: this.#headline,
       ...details,
+      lead: this.#lead,
       json: {
         verdict,
         passed: grade === "valid",
@@ -350,11 +355,13 @@ export class Search {
     const challenge = chosen && { id: chosen.id, changed: chosen.changed };
     const stored = { ...summary, command, seed, challenge, text };
     this.#repeat = command;
+    if (!summary.passed) this.#lead = leadOf(result, options, summary);
     this.#save = () => {
       const store = createStore(options.workload, parent);
       const report = linesOf(REPORT_STEPS);
       writeLogs(store.directory, run);
-      saveTest(store.directory, stored, result, options.nodeIds, report);
+      const logs = new TimedLogs(run.logs);
+      saveTest(store.directory, stored, result, options, logs, report);
       return { ...stored, ...store };
     };
   }

@@ -2,10 +2,11 @@
 import { effect } from "@preact/signals";
 import { render } from "preact";
 import { listenToKeys } from "../page/keys.ts";
-import { notice, type PanelTab, speed, tab } from "../page/model.ts";
+import { notice, panels, type PanelTab, speed, tab } from "../page/model.ts";
 import { refreshPanels, seek, tick } from "../page/run.ts";
 import { sayWhatFails } from "../page/trouble.ts";
 import { Diagram } from "../views/diagram.tsx";
+import { Log } from "../views/log.tsx";
 import { Messages } from "../views/messages.tsx";
 import { Network } from "../views/network.tsx";
 import { Player } from "../views/player.tsx";
@@ -15,7 +16,17 @@ import { Tabs } from "../views/tabs.tsx";
 const TABS: readonly (readonly [PanelTab, string])[] = [
   ["messages", "Messages"],
   ["diagram", "Diagram"],
+  ["log", "Log"],
 ];
+
+function Details() {
+  if (tab.value === "messages") return <Messages />;
+  if (tab.value === "diagram") return <Diagram />;
+  const lines = panels.value?.log;
+  return lines?.length === 0
+    ? <p class="empty">Nothing yet. The nodes' stderr appears here.</p>
+    : <Log all={lines} />;
+}
 
 function Replay() {
   const choose = (next: PanelTab) => {
@@ -31,7 +42,7 @@ function Replay() {
         </div>
         <section class="panel" aria-label="Details">
           <Tabs name="Details" tabs={TABS} chosen={tab.value} choose={choose}>
-            {tab.value === "messages" ? <Messages /> : <Diagram />}
+            <Details />
           </Tabs>
         </section>
       </main>

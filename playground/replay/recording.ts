@@ -8,4 +8,6 @@ export interface Recording {
   startMs: number;
   /** The nodes, clients and services involved in the problem. */
   involved?: readonly string[];
+  /** The nodes' log lines, in the order of time. */
+  logs?: readonly { atMs: number; node: string; text: string }[];
 }

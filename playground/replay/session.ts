@@ -3,6 +3,7 @@ import { isReply } from "../../lib/report/colours.ts";
 import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
 import type { LinkedRun } from "../../lib/sim/mod.ts";
 import type { Flying, Frame, NodeView } from "../frame.ts";
+import { type LogLine, MOST_LOG_LINES } from "../log_line.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
 import type { Intervened, Point, Session } from "../protocol.ts";
 import { draw } from "../worker/diagram.ts";
@@ -153,12 +154,12 @@ export class RecordedSession implements Session {
     return Promise.resolve(undefined);
   }
 
-  panels({ messages, drawing }: PanelQuery): Promise<Panels> {
+  panels({ messages, drawing, log }: PanelQuery): Promise<Panels> {
     return Promise.resolve({
       messages: messages === undefined
         ? undefined
         : this.#recorder.messages(this.#step, messages, ROWS),
-      log: undefined,
+      log: log ? this.#log() : undefined,
       logs: undefined,
       chart: undefined,
       faults: this.#recorder.faults(),
@@ -177,9 +178,18 @@ export class RecordedSession implements Session {
     });
   }
 
-  /** The time at which the last message disappears. */
+  /** Returns the latest log lines up to the current moment. */
+  #log(): LogLine[] {
+    const { logs = [] } = this.#recording;
+    return logs.filter(({ atMs }) => atMs <= this.#nowMs)
+      .slice(-MOST_LOG_LINES)
+      .map((one) => ({ ...one, level: "info", isOwn: true, line: undefined }));
+  }
+
+  /** The time at which the last message disappears, and the last line has been logged. */
   get #endMs(): number {
-    return (this.#times.at(-1) ?? 0) + MIN_FLIGHT_MS;
+    const loggedMs = this.#recording.logs?.at(-1)?.atMs ?? 0;
+    return Math.max((this.#times.at(-1) ?? 0) + MIN_FLIGHT_MS, loggedMs);
   }
 
   #frame(): Frame {

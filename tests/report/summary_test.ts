@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { resultsEdn } from "../../lib/report/edn.ts";
 import { percentiles } from "../../lib/report/figures.ts";
 import { progressText } from "../../lib/report/progress.ts";
-import { lastLimits, writeResults } from "../../lib/report/store.ts";
+import { lastRun, writeResults } from "../../lib/report/store.ts";
 import { gradeOf, type Summary } from "../../lib/report/summary.ts";
 import { coloured } from "../../lib/report/terminal.ts";
 import { verdictLines } from "../../lib/report/verdict.ts";
@@ -62,7 +62,9 @@ Deno.test("one long delay of Gyre's makes a miss doubtful, and is named beside a
 Deno.test("a missed limit is shown beside the last run", () => {
   const { result, options, summary } = broadcast("3d", 214, 394);
   const last = broadcast("3d", 244, 1097).summary.limits;
-  const [headline, ...rest] = verdictLines(result, options, summary, last);
+  const [headline, ...rest] = verdictLines(result, options, summary, {
+    limits: last,
+  });
   assertStringIncludes(
     headline!,
     "Challenge 3d, efficient broadcast: failed. All 2 nodes have ",
@@ -157,7 +159,7 @@ Deno.test("the last run is the latest one of the same challenge with figures", (
   add(3, of("3e", 12));
   add(4, of("3d --nemesis partition", 16));
   Deno.writeTextFileSync(join(add(5, of("3d", 20)), "results.json"), "{}");
-  assertEquals(lastLimits(of("3d", 24), store), of("3d", 8).limits);
+  assertEquals(lastRun(of("3d", 24), store)?.limits, of("3d", 8).limits);
   Deno.removeSync(store, { recursive: true });
 });
 

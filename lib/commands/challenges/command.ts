@@ -67,6 +67,8 @@ export interface TaskResult<Options> extends CommandResult {
 /** A command that takes challenges. */
 export interface ChallengeCommand<T extends Flags, Options> {
   line: CommandLine<T>;
+  /** The command that starts Gyre, for a shell. A project's task `sim` has none. */
+  gyre?: string | undefined;
   exitCodes: Readonly<Record<Grade, number>>;
   /** The challenges that it can run, if not all. */
   ids?: readonly string[];

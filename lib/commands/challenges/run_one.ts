@@ -3,6 +3,7 @@ import {
   type CommandResult,
   detailsLines,
   type Grade,
+  leadLines,
 } from "../../report/command_result.ts";
 import { StatusLine } from "../../report/status_line.ts";
 import { coloured } from "../../report/terminal.ts";
@@ -33,7 +34,7 @@ export async function runOne<T extends Flags, Options>(
         progress: (text) => status.show(text),
         started() {},
       }).finally(() => status.end());
-      print(command.line.name, result, isJson);
+      print(command, result, isJson);
       if (result.grade !== "valid" || left === 1) return result.grade;
     }
     return "interrupted";
@@ -59,9 +60,16 @@ async function prepare<T extends Flags, Options>(
   }
 }
 
-function print(name: string, result: CommandResult, isJson: boolean): void {
+function print(
+  { line: { name }, gyre }: {
+    line: { name: string };
+    gyre?: string | undefined;
+  },
+  result: CommandResult,
+  isJson: boolean,
+): void {
   const { grade, lines, headline = 0, json, error } = result;
-  const details = detailsLines(result);
+  const details = [...detailsLines(result), ...leadLines(result, gyre)];
   if (isJson) {
     if (json) console.log(stringifyExact(json));
     for (const line of details) console.error(line);

@@ -77,7 +77,7 @@ export async function runTable<T extends Flags, Options>(
   if (values["json"]) printJson();
   else {
     console.error("");
-    console.log(tableLines(ended).join("\n"));
+    console.log(tableLines(ended, command.gyre).join("\n"));
   }
   if (others.length > 0) console.error(`\nNot run: ${others.join(", ")}`);
   const grades = ended.flatMap((row) => row.isOptional ? [] : row.result.grade);

@@ -2,6 +2,7 @@
 import {
   type CommandResult,
   detailsLines,
+  leadLines,
 } from "../../report/command_result.ts";
 import { coloured } from "../../report/terminal.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
@@ -40,7 +41,7 @@ export function summaryOfRow({ result, unconfirmed }: EndedRow): string {
 }
 
 /** Returns the table, then the details of failures, then the notes of passes. */
-export function tableLines(rows: readonly EndedRow[]): string[] {
+export function tableLines(rows: readonly EndedRow[], gyre?: string): string[] {
   const table = labelsOf(rows).map((label, i) => {
     const row = rows[i]!;
     const summary = summaryOfRow(row);
@@ -51,7 +52,7 @@ export function tableLines(rows: readonly EndedRow[]): string[] {
   const details = new Map<string, string[]>();
   const hasPassed = ({ result }: EndedRow) => Number(result.grade === "valid");
   for (const row of rows.toSorted((a, b) => hasPassed(a) - hasPassed(b))) {
-    const text = detailsOf(row).join("\n");
+    const text = detailsOf(row, gyre).join("\n");
     if (text !== "") details.set(text, [...details.get(text) ?? [], row.id]);
   }
   return [
@@ -60,10 +61,15 @@ export function tableLines(rows: readonly EndedRow[]): string[] {
   ];
 }
 
-function detailsOf({ result, unconfirmed, mayBeDelayed }: EndedRow): string[] {
+function detailsOf(
+  { result, unconfirmed, mayBeDelayed }: EndedRow,
+  gyre: string | undefined,
+): string[] {
   const { grade, lines, error } = result;
   return [
-    ...grade === "valid" ? lines.slice(1) : [...lines, ...detailsLines(result)],
+    ...grade === "valid"
+      ? lines.slice(1)
+      : [...lines, ...detailsLines(result), ...leadLines(result, gyre)],
     ...error === undefined ? [] : [error],
     ...grade === "valid" && mayBeDelayed
       ? [

@@ -9,6 +9,8 @@ import { filesWithSwitches } from "./switches.ts";
 
 const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
 const WASM_COMMAND = "GOOS=wasip1 GOARCH=wasm go build";
+/** No optimization or inlining, and the real paths of the source, whatever `GOFLAGS` says. */
+const DEBUG_FLAGS = ["-gcflags=all=-N -l", "-ldflags=", "-trimpath=false"];
 /** The template with which `go list` prints the paths of the files in a package `main`. */
 const MAIN_FILES =
   '{{if eq .Name "main"}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\\n"}}{{end}}{{end}}';
@@ -67,6 +69,7 @@ async function build(
           "go",
           "build",
           ...kind === "race" ? ["-race"] : [],
+          ...target === "debug" ? DEBUG_FLAGS : [],
           ...overlay,
           // The probe tells libraries by their paths.
           ...isProbed ? ["-trimpath=false"] : [],
@@ -76,9 +79,9 @@ async function build(
         ], env));
     });
   const command = isWasm ? WASM_COMMAND : "go build";
-  if (target === "plain" || target === "wasm") {
+  if (target === "plain" || target === "wasm" || target === "debug") {
     await compile();
-    return command;
+    return target === "debug" ? `${command} without optimization` : command;
   }
   try {
     await compile(target);

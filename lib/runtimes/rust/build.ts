@@ -55,17 +55,17 @@ export const compiler: Compiler = {
 /** A program that can't be built with the probe, such as one with its own allocator, is built without. */
 async function build(
   source: Source,
-  _: Target,
+  target: Target,
   output: string,
   isProbed: boolean,
 ): Promise<string> {
   const compile = isInProject(source.folder) ? buildProject : buildFile;
-  if (!isProbed) return await compile(source, output);
+  if (!isProbed) return await compile(source, output, target);
   try {
-    return await compile(source, output, await probeFlags(source));
+    return await compile(source, output, target, await probeFlags(source));
   } catch (error) {
     if (!(error instanceof BuildFailure)) throw error;
-    const command = await compile(source, output, []);
+    const command = await compile(source, output, target, []);
     const [, reason = error.output] = /^error.*?: (.*)/m.exec(error.output) ??
       [];
     return `${command} but without a probe (adding it failed: ${reason})`;
@@ -76,23 +76,26 @@ async function build(
 async function buildFile(
   source: Source,
   output: string,
+  target: Target,
   probe?: string[],
 ): Promise<string> {
+  const level = target === "debug" ? "-g" : "-O";
   await runTool(source, [
     "rustc",
-    "-O",
+    level,
     "--edition=2021",
     ...probe ? ["-Cdebuginfo=1", ...probe] : [],
     "-o",
     output,
     `./${source.file ?? "main.rs"}`,
   ]);
-  return "rustc -O";
+  return `rustc ${level}`;
 }
 
 async function buildProject(
   source: Source,
   output: string,
+  target: Target,
   probe?: string[],
 ): Promise<string> {
   const metadata: Metadata = JSON.parse(
@@ -106,10 +109,11 @@ async function buildProject(
   const programs = namedBy(source, programsOf(metadata));
   onlyProgram(source, programs.map(({ file }) => file));
   const [{ kind, name, packageName, manifest }] = programs as [Program];
+  const profile = target === "debug" ? [] : ["--release"];
   const messages = await runTool(source, [
     "cargo",
     probe ? "rustc" : "build",
-    "--release",
+    ...profile,
     "--quiet",
     `--package=${packageName}`,
     `--${kind}=${name}`,
@@ -134,7 +138,7 @@ async function buildProject(
       dereference: true,
     });
   }
-  return `cargo build --release --${kind} ${name}`;
+  return ["cargo build", ...profile, `--${kind}`, name].join(" ");
 }
 
 function isInProject(folder: string): boolean {

@@ -89,6 +89,7 @@ function findingsOf(result: SimulationResult): Finding[] {
 
 function messagesOf(events: readonly TraceEvent[]): SentMessage[] {
   const messages: SentMessage[] = [];
+  let arrivals = 0;
   for (const { t, e, m, src = "", dest = "", body, why } of events) {
     const us = Math.round(t * 1000);
     const message = messages[m!];
@@ -98,6 +99,7 @@ function messagesOf(events: readonly TraceEvent[]): SentMessage[] {
     } else if (e === "lost") message!.lost = why!;
     else if (e === "recv") {
       message![message!.arrivedUs === undefined ? "arrivedUs" : "againUs"] = us;
+      message!.turn ??= arrivals++;
     }
   }
   return messages;

@@ -1,5 +1,6 @@
 /** Plays one short run, and keeps what a search needs of it. */
 import type { Machine } from "../../process/machine.ts";
+import { countFrom } from "../../report/timed_logs.ts";
 import type { LogLine } from "../../report/timeline.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import { type Demands, judged } from "../judge.ts";
@@ -70,12 +71,7 @@ export async function playRun(
   };
   time.schedule(CHECK_US, check);
   const result = judged(await test.run(), demands);
-  // Times count from the first request, if there was one.
-  const { nowMs } = test.progress;
-  const startMs = nowMs && time.nowUs() / 1000 - nowMs;
-  for (const line of logs) {
-    line.atMs = Math.round((line.atMs - startMs) * 1000) / 1000;
-  }
+  countFrom(result, logs);
   const suspects = namedOperations(result)
     .flatMap((index) => test.originOf(index) ?? [])
     .map((request) => run.script.requests.indexOf(request));

@@ -1,0 +1,161 @@
+/** `gyre replay`: gives one node the input that it had in a stored run. */
+import process from "node:process";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { readScript } from "../inspect/node_script.ts";
+import { Replay } from "../inspect/replay.ts";
+import { ReplayView } from "../inspect/replay_view.ts";
+import { checkNode, type OpenRun, openRun } from "../inspect/stored_run.ts";
+import { isWebAssembly } from "../process/program_file.ts";
+import { plainText } from "../report/event_words.ts";
+import type { NodeCommand } from "../runtimes/runtime.ts";
+import { ProgramError, UnbuiltProgram } from "../runtimes/shared/toolchain.ts";
+import { sourceAt } from "../runtimes/source.ts";
+import {
+  type Arguments,
+  type CommandLine,
+  type Flags,
+  nonEmpty,
+  numberIn,
+  runCommand,
+  UsageError,
+} from "../util/command_line.ts";
+import { quoted } from "../util/shell.ts";
+import { build } from "./build.ts";
+import { withProgramFor } from "./challenges/programs.ts";
+import { COMMANDS } from "./commands.ts";
+import { onInterrupt } from "./interrupt.ts";
+import { programOf } from "./test_options.ts";
+
+/** The time that a node gets after its last input, in ms: to crash, or to send a reply that the stored run lacks. */
+const CRASH_MS = 100;
+const REPLY_MS = 1000;
+
+const FLAGS = {
+  bin: {
+    value: "PROGRAM",
+    help:
+      "the program or its source (default: that of the run, if the run is in store/)",
+    parse: nonEmpty,
+  },
+  wait: {
+    help:
+      "build without optimization, print the process id, and wait for Enter, so that you can attach a debugger",
+  },
+  timeout: {
+    value: "SECONDS",
+    help:
+      "give up if a message of the node is this late (default: wait for Ctrl-C)",
+    parse: numberIn({ min: 0, whole: false }),
+  },
+} as const satisfies Flags;
+
+const REPLAY: CommandLine<typeof FLAGS> = {
+  name: "gyre replay",
+  does: COMMANDS.replay,
+  about:
+    "Starts one process, and marks each reply to a client that differs from the stored one. Each input waits for the messages that the node had sent before it, so a breakpoint does no harm. The default RUN is store/latest.",
+  usage: ["NODE [RUN] [options] [-- ARGUMENTS]", "n1 --wait"],
+  flags: FLAGS,
+  positionals: true,
+  notes: [
+    "Exit code: 0 the same replies as in the run; 1 a reply differs, or the node has ended or left the run; 2 a wrong option, or a run that can't be read; 130 Ctrl-C.",
+  ],
+};
+
+/** Runs `gyre replay`, and returns its exit code. */
+export function main(args: readonly string[]): Promise<number> {
+  return runCommand(REPLAY, args, replay);
+}
+
+async function replay(parsed: Arguments<typeof FLAGS>): Promise<number> {
+  const { positionals: [node, path, extra], values } = parsed;
+  if (node === undefined || extra !== undefined) {
+    throw new UsageError(
+      "name one node, such as gyre replay n1. Arguments for the program follow after --",
+    );
+  }
+  const run = await openRun(path);
+  checkNode(run, node);
+  const script = await readScript(run, node);
+  if (script.inputs.length === 0) {
+    throw new UsageError(`${node} got no input in this run`);
+  }
+  const program = await programFor(run, parsed);
+  const command = [program.bin, ...program.args].map(quoted).join(" ");
+  if (run.leftOut.messages > 0) {
+    console.error("Only the start of this long run is stored.");
+  }
+  const print = (line: string) => void process.stdout.write(`${line}\n`);
+  const view = new ReplayView(script, print);
+  const input = values.wait ? createInterface(process.stdin) : undefined;
+  const lines = input?.[Symbol.asyncIterator]();
+  const prompt = async (text: string) => {
+    print(text);
+    await lines!.next();
+  };
+  const replay = new Replay(script, program, view, {
+    timeoutMs: (values.timeout ?? Infinity) * 1000,
+    async started(pid) {
+      print(plainText(`Started ${node}: ${command}`));
+      if (!values.wait) return;
+      await prompt(
+        `Its process id is ${pid}. Attach a debugger, then press Enter.`,
+      );
+    },
+    finished: () =>
+      values.wait
+        ? prompt(`${node} has got all its input. Press Enter to end it.`)
+        : sleep(view.unanswered.size > 0 ? REPLY_MS : CRASH_MS),
+  });
+  let isInterrupted = false;
+  const interrupt = () => {
+    isInterrupted = true;
+    replay.cancel();
+  };
+  const stopListening = onInterrupt(interrupt);
+  process.stdout.on("error", interrupt); // a reader such as head has gone
+  try {
+    const isSame = view.conclude(await replay.run());
+    return isInterrupted ? 130 : isSame ? 0 : 1;
+  } finally {
+    stopListening();
+    input?.close();
+  }
+}
+
+/** Builds the program, or finds its interpreter. */
+async function programFor(
+  { program, isOwn, challenge }: OpenRun,
+  { values: { bin, wait }, rest }: Arguments<typeof FLAGS>,
+): Promise<NodeCommand> {
+  if (bin === undefined && !isOwn) {
+    throw new UsageError(
+      "this run is not in store/, so someone else may have chosen its program: name one with --bin",
+    );
+  }
+  if (bin === undefined && !program) {
+    throw new UsageError(
+      "this run's nodes ran inside the simulator: name a program with --bin, such as main.ts",
+    );
+  }
+  const args = bin === undefined && rest.length === 0 ? program!.args : rest;
+  const prepare = async (path: string): Promise<NodeCommand> => {
+    const source = sourceAt(path);
+    if (source) {
+      const purpose = wait ? "debugger" : "real-time";
+      return { bin: await build(source, purpose, console.error), args };
+    }
+    if (!isWebAssembly(path)) return programOf(path, args);
+    throw new ProgramError(
+      "WebAssembly is no ordinary process: name the source, or a native build",
+    );
+  };
+  const warn = (text: string) => console.error(`${REPLAY.name}: ${text}`);
+  try {
+    return await withProgramFor(challenge, bin ?? program!.bin, prepare, warn);
+  } catch (error) {
+    if (error instanceof UnbuiltProgram) console.error(error.output);
+    throw error;
+  }
+}

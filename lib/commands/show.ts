@@ -1,0 +1,179 @@
+/** `gyre show`: prints the messages and log lines of a stored run on one clock. */
+import process from "node:process";
+import { Filter } from "../inspect/filter.ts";
+import { Listing } from "../inspect/listing.ts";
+import {
+  checkNode,
+  eachEvent,
+  type OpenRun,
+  openRun,
+} from "../inspect/stored_run.ts";
+import { isClient } from "../explain/traffic.ts";
+import type { StoredEvent } from "../report/messages_file.ts";
+import {
+  type Arguments,
+  type CommandLine,
+  type Flags,
+  listOf,
+  nonEmpty,
+  numberIn,
+  runCommand,
+  UsageError,
+} from "../util/command_line.ts";
+import { listed } from "../util/listed.ts";
+import { plural } from "../util/plural.ts";
+import { COMMANDS } from "./commands.ts";
+
+const SECONDS = numberIn({ min: -1e6, max: 1e6, whole: false });
+const SERVICE = /^((lin|seq|lww)-kv|lin-tso)$/;
+
+const FLAGS = {
+  node: {
+    value: "ID",
+    help:
+      "only what a node, a client or a service sent, got and logged; separate several by commas",
+    parse: listOf(nonEmpty),
+    repeat: "all",
+  },
+  operation: {
+    value: "N",
+    help: "only an operation, with all events of its node until the reply",
+    parse: numberIn({ min: 0 }),
+  },
+  value: {
+    value: "VALUE",
+    help: "only the messages and log lines that contain a value",
+    parse: nonEmpty,
+  },
+  key: {
+    value: "KEY",
+    help: "only the requests for a key, their replies, and its log lines",
+    parse: nonEmpty,
+  },
+  from: {
+    value: "SECONDS",
+    help: "only from this time on; the first request is at 0",
+    parse: SECONDS,
+  },
+  to: { value: "SECONDS", help: "only up to this time", parse: SECONDS },
+  json: { help: "print the whole events as JSON, one per line, for jq" },
+} as const satisfies Flags;
+
+const SHOW: CommandLine<typeof FLAGS> = {
+  name: "gyre show",
+  does: COMMANDS.show,
+  about:
+    "RUN is the directory of a run of gyre test or gyre sim. The default is store/latest.",
+  usage: ["[RUN] [options]", "--node n1 --from 2.5 --to 3"],
+  flags: FLAGS,
+  positionals: true,
+  notes: [
+    "Exit code: 1 if nothing matches, 2 for a wrong option or a run that can't be read.",
+  ],
+};
+
+/** Runs `gyre show`, and returns its exit code. */
+export function main(args: readonly string[]): Promise<number> {
+  return runCommand(SHOW, args, show);
+}
+
+async function show(
+  { values, positionals, rest }: Arguments<typeof FLAGS>,
+): Promise<number> {
+  const [path, extra] = [...positionals, ...rest];
+  if (extra !== undefined) throw new UsageError("name only one run");
+  if (/^n\d+$/.test(path ?? "")) {
+    throw new UsageError(`did you mean --node ${path}?`);
+  }
+  const { operation, value, key, from = -Infinity, to = Infinity } = values;
+  if (from > to) throw new UsageError("--from must not be later than --to");
+  const run = await openRun(path);
+  const ends = values.node.flat();
+  for (const id of ends) {
+    if (!isClient(id) && !SERVICE.test(id)) checkNode(run, id);
+  }
+  const [fromMs, toMs] = [from * 1000, to * 1000];
+  const filter = new Filter({ ends, operation, value, key, fromMs, toMs });
+  const output = new Output();
+  const listing = new Listing(filter, (line) => output.add(line));
+  let nowMs = -Infinity;
+  try {
+    await eachEvent(run, (event, line) => {
+      nowMs = event.t;
+      if (!values.json) return listing.add(event);
+      if (filter.matches(event) && filter.overlaps(event.t, endOf(event))) {
+        output.add(withoutControls(line));
+      }
+    }, async () => await output.flush() && !filter.isOver(nowMs));
+    listing.flush(Infinity);
+  } finally {
+    await output.flush();
+  }
+  if (output.error) return failedWrite(output.error);
+  for (const line of leftOutLines(run)) console.error(line);
+  if (output.lines > 0) return 0;
+  console.error(`${SHOW.name}: nothing in this run matches`);
+  return 1;
+}
+
+/** Returns the time of a message's last arrival, or of a fault's end. */
+function endOf(event: StoredEvent): number {
+  if (event.e === "fault") return event.until ?? Infinity;
+  return event.e === "send" ? event.arrived.at(-1) ?? event.t : event.t;
+}
+
+/** JSON allows some control codes between values and in strings. */
+function withoutControls(json: string): string {
+  return json.replace(
+    /\p{Cc}/gu,
+    (code) => code < " " ? " " : `\\u00${code.charCodeAt(0).toString(16)}`,
+  );
+}
+
+/** Names the parts of a run that its file lacks. */
+function leftOutLines({ leftOut }: OpenRun): string[] {
+  const { messages, logs, echoes } = leftOut;
+  const parts = [
+    ...messages > 0 ? [`the last ${plural(messages, "message")}`] : [],
+    ...logs > 0 ? [`the last ${plural(logs, "log line")}`] : [],
+    ...echoes > 0 ? [`${plural(echoes, "log line")} with only a message`] : [],
+  ];
+  const where = logs + echoes > 0 ? " node-logs/ has the whole logs." : "";
+  return parts.length > 0 ? [`Left out: ${listed(parts)}.${where}`] : [];
+}
+
+/** A reader such as `head` may close the pipe. That is no error. */
+function failedWrite({ code, message }: NodeJS.ErrnoException): number {
+  if (code === "EPIPE" || code === "EOF") return 0;
+  console.error(`${SHOW.name}: the output can't be written: ${message}`);
+  return 2;
+}
+
+/** Writes lines to stdout in batches, no faster than its reader takes them. */
+class Output {
+  lines = 0;
+  error: Error | undefined;
+  #batch = "";
+
+  constructor() {
+    process.stdout.on("error", (error) => this.error ??= error);
+  }
+
+  add(line: string): void {
+    this.lines++;
+    this.#batch += `${line}\n`;
+  }
+
+  /** Returns whether stdout is still open. */
+  async flush(): Promise<boolean> {
+    const text = this.#batch;
+    this.#batch = "";
+    if (text !== "" && !this.error) {
+      const error = await new Promise<Error | null | undefined>((resolve) =>
+        process.stdout.write(text, resolve)
+      );
+      this.error ??= error ?? undefined;
+    }
+    return !this.error;
+  }
+}

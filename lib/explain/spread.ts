@@ -1,0 +1,182 @@
+/** Follows the values of a set from the clients to all nodes. */
+import type { HistoryEntry } from "../checkers/history.ts";
+import type { MessageType, Passage } from "./message_types.ts";
+import { isClient } from "./traffic.ts";
+import { type Carrier, ValueFields } from "./value_fields.ts";
+
+/** With fewer values, a counter can't be told from them. */
+const MIN_VALUES = 20;
+/** The largest number of pairs of a value and a node that are followed. */
+const MAX_PAIRS = 10_000_000;
+
+/** A message on the way of a value. */
+export interface Hop {
+  src: string;
+  dest: string;
+  /** The time from the value's arrival at `src` until this message left. */
+  keptMs: number;
+  travelMs: number;
+}
+
+/** The way of a value from the client's node to the node that it reached last. */
+export interface Route {
+  value: number;
+  /** The time at which it reached its first node. */
+  startMs: number;
+  totalMs: number;
+  hops: Hop[];
+}
+
+/** By receiver and value: the message that brought the value first. */
+type Firsts = Map<string, (Carrier | undefined)[]>;
+
+export class Spread {
+  readonly #history: readonly HistoryEntry[];
+  readonly #nodes: readonly string[];
+  readonly #count: number;
+  readonly #fields: ValueFields;
+  readonly #carriers: Carrier[] = [];
+
+  /** @param history Operations `add`, whose values are 0, 1, 2, …, and `read`. */
+  constructor(history: readonly HistoryEntry[], nodes: readonly string[]) {
+    this.#history = history;
+    this.#nodes = nodes;
+    this.#count = history.filter(({ f }) => f === "add").length;
+    this.#fields = new ValueFields(this.#count);
+  }
+
+  get isPossible(): boolean {
+    return this.#count >= MIN_VALUES &&
+      this.#count * this.#nodes.length <= MAX_PAIRS;
+  }
+
+  /** @param type Its type, if it is between nodes. */
+  add({ body, ...ends }: Passage, type: MessageType | undefined): void {
+    if (type) {
+      const numbers = this.#fields.read(type, body);
+      this.#carriers.push({ ...ends, type, numbers });
+    } else if (isClient(ends.src)) {
+      const value = body["message"] ?? body["element"];
+      if (typeof value === "number") this.#carriers.push({ ...ends, value });
+    }
+  }
+
+  /**
+   * Adds the numbers of values to the types, and returns the routes, the fastest first.
+   * It does neither if the messages don't explain what the nodes' reads returned.
+   *
+   * @param untilMs The time at which the known messages end.
+   */
+  finish(untilMs: number): Route[] | undefined {
+    const carriers = this.#carriers.sort((a, b) =>
+      a.arrivedMs - b.arrivedMs || a.sentMs - b.sentMs
+    );
+    this.#dropUnknown(carriers);
+    this.#fields.dropLookalikes(carriers);
+    const firsts = this.#dropUnknown(carriers);
+    if (!this.#explainsReads(firsts, untilMs)) return undefined;
+    countValues(carriers, firsts);
+    const routes = this.#history
+      .filter(({ f, status }) => f === "add" && status === "ok")
+      .map(({ value }) => this.#routeOf(value as number, firsts));
+    // The slowest value is one that some node never got.
+    if (routes.includes(undefined)) return [];
+    return (routes as Route[]).sort((a, b) => a.totalMs - b.totalMs);
+  }
+
+  /** Rules out the fields with a number that the sender did not know as a value. */
+  #dropUnknown(carriers: readonly Carrier[]): Firsts {
+    for (;;) {
+      const firsts: Firsts = new Map();
+      for (const carrier of carriers) {
+        if (carrier.arrivedMs === Infinity) break;
+        const known = firsts.get(carrier.dest) ?? new Array(this.#count);
+        firsts.set(carrier.dest, known);
+        for (const value of valuesIn(carrier)) known[value] ??= carrier;
+      }
+      let hasDropped = false;
+      for (const { src, sentMs, numbers } of carriers) {
+        const known = firsts.get(src) ?? [];
+        for (const [field, values] of numbers ?? []) {
+          if (!field.hasValues) continue;
+          field.hasValues = values.every((one) =>
+            arrival(known, one) <= sentMs
+          );
+          hasDropped ||= !field.hasValues;
+        }
+      }
+      if (!hasDropped) return firsts;
+    }
+  }
+
+  /** Whether each value that a read returned had reached its node. It hasn't if nodes send ranges, or compress. */
+  #explainsReads(firsts: Firsts, untilMs: number): boolean {
+    return this.#history.every(({ f, node, result, completedAt }) => {
+      if (f !== "read" || !Array.isArray(result)) return true;
+      const known = firsts.get(node) ?? [];
+      return completedAt > untilMs ||
+        result.every((value) => arrival(known, value) <= completedAt + 0.001);
+    });
+  }
+
+  #routeOf(value: number, firsts: Firsts): Route | undefined {
+    const firstAt = (id: string) => firsts.get(id)?.[value];
+    const arrivals = this.#nodes.map(firstAt);
+    if (arrivals.includes(undefined)) return undefined;
+    const last = (arrivals as Carrier[])
+      .reduce((a, b) => b.arrivedMs > a.arrivedMs ? b : a);
+    const hops: Hop[] = [];
+    let carrier = last;
+    while (carrier.type) {
+      const { src, dest, sentMs, arrivedMs } = carrier;
+      carrier = firstAt(src)!;
+      const keptMs = rounded(sentMs - carrier.arrivedMs);
+      hops.unshift({
+        src,
+        dest,
+        keptMs,
+        travelMs: rounded(arrivedMs - sentMs),
+      });
+      if (hops.length > firsts.size) return undefined; // a circle within one instant
+    }
+    const startMs = carrier.arrivedMs;
+    return { value, startMs, totalMs: rounded(last.arrivedMs - startMs), hops };
+  }
+}
+
+function arrival(
+  known: readonly (Carrier | undefined)[],
+  value: number,
+): number {
+  return known[value]?.arrivedMs ?? Infinity;
+}
+
+function rounded(ms: number): number {
+  return Math.round(ms * 1000) / 1000;
+}
+
+function valuesIn({ numbers, value }: Carrier): readonly number[] {
+  if (numbers === undefined) return [value!];
+  const lists = [...numbers].filter(([field]) => field.hasValues);
+  return lists.length === 1
+    ? lists[0]![1]
+    : [...new Set(lists.flatMap(([, values]) => values))];
+}
+
+function countValues(carriers: readonly Carrier[], firsts: Firsts): void {
+  for (const carrier of carriers) {
+    const { type, dest, arrivedMs } = carrier;
+    if (type === undefined) continue;
+    const values = valuesIn(carrier);
+    const known = firsts.get(dest) ?? [];
+    const isUseless = arrivedMs < Infinity &&
+      !values.some((value) => known[value] === carrier);
+    type.values = (type.values ?? 0) + values.length;
+    type.nothingNew = (type.nothingNew ?? 0) + Number(isUseless);
+  }
+  for (const { type } of carriers) {
+    if (type?.values !== 0) continue;
+    delete type.values;
+    delete type.nothingNew;
+  }
+}

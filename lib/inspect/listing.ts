@@ -1,0 +1,102 @@
+/** Turns the events of a run into the lines of `gyre show`. */
+import { stepLine } from "../report/cause_lines.ts";
+import {
+  type Envelope,
+  fateOf,
+  faultText,
+  gotText,
+  plainText,
+  preciseSeconds,
+  rejectionText,
+  sentText,
+  withoutStamp,
+} from "../report/event_words.ts";
+import type { StoredEvent, StoredMessage } from "../report/messages_file.ts";
+import type { Fault } from "../sim/trace/fault.ts";
+import { DeadlineHeap, type HeapEntry } from "../util/deadline_heap.ts";
+import type { Filter } from "./filter.ts";
+
+/** Formats a line with its time in ms. */
+export function timedLine(t: number, text: string): string {
+  return stepLine([t, plainText(text)], preciseSeconds);
+}
+
+/** Finds the operations that requests and replies belong to. */
+export class OperationLabels {
+  readonly #open = new Map<string, number>();
+
+  /** Returns the words before a message's text, such as "operation 5: ". A reply must come after its request. */
+  of({ src, dest, body, op }: Envelope & { op?: number }): string {
+    if (op !== undefined) this.#open.set(`${src} ${body.msg_id}`, op);
+    else if (body.in_reply_to != null) {
+      const key = `${dest} ${body.in_reply_to}`;
+      op = this.#open.get(key);
+      this.#open.delete(key);
+    }
+    return op === undefined ? "" : `operation ${op}: `;
+  }
+}
+
+/** Prints the events that pass a filter, on one clock. */
+export class Listing {
+  readonly #filter: Filter;
+  readonly #print: (line: string) => void;
+  readonly #labels = new OperationLabels();
+  /** The arrivals that are still to come. The file has each message at the time of its sending. */
+  readonly #arrivals = new DeadlineHeap<HeapEntry & { text: string }>();
+
+  constructor(filter: Filter, print: (line: string) => void) {
+    this.#filter = filter;
+    this.#print = print;
+  }
+
+  add(event: StoredEvent): void {
+    const { t } = event;
+    this.flush(t);
+    const label = event.e === "send" ? this.#labels.of(event) : "";
+    if (!this.#filter.matches(event)) return;
+    if (event.e === "send") return this.#addMessage(event, t, label);
+    if (event.e !== "fault") {
+      const { e, node, text } = event;
+      return this.#line(
+        t,
+        e === "log"
+          ? `${node} logged: ${withoutStamp(text)}`
+          : rejectionText(node, text),
+      );
+    }
+    if (!this.#filter.overlaps(t, event.until ?? Infinity)) return;
+    const end = event.until === null ? "the end" : preciseSeconds(event.until);
+    const fault = { ...event, at: t } as Fault;
+    this.#print(timedLine(t, `until ${end}, ${faultText(fault)}`));
+  }
+
+  /** Prints the arrivals up to a time. */
+  flush(untilMs: number): void {
+    const arrivals = this.#arrivals;
+    while (arrivals.size > 0 && arrivals.firstDeadline <= untilMs) {
+      this.#line(arrivals.firstDeadline, arrivals.first!.text);
+      arrivals.remove(arrivals.first!);
+    }
+  }
+
+  #addMessage(message: StoredMessage, t: number, label: string): void {
+    const { src, dest, arrived, lost, turn = 0 } = message;
+    const showsArrivals = this.#filter.follows(dest) && arrived.length > 0;
+    for (const at of showsArrivals ? arrived : []) {
+      const text = label + gotText(message);
+      this.#arrivals.push({ id: turn, position: -1, text }, at);
+    }
+    if (showsArrivals && !this.#filter.follows(src)) return;
+    const [first = t] = arrived;
+    const notes = [
+      fateOf({ lost, arrivals: arrived.length }),
+      first - t < 1 ? "" : `arrived at ${preciseSeconds(first)}`,
+    ].filter((note) => note !== "");
+    this.#line(t, [label + sentText(message), ...notes].join(", "));
+  }
+
+  #line(t: number, text: string): void {
+    if (this.#filter.overlaps(t, t)) this.#print(timedLine(t, text));
+  }
+}

@@ -1,0 +1,152 @@
+/** Finds a stored run, and reads its `messages.jsonl` as a stream. */
+import { createReadStream, existsSync, realpathSync, statSync } from "node:fs";
+import { basename, dirname, join, sep } from "node:path";
+import { plainText } from "../report/event_words.ts";
+import {
+  FORMAT,
+  MESSAGES_FILE,
+  type RunHeader,
+  type StoredEvent,
+} from "../report/messages_file.ts";
+import { isLeaks, readResults, storedRuns } from "../report/store.ts";
+import { UsageError } from "../util/command_line.ts";
+import { parseExact } from "../util/exact_json.ts";
+import { didYouMean } from "../util/suggest.ts";
+
+const STORE = "store";
+/** The longest line of the file, in characters. A message may have half as many. */
+const MAX_LINE = 1 << 26;
+
+/** A run can't be read. The message says why. */
+export class UnreadableRun extends UsageError {}
+
+export interface OpenRun extends RunHeader {
+  file: string;
+  /** Whether it is in `store/` of the working directory. Someone else may have written any other run. */
+  isOwn: boolean;
+}
+
+/**
+ * Opens a run by its directory or one of its files; by default the latest one.
+ *
+ * @throws {UnreadableRun}
+ */
+export async function openRun(path: string = latestRun()): Promise<OpenRun> {
+  if (!existsSync(path)) throw new UnreadableRun(`${path} does not exist`);
+  const shown = statSync(path).isDirectory() ? path : dirname(path);
+  const file = join(shown, MESSAGES_FILE);
+  if (!existsSync(file)) throw new UnreadableRun(whyMissing(shown));
+  const isOwn = existsSync(STORE) &&
+    realpathSync(file).startsWith(realpathSync(STORE) + sep);
+  for await (const [first] of linesOf(file)) {
+    if (first === undefined) continue;
+    const header = parsed(first) as RunHeader | undefined;
+    if (header?.e !== "run") break;
+    if (header.format !== FORMAT) {
+      throw new UnreadableRun(`${file} is from a later version: update Gyre`);
+    }
+    if (!Array.isArray(header.nodes) || !header.leftOut) break;
+    return { ...header, file, isOwn };
+  }
+  throw damaged(file, 1);
+}
+
+/** Some file systems have no links, and so no `store/latest`. */
+function latestRun(): string {
+  const link = join(STORE, "latest");
+  if (existsSync(link)) return link;
+  const [run] = storedRuns(STORE);
+  if (run) return join(STORE, run.workload, run.time);
+  throw new UnreadableRun(
+    "there are no runs in this directory: run gyre test or gyre sim first, or name a run",
+  );
+}
+
+function whyMissing(directory: string): string {
+  const path = realpathSync(directory);
+  const run = { workload: "", time: basename(path) };
+  const results = readResults(dirname(path), run);
+  if (results === undefined) {
+    return `${directory} is not a finished run of gyre test or gyre sim: it has no ${MESSAGES_FILE}`;
+  }
+  if (isLeaks(results)) {
+    return `${directory} is a run of gyre leaks, which stores no messages`;
+  }
+  const { command, seed } = results;
+  const flag = `${command} `.includes(` --seed ${seed} `)
+    ? ""
+    : ` with --seed ${seed}`;
+  return plainText(
+    `an earlier version of Gyre stored ${directory}, without ${MESSAGES_FILE} and the times of log lines. Its index.html still plays the messages. To store them, repeat the run${flag}: ${command}`,
+  );
+}
+
+/** @throws {UsageError} The run has no such node. */
+export function checkNode({ nodes }: OpenRun, node: string): void {
+  if (nodes.includes(node)) return;
+  const advice = didYouMean(node, nodes) ||
+    `. Its nodes are ${nodes.join(", ")}`;
+  throw new UsageError(plainText(`the run has no node '${node}'${advice}`));
+}
+
+/**
+ * Calls a function for each event of a run.
+ *
+ * @param pause Is awaited after each piece of the file. It may return `false` to end early.
+ * @throws {UnreadableRun} A line is damaged.
+ */
+export async function eachEvent(
+  { file }: OpenRun,
+  take: (event: StoredEvent, line: string) => void,
+  pause: () => Promise<boolean> | boolean = () => true,
+): Promise<void> {
+  let number = 0;
+  for await (const lines of linesOf(file)) {
+    for (const line of lines) {
+      if (++number === 1 || line.trim() === "") continue;
+      const event = parsed(line) as StoredEvent | undefined;
+      if (!event || !isWhole(event)) throw damaged(file, number);
+      take(event, line);
+    }
+    if (!await pause()) return;
+  }
+}
+
+function isWhole(event: StoredEvent): boolean {
+  if (typeof event.t !== "number") return false;
+  if (event.e === "fault") return typeof event.kind === "string";
+  if (event.e !== "send") return typeof event.text === "string";
+  const { src, dest, body, arrived } = event;
+  return typeof src === "string" && typeof dest === "string" &&
+    body instanceof Object && Array.isArray(arrived);
+}
+
+function parsed(line: string): unknown {
+  try {
+    return parseExact(line);
+  } catch {
+    return undefined;
+  }
+}
+
+function damaged(file: string, line: number): UnreadableRun {
+  return new UnreadableRun(`line ${line} of ${file} is damaged`);
+}
+
+/** Yields the lines that end in each piece of a file. */
+async function* linesOf(file: string): AsyncGenerator<string[]> {
+  let rest = "";
+  try {
+    for await (const piece of createReadStream(file, "utf8")) {
+      const lines = (piece as string).split("\n");
+      lines[0] = rest + lines[0];
+      rest = lines.pop()!;
+      if (rest.length > MAX_LINE) throw new Error("a line is too long");
+      yield lines;
+    }
+  } catch (error) {
+    const { message } = error as Error;
+    throw new UnreadableRun(`${file} can't be read: ${message}`);
+  }
+  yield [rest];
+}

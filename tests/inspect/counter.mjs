@@ -1,0 +1,37 @@
+// A counter in lin-kv, for the tests of gyre replay. Its argument changes its behaviour.
+import process from "node:process";
+import { createInterface } from "node:readline";
+
+const [mode] = process.argv.slice(2);
+const calls = new Map();
+const seen = [];
+let id;
+let nextId = 100;
+
+function send(dest, body) {
+  console.log(JSON.stringify({ src: id, dest, body }));
+}
+
+function call(body) {
+  send("lin-kv", { ...body, msg_id: nextId });
+  return new Promise((resolve) => calls.set(nextId++, resolve));
+}
+
+async function handle({ type, node_id, delta, message }) {
+  if (type === "init") id = node_id;
+  if (type === "tell") seen.unshift(message);
+  if (type === "read") return { messages: seen };
+  if (type !== "add") return {};
+  if (mode === "crashes") throw new Error("no additions");
+  if (mode === "syncs") await call({ type: "write", key: "sync" });
+  const { value } = await call({ type: "read", key: "sum" });
+  console.error(`read ${value}`);
+  return { sum: mode === "fixed" ? value + delta : delta };
+}
+
+createInterface(process.stdin).on("line", async (line) => {
+  const { src, body } = JSON.parse(line);
+  if (body.in_reply_to) return calls.get(body.in_reply_to)(body);
+  const fields = await handle(body);
+  send(src, { type: `${body.type}_ok`, ...fields, in_reply_to: body.msg_id });
+});
