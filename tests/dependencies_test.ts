@@ -241,9 +241,10 @@ Deno.test("only three files use Deno, and only two files of the library use node
   ]);
   const others = touching(/\bfrom "node:(fs|tty|child_process)"|\bBun\b/)
     .filter((file) =>
-      !/^(commands|leaks|nats|process|report|runner|runtimes|search)\//.test(
-        file,
-      )
+      !/^(commands|inspect|leaks|nats|process|report|runner|runtimes|search)\//
+        .test(
+          file,
+        )
     ); // `gyre test` and `gyre up`
   assertEquals(others, ["raft/file_journal.ts", "stdio/node.ts"]);
 });

@@ -26,7 +26,6 @@ function broadcast(
     { ...last, node: "n1" },
   ], {
     messagesBetweenNodes: messages,
-    messageCount: messages + 8,
     lag: { share: 0, longestMs },
   });
 }
