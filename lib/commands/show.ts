@@ -136,7 +136,9 @@ function leftOutLines({ leftOut }: OpenRun): string[] {
   const parts = [
     ...messages > 0 ? [`the last ${plural(messages, "message")}`] : [],
     ...logs > 0 ? [`the last ${plural(logs, "log line")}`] : [],
-    ...echoes > 0 ? [`${plural(echoes, "log line")} with only a message`] : [],
+    ...echoes > 0
+      ? [`${plural(echoes, "log line")} in which a node only repeats a message`]
+      : [],
   ];
   const where = logs + echoes > 0 ? " node-logs/ has the whole logs." : "";
   return parts.length > 0 ? [`Left out: ${listed(parts)}.${where}`] : [];

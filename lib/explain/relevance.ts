@@ -4,7 +4,7 @@ import type { Subject } from "./subject.ts";
 import type { TracedMessage } from "./traffic.ts";
 
 /** Fields of a message that carry no values. */
-const ENVELOPE: readonly string[] = ["type", "msg_id", "in_reply_to"];
+export const ENVELOPE: readonly string[] = ["type", "msg_id", "in_reply_to"];
 
 /** Whether a body contains a value. It may be a key. */
 export function contains(body: unknown, value: unknown): boolean {

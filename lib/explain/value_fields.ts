@@ -3,9 +3,8 @@
  * numbers, and so are counters and ids. But a node can only send values that it knows.
  */
 import type { MessageType, Passage } from "./message_types.ts";
-import { isCollection } from "./relevance.ts";
+import { ENVELOPE, isCollection } from "./relevance.ts";
 
-const ENVELOPE: readonly string[] = ["type", "msg_id", "in_reply_to"];
 /** Deeper parts of a body are not searched. */
 const MAX_DEPTH = 8;
 

@@ -1,5 +1,5 @@
 /** Selects the events that `gyre show` prints. */
-import { contains, isCollection } from "../explain/relevance.ts";
+import { ENVELOPE, isCollection } from "../explain/relevance.ts";
 import type { StoredEvent, StoredMessage } from "../report/messages_file.ts";
 import { canonical } from "../util/canonical.ts";
 import { bigintOf } from "../util/exact_json.ts";
@@ -21,6 +21,7 @@ export class Filter {
   request: StoredMessage | undefined;
   readonly #conditions: Conditions;
   readonly #value: RegExp | undefined;
+  readonly #number: number | bigint | undefined;
   readonly #key: RegExp | undefined;
   /** The requests with the chosen key that have no reply yet. Replies rarely repeat a key. */
   readonly #open = new Set<string>();
@@ -31,6 +32,9 @@ export class Filter {
     const { value, key } = this.#conditions = conditions;
     this.#toMs = conditions.toMs;
     this.#value = value === undefined ? undefined : wordPattern(value);
+    if (value && /^-?\d+$/.test(value)) {
+      this.#number = bigintOf(value) ?? Number(value);
+    }
     this.#key = key === undefined ? undefined : wordPattern(key);
   }
 
@@ -75,9 +79,7 @@ export class Filter {
     const { value } = this.#conditions;
     if (value === undefined || event.e === "fault") return true;
     if (event.e !== "send") return this.#value!.test(event.text);
-    return contains(event.body, value) ||
-      /^-?\d+$/.test(value) &&
-        contains(event.body, bigintOf(value) ?? Number(value));
+    return hasValue(event.body, value, this.#number);
   }
 
   #hasKey(event: StoredEvent): boolean {
@@ -99,6 +101,16 @@ function concerns(event: StoredEvent, id: string): boolean {
   return !("node" in event) || event.node === id;
 }
 
+/** Whether a part of a body has a value: as text, as a number, or as the key of a map. */
+function hasValue(part: unknown, text: string, number: unknown): boolean {
+  if (!isCollection(part)) return part === text || part === number;
+  return Array.isArray(part)
+    ? part.some((item) => hasValue(item, text, number))
+    : Object.entries(part).some(([key, inner]) =>
+      !ENVELOPE.includes(key) && (key === text || hasValue(inner, text, number))
+    );
+}
+
 /** Returns the fields `key` and `keys`, the keys of maps such as `offsets`, and those of a transaction's steps. */
 function keysIn(value: unknown, depth = 0): string[] {
   if (!isCollection(value)) return [];
@@ -106,7 +118,7 @@ function keysIn(value: unknown, depth = 0): string[] {
     const isStep = ["r", "w", "append"].includes(value[0]);
     return isStep
       ? [String(value[1])]
-      : value.flatMap((item) => keysIn(item, depth + 1));
+      : value.filter(isCollection).flatMap((item) => keysIn(item, depth + 1));
   }
   return Object.entries(value).flatMap(([field, inner]) =>
     field === "key" || field === "keys"

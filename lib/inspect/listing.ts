@@ -89,11 +89,11 @@ export class Listing {
     }
     if (showsArrivals && !this.#filter.follows(src)) return;
     const [first = t] = arrived;
-    const notes = [
-      fateOf({ lost, arrivals: arrived.length }),
-      first - t < 1 ? "" : `arrived at ${preciseSeconds(first)}`,
-    ].filter((note) => note !== "");
-    this.#line(t, [label + sentText(message), ...notes].join(", "));
+    const fate = fateOf({ lost, arrivals: arrived.length });
+    const arrival = first - t < 1
+      ? ""
+      : `, arrived at ${preciseSeconds(first)}`;
+    this.#line(t, label + sentText(message) + (fate && `, ${fate}`) + arrival);
   }
 
   #line(t: number, text: string): void {

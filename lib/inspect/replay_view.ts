@@ -135,7 +135,11 @@ export class ReplayView implements ReplayListener {
       } as in the stored run, ${different} different.`,
     ];
     for (const line of lines) if (line) this.#print(plainText(line));
-    return !exit && !missing && different + misprinted === 0;
+    const isSame = !exit && !missing && different + misprinted === 0;
+    if (isSame) {
+      this.#print("The replay has repeated the run, with any wrong replies.");
+    }
+    return isSame;
   }
 
   #own(text: string): void {

@@ -10,7 +10,7 @@ import {
 } from "../report/messages_file.ts";
 import { isLeaks, readResults, storedRuns } from "../report/store.ts";
 import { UsageError } from "../util/command_line.ts";
-import { parseExact } from "../util/exact_json.ts";
+import { INEXACT, parseExact } from "../util/exact_json.ts";
 import { didYouMean } from "../util/suggest.ts";
 
 const STORE = "store";
@@ -123,7 +123,9 @@ function isWhole(event: StoredEvent): boolean {
 
 function parsed(line: string): unknown {
   try {
-    return parseExact(line);
+    // Exact parsing is slow, and only bodies need it. Times often look as if they did.
+    const body = line.slice(line.indexOf('"body":'));
+    return INEXACT.test(body) ? parseExact(line) : JSON.parse(line);
   } catch {
     return undefined;
   }
@@ -135,10 +137,11 @@ function damaged(file: string, line: number): UnreadableRun {
 
 /** Yields the lines that end in each piece of a file. */
 async function* linesOf(file: string): AsyncGenerator<string[]> {
+  const decoder = new TextDecoder();
   let rest = "";
   try {
-    for await (const piece of createReadStream(file, "utf8")) {
-      const lines = (piece as string).split("\n");
+    for await (const piece of createReadStream(file)) {
+      const lines = decoder.decode(piece, { stream: true }).split("\n");
       lines[0] = rest + lines[0];
       rest = lines.pop()!;
       if (rest.length > MAX_LINE) throw new Error("a line is too long");

@@ -20,7 +20,7 @@ type TimeFormat = (ms: number) => string;
 /** The maximum number of lines in a timeline. */
 const MAX_STEPS = 8;
 /** The maximum length of a body or a result. */
-const MAX_BODY = 160;
+export const MAX_BODY = 160;
 
 /** The kinds that state facts, but don't prove a cause. */
 const FACTS: readonly AnyCause["kind"][] = [

@@ -2,7 +2,7 @@
 import { NUMBER_MARK, unmark, WholeFloat } from "./whole_float.ts";
 
 /** Matches text that may have a number which `JSON.parse` would change. */
-const INEXACT = /\d(?:\d{15}|\.0|[eE][-+\d])/;
+export const INEXACT: RegExp = /\d(?:\d{15}|\.0|[eE][-+\d])/;
 /** A string, a number, or a brace of JSON. */
 const TOKEN =
   /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|[{}]/g;

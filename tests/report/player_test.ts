@@ -187,3 +187,24 @@ Deno.test("player: the report's diagram gives a message the same colour", async 
   const legend = /stroke="(#\w+)"[^>]*\/><text[^>]*>gossip</.exec(html);
   assertEquals(legend?.[1], COLOURS[types.indexOf("gossip")]);
 });
+
+Deno.test("the player shows the log lines up to its current moment", async () => {
+  const logs = [5, 20].map((atMs) => ({
+    atMs,
+    node: "n0",
+    text: `at ${atMs}`,
+  }));
+  const session = new RecordedSession({
+    nodes: ["n0"],
+    trace: [],
+    startMs: 0,
+    logs,
+  });
+  const textsAt = async (atMs: number) => {
+    await session.seek({ atMs });
+    const { log } = await session.panels({ log: true });
+    return log!.map(({ text }) => text);
+  };
+  assertEquals(await textsAt(10), ["at 5"]);
+  assertEquals(await textsAt(20), ["at 5", "at 20"]);
+});

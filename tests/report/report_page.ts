@@ -50,6 +50,8 @@ Deno.test({
       await player.getByRole("button", { name: "echo_ok" }).first().click();
       await player.getByLabel("Message", { exact: true })
         .getByText('"type": "echo_ok"').waitFor();
+      await player.getByRole("tab", { name: "Log" }).click();
+      await player.getByText(/stderr appears here/).waitFor();
       Deno.mkdirSync(new URL("playground/", dist), { recursive: true });
       await page.screenshot({
         path: fileURLToPath(new URL("playground/report.png", dist)),
