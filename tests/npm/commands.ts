@@ -40,6 +40,7 @@ const LUCK =
 /** Removes what may differ from the output: the program's name, and the columns of stack frames. */
 function comparable({ code, stdout }: Outcome): [number, string] {
   const text = stdout.replace(/(?<=Repeat: ).*(?= sim )/g, "gyre")
+    .replace(/(?<=Messages and logs: ).*(?= show)/g, "gyre")
     .replace(/ +at .*\/(\w+\.ts:\d+):\d+\)?$/gm, " at $1");
   return [code, text];
 }
