@@ -51,7 +51,7 @@ try {
     const script = `import { main } from "${SHOW}";
       await main(${JSON.stringify([directory, ...flags])});
       const { user, system } = process.cpuUsage();
-      console.error(user + system, Deno.memoryUsage().rss);`;
+      console.error(user + system, process.resourceUsage().maxRSS * 1024);`;
     const startMs = performance.now();
     const { stderr } = spawnSync(Deno.execPath(), [
       "eval",
@@ -69,7 +69,7 @@ try {
       } s, ` +
         `${(us! / 1e6).toFixed(1)} s of CPU time, ${
           Math.round(bytes! / 1e6)
-        } MB at the end`,
+        } MB at most`,
     );
   }
 } finally {

@@ -9,7 +9,7 @@ import { checkNode, type OpenRun, openRun } from "../inspect/stored_run.ts";
 import { isWebAssembly } from "../process/program_file.ts";
 import { plainText } from "../report/event_words.ts";
 import type { NodeCommand } from "../runtimes/runtime.ts";
-import { ProgramError, UnbuiltProgram } from "../runtimes/shared/toolchain.ts";
+import { ProgramError } from "../runtimes/shared/toolchain.ts";
 import { sourceAt } from "../runtimes/source.ts";
 import {
   type Arguments,
@@ -152,10 +152,5 @@ async function programFor(
     );
   };
   const warn = (text: string) => console.error(`${REPLAY.name}: ${text}`);
-  try {
-    return await withProgramFor(challenge, bin ?? program!.bin, prepare, warn);
-  } catch (error) {
-    if (error instanceof UnbuiltProgram) console.error(error.output);
-    throw error;
-  }
+  return await withProgramFor(challenge, bin ?? program!.bin, prepare, warn);
 }

@@ -1,5 +1,5 @@
 /** Counts the messages between nodes, and with services, by their types. */
-import { isInternal, type TracedMessage } from "./traffic.ts";
+import { isInternal, labelOf, type TracedMessage } from "./traffic.ts";
 
 /** The parts of a message that figures need. */
 export type Passage = Pick<
@@ -41,7 +41,7 @@ export class TypeCounts {
   add(message: Passage): MessageType | undefined {
     if (!isInternal(message)) return undefined;
     const { src, dest, body } = message;
-    const type = typeof body.type === "string" ? body.type : "(no type)";
+    const type = labelOf(body);
     const service = this.#nodes.has(dest) ? "" : dest;
     const key = `${service} ${type}`;
     const counted = this.#types.get(key) ??

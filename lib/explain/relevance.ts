@@ -8,14 +8,17 @@ export const ENVELOPE: readonly string[] = ["type", "msg_id", "in_reply_to"];
 
 /** Whether a body contains a value. It may be a key. */
 export function contains(body: unknown, value: unknown): boolean {
-  const text = canonical(value);
+  const text = typeof value === "string" ? value : canonical(value);
+  const isSame = (part: unknown) =>
+    isCollection(value) ? canonical(part) === text : part === value;
   const isIn = (part: unknown): boolean =>
-    typeof part === typeof value && canonical(part) === text ||
+    typeof part === typeof value && isSame(part) ||
     isCollection(part) &&
-      Object.entries(part).some(([key, inner]) =>
-        !ENVELOPE.includes(key) &&
-        (key === text && !Array.isArray(part) || isIn(inner))
-      );
+      (Array.isArray(part)
+        ? part.some(isIn)
+        : Object.entries(part).some(hasIt));
+  const hasIt = ([key, inner]: [string, unknown]) =>
+    !ENVELOPE.includes(key) && (key === text || isIn(inner));
   return isIn(body);
 }
 

@@ -54,6 +54,11 @@ export function isInternal(
   return !isClient(src) && !isClient(dest);
 }
 
+/** Returns a message's type. Between nodes, it may have none. */
+export function labelOf({ type }: { type?: unknown }): string {
+  return typeof type === "string" ? type : "(no type)";
+}
+
 /** Returns the id of an operation's client. */
 export function clientOf({ process }: HistoryEntry): string {
   return process.split(".")[0]!;

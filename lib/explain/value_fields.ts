@@ -17,6 +17,8 @@ export interface Field {
   /** Whether all its numbers so far may be values. */
   hasValues: boolean;
   highest: number;
+  /** Whether a body had an odd number of them. Otherwise they may be the ends of ranges. */
+  wasOdd: boolean;
 }
 
 /** A message between nodes, or from a client, and the numbers in each of its fields. */
@@ -77,6 +79,7 @@ export class ValueFields {
       }
     };
     visit(body, "", 0);
+    for (const [field, { length }] of numbers) field.wasOdd ||= length % 2 > 0;
     return numbers;
   }
 
@@ -85,7 +88,7 @@ export class ValueFields {
     // A round or a number of hops stays small.
     for (const byPath of this.#fields.values()) {
       for (const field of byPath.values()) {
-        field.hasValues &&= field.highest >= this.#count / 2;
+        field.hasValues &&= field.highest >= this.#count / 2 && field.wasOdd;
       }
     }
     for (const { numbers } of carriers) {
@@ -106,7 +109,8 @@ function explainsAway(other: Field, field: Field): boolean {
 
 function newField(path: string): Field {
   const [, owner] = /^(.*)\.[^.*[]*$/.exec(path) ?? [];
-  return { owner, isList: /[[*]/.test(path), hasValues: true, highest: 0 };
+  const isList = /[[*]/.test(path);
+  return { owner, isList, hasValues: true, highest: 0, wasOdd: false };
 }
 
 /** Numbers may be written as text. Keys of JSON objects must be. */

@@ -1,5 +1,5 @@
 /** Selects the events that `gyre show` prints. */
-import { ENVELOPE, isCollection } from "../explain/relevance.ts";
+import { contains, isCollection } from "../explain/relevance.ts";
 import type { StoredEvent, StoredMessage } from "../report/messages_file.ts";
 import { canonical } from "../util/canonical.ts";
 import { bigintOf } from "../util/exact_json.ts";
@@ -18,10 +18,11 @@ export interface Conditions {
 /** Looks at the events of a run, in their order. */
 export class Filter {
   /** The request of the chosen operation, once it has come. */
-  request: StoredMessage | undefined;
+  #request: StoredMessage | undefined;
   readonly #conditions: Conditions;
   readonly #value: RegExp | undefined;
-  readonly #number: number | bigint | undefined;
+  /** The value as text, and as a number. */
+  readonly #forms: unknown[];
   readonly #key: RegExp | undefined;
   /** The requests with the chosen key that have no reply yet. Replies rarely repeat a key. */
   readonly #open = new Set<string>();
@@ -32,15 +33,15 @@ export class Filter {
     const { value, key } = this.#conditions = conditions;
     this.#toMs = conditions.toMs;
     this.#value = value === undefined ? undefined : wordPattern(value);
-    if (value && /^-?\d+$/.test(value)) {
-      this.#number = bigintOf(value) ?? Number(value);
-    }
+    this.#forms = value && /^-?\d+$/.test(value)
+      ? [bigintOf(value) ?? Number(value), value]
+      : [value];
     this.#key = key === undefined ? undefined : wordPattern(key);
   }
 
   /** Whether the lines are about a node, client or service. Its messages are then shown at their arrival. */
   follows(id: string): boolean {
-    return this.#conditions.ends.includes(id) || this.request?.dest === id;
+    return this.#conditions.ends.includes(id) || this.#request?.dest === id;
   }
 
   /** Whether a period overlaps the chosen time. An operation ends that time with its reply. */
@@ -66,9 +67,9 @@ export class Filter {
   #isOfOperation(event: StoredEvent): boolean {
     const { operation } = this.#conditions;
     if (operation === undefined) return true;
-    if (event.e === "send" && event.op === operation) this.request = event;
-    if (this.request === undefined || this.#isAnswered) return false;
-    const { src, dest, body } = this.request;
+    if (event.e === "send" && event.op === operation) this.#request = event;
+    if (this.#request === undefined || this.#isAnswered) return false;
+    const { src, dest, body } = this.#request;
     this.#isAnswered = event.e === "send" && event.dest === src &&
       event.body.in_reply_to === body.msg_id;
     if (this.#isAnswered) this.#toMs = Math.min(this.#toMs, event.t);
@@ -79,7 +80,7 @@ export class Filter {
     const { value } = this.#conditions;
     if (value === undefined || event.e === "fault") return true;
     if (event.e !== "send") return this.#value!.test(event.text);
-    return hasValue(event.body, value, this.#number);
+    return this.#forms.some((form) => contains(event.body, form));
   }
 
   #hasKey(event: StoredEvent): boolean {
@@ -99,16 +100,6 @@ export class Filter {
 function concerns(event: StoredEvent, id: string): boolean {
   if (event.e === "send") return event.src === id || event.dest === id;
   return !("node" in event) || event.node === id;
-}
-
-/** Whether a part of a body has a value: as text, as a number, or as the key of a map. */
-function hasValue(part: unknown, text: string, number: unknown): boolean {
-  if (!isCollection(part)) return part === text || part === number;
-  return Array.isArray(part)
-    ? part.some((item) => hasValue(item, text, number))
-    : Object.entries(part).some(([key, inner]) =>
-      !ENVELOPE.includes(key) && (key === text || hasValue(inner, text, number))
-    );
 }
 
 /** Returns the fields `key` and `keys`, the keys of maps such as `offsets`, and those of a transaction's steps. */

@@ -10,7 +10,7 @@ import {
 } from "../report/messages_file.ts";
 import { isLeaks, readResults, storedRuns } from "../report/store.ts";
 import { UsageError } from "../util/command_line.ts";
-import { INEXACT, parseExact } from "../util/exact_json.ts";
+import { isPlain, parseExact } from "../util/exact_json.ts";
 import { didYouMean } from "../util/suggest.ts";
 
 const STORE = "store";
@@ -102,12 +102,13 @@ export async function eachEvent(
 ): Promise<void> {
   let number = 0;
   for await (const lines of linesOf(file)) {
-    for (const line of lines) {
-      if (++number === 1 || line.trim() === "") continue;
-      const event = parsed(line) as StoredEvent | undefined;
+    const events = allParsed(lines);
+    lines.forEach((line, i) => {
+      if (++number === 1 || line.trim() === "") return;
+      const event = events[i] as StoredEvent | undefined;
       if (!event || !isWhole(event)) throw damaged(file, number);
       take(event, line);
-    }
+    });
     if (!await pause()) return;
   }
 }
@@ -121,11 +122,21 @@ function isWhole(event: StoredEvent): boolean {
     body instanceof Object && Array.isArray(arrived);
 }
 
-function parsed(line: string): unknown {
+/** Parses lines together, which is much faster, unless one of them is damaged or needs exact numbers. */
+function allParsed(lines: readonly string[]): unknown[] {
+  const text = `[${lines.join()}]`;
+  const all = isPlain(text) && parsed(text, JSON.parse);
+  return Array.isArray(all) && all.length === lines.length
+    ? all
+    : lines.map((line) => parsed(line));
+}
+
+function parsed(
+  text: string,
+  parse: (text: string) => unknown = parseExact,
+): unknown {
   try {
-    // Exact parsing is slow, and only bodies need it. Times often look as if they did.
-    const body = line.slice(line.indexOf('"body":'));
-    return INEXACT.test(body) ? parseExact(line) : JSON.parse(line);
+    return parse(text);
   } catch {
     return undefined;
   }

@@ -7,7 +7,7 @@ import type {
   ValueCause,
 } from "../explain/cause.ts";
 import { clientOf, type TracedMessage } from "../explain/traffic.ts";
-import { canonical } from "../util/canonical.ts";
+import { canonicalStart } from "../util/canonical.ts";
 import { plural } from "../util/plural.ts";
 
 /** A part of a sentence. A page links it to a time, or to the message with the number `m`. */
@@ -42,7 +42,7 @@ export function milliseconds(ms: number): string {
 
 /** Formats a value as JSON, and shortens it. */
 export function shown(value: unknown, most: number = MAX_VALUE): string {
-  const text = canonical(value);
+  const text = canonicalStart(value, most);
   return text.length > most ? `${text.slice(0, most)}…` : text;
 }
 

@@ -29,6 +29,8 @@ export interface CommandResult {
 /** A value that was too slow, or else a node that may be to blame. */
 export interface Lead {
   value?: number | undefined;
+  /** The time at which the value had reached all nodes. Every later read has it. */
+  untilMs?: number;
   node?: string | undefined;
   /** Whether the nodes were programs, which can run again as processes. */
   canReplay?: boolean;
@@ -40,13 +42,15 @@ export interface Lead {
  * @param gyre The command that starts Gyre, for a shell.
  */
 export function leadLines(
-  { lead, directory }: CommandResult,
+  { lead, directory }: Pick<CommandResult, "lead" | "directory">,
   gyre: string | undefined,
 ): string[] {
   if (!lead || !directory || !gyre) return [];
-  const { value, node, canReplay } = lead;
+  const { value, untilMs = 0, node, canReplay } = lead;
   const run = basename(directory) === "latest" ? "" : ` ${quoted(directory)}`;
-  const filter = value === undefined ? "" : ` --value ${value}`;
+  const filter = value === undefined
+    ? ""
+    : ` --value ${value} --to ${Math.ceil(untilMs) / 1000}`;
   const replay = node && canReplay
     ? `    Debug: ${gyre} replay ${quoted(node)}${run}`
     : "";

@@ -1,15 +1,12 @@
 /** The words for messages, log lines and faults. Timelines, `gyre show` and `gyre replay` share them. */
 import { stripVTControlCharacters } from "node:util";
-import { ENVELOPE, isCollection } from "../explain/relevance.ts";
 import type { TracedBody } from "../sim/trace/event.ts";
 import {
   describeFault,
   type Fault,
   partitionText,
 } from "../sim/trace/fault.ts";
-import { stringifyExact } from "../util/exact_json.ts";
-import { WholeFloat } from "../util/whole_float.ts";
-import { MAX_BODY } from "./cause_lines.ts";
+import { bodyText } from "./cause_lines.ts";
 import { MAX_LINE } from "./hints.ts";
 
 /** The date and time at the start of a log line. */
@@ -40,27 +37,10 @@ export function plainText(text: string): string {
 }
 
 /** Formats a body without its ids. */
-export function contentText(body: TracedBody): string {
-  const { type = "a message without 'type'" } = body;
-  const text = stringifyExact(sortedStart(body, ENVELOPE));
-  if (text === "{}") return type;
-  return `${type} ${text.slice(0, MAX_BODY)}${
-    text.length > MAX_BODY ? "…" : ""
-  }`;
-}
-
-/** Sorts the keys of objects, and leaves out the items of lists that can't be shown. This is much faster than `canonical`. */
-function sortedStart(value: unknown, leftOut: readonly string[] = []): unknown {
-  if (!isCollection(value) || value instanceof WholeFloat) return value;
-  if (Array.isArray(value)) {
-    return value.slice(0, MAX_BODY / 2).map((item) => sortedStart(item));
-  }
-  const sorted: Record<string, unknown> = {};
-  for (const key of Object.keys(value).sort()) {
-    if (leftOut.includes(key)) continue;
-    sorted[key] = sortedStart(value[key as keyof object]);
-  }
-  return sorted;
+export function contentText(
+  { msg_id: _, in_reply_to: __, ...content }: TracedBody,
+): string {
+  return bodyText(content);
 }
 
 export function verbOf({ in_reply_to }: TracedBody): string {

@@ -66,7 +66,10 @@ export function leadOf(
   const isSlow = limits.some(({ figure, met }) =>
     !met && figure !== "messagesPerOperation"
   );
-  if (isSlow) return { value: traffic?.slowest?.value };
+  if (isSlow) {
+    const { value, startMs = 0, totalMs = 0 } = traffic?.slowest ?? {};
+    return { value, untilMs: startMs + totalMs };
+  }
   const node = [
     result.pipeEvents.find(({ e }) => e === "exit")?.node,
     ...result.faults[0]?.nodes ?? [],

@@ -2,7 +2,7 @@
 import type { Limits } from "../maelstrom/challenges.ts";
 import type { CheckedLimit } from "./summary.ts";
 import type { TrafficFigures } from "./traffic_figures.ts";
-import { figureLines, lackLines } from "./traffic_lines.ts";
+import { differenceLines, figureLines, lackLines } from "./traffic_lines.ts";
 
 /** The name of each figure. */
 export const FIGURE_NAMES: Readonly<Record<keyof Limits, string>> = {
@@ -37,14 +37,13 @@ export function limitLines(
     `  ${name.padEnd(22)}${now.padStart(10)}${
       last.length > 0 ? before.padStart(11) : ""
     }${limit.padStart(8)}`;
+  const missed = limits.filter(({ met }) => !met);
   return [
     row("", "this run", "last run", "limit"),
     ...limits.flatMap((one) => {
       const { figure, value, limit } = one;
       const before = last.find((other) => other.figure === figure)?.value;
-      const reasons = traffic && !one.met
-        ? figureLines(figure, traffic, value)
-        : [];
+      const reasons = traffic && !one.met ? figureLines(figure, traffic) : [];
       return [
         row(
           FIGURE_NAMES[figure],
@@ -55,7 +54,9 @@ export function limitLines(
         ...reasons.map((line) => `    ${line}`),
       ];
     }),
-    ...traffic && limits.some(({ met }) => !met) ? lackLines(traffic) : [],
+    ...traffic && missed.length > 0
+      ? [...differenceLines(missed, traffic), ...lackLines(traffic)]
+      : [],
   ];
 }
 

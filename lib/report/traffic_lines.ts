@@ -6,33 +6,45 @@ import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
 import { seconds } from "./cause_lines.ts";
 import { plainText } from "./event_words.ts";
+import type { CheckedLimit } from "./summary.ts";
 import type { TrafficFigures } from "./traffic_figures.ts";
 
 const MAX_NAME = 40;
 /** The largest number of nodes that are named for keeping a value, and the least share of its time that each must have. */
 const MAX_KEEPERS = 3;
 const KEEPER_SHARE = 0.05;
+/** A latency below this share of a value's time needs an explanation. */
+const NEARLY = 0.9;
 
-/** Returns the lines that explain the `value` of a challenge's figure. */
+/** Returns the lines that explain a figure of a challenge. */
 export function figureLines(
   figure: keyof Limits,
   traffic: TrafficFigures,
-  value = 0,
 ): string[] {
   if (figure === "messagesPerOperation") return typeLines(traffic);
-  if (figure === "medianLatencyMs") {
-    return routeLines("A typical value", traffic.typical);
+  return figure === "medianLatencyMs"
+    ? routeLines("A typical value", traffic.typical)
+    : routeLines("The slowest value", traffic.slowest);
+}
+
+/** Says why a latency that has missed its limit differs from the time of its value. */
+export function differenceLines(
+  missed: readonly CheckedLimit[],
+  { typical, slowest }: TrafficFigures,
+): string[] {
+  if (!typical || !slowest) return [];
+  const [median = NaN, maximum = NaN] = ["medianLatencyMs", "maximumLatencyMs"]
+    .map((name) => missed.find(({ figure }) => figure === name)?.value);
+  if (maximum > slowest.totalMs + 1) {
+    return [
+      "The maximum latency is longer than that: a read lacked a value that had reached its node.",
+    ];
   }
-  const { slowest } = traffic;
-  const isLonger = slowest && value > slowest.totalMs + 1;
-  return [
-    ...routeLines("The slowest value", slowest),
-    ...isLonger
-      ? [
-        "The latency is longer: a read lacked a value that had reached its node.",
-      ]
-      : [],
-  ];
+  return median < typical.totalMs * NEARLY || maximum < slowest.totalMs * NEARLY
+    ? [
+      "A latency can be shorter than a value's time: it runs from when a client knows of the value to the last read that lacks it.",
+    ]
+    : [];
 }
 
 /** Says why there are no values or routes, if Gyre has looked for them. */

@@ -1,4 +1,5 @@
 /** A test's messages and faults in the format of a simulation's trace. */
+import { labelOf } from "../explain/traffic.ts";
 import type { TracedBody, TraceEvent } from "../sim/trace/event.ts";
 import type { Fault } from "../sim/trace/fault.ts";
 import { bigintOf, parseExact, stringifyExact } from "../util/exact_json.ts";
@@ -56,9 +57,4 @@ export function traceOf(
         : event,
     )
   );
-}
-
-/** Returns a message's type. Between nodes, it may have none. */
-export function labelOf({ type }: { type?: unknown }): string {
-  return typeof type === "string" ? type : "(no type)";
 }

@@ -83,6 +83,7 @@ export async function runCommand<T extends Flags>(
     return 0;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
+    if (error.output !== undefined) console.error(error.output);
     const hint = line.hint?.(error, args) ?? "";
     console.error(`${line.name}: ${error.message}${hint} (try --help)`);
     return line.usageExitCode ?? 2;

@@ -1,8 +1,9 @@
 /** JSON with numbers as Maelstrom reads them: integers keep all digits, and `1.0` is not `1`. */
 import { NUMBER_MARK, unmark, WholeFloat } from "./whole_float.ts";
 
-/** Matches text that may have a number which `JSON.parse` would change. */
-export const INEXACT: RegExp = /\d(?:\d{15}|\.0|[eE][-+\d])/;
+/** Numbers that `JSON.parse` may change have one of these. As one pattern, they are slower. */
+const MANY_DIGITS = /\d{16}/;
+const WHOLE_FLOAT = /\d(?:\.0+(?!\d)|[eE][-+\d])/;
 /** A string, a number, or a brace of JSON. */
 const TOKEN =
   /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|[{}]/g;
@@ -22,6 +23,11 @@ function exactOf(token: string): bigint | WholeFloat | undefined {
   return Number.isInteger(value) ? new WholeFloat(value) : undefined;
 }
 
+/** Whether a text surely has no number that `JSON.parse` would change. */
+export function isPlain(text: string): boolean {
+  return !MANY_DIGITS.test(text) && !WHOLE_FLOAT.test(text);
+}
+
 /**
  * Parses JSON.
  *
@@ -32,7 +38,7 @@ export function parseExact(
   text: string,
   exact: (token: string) => unknown = exactOf,
 ): unknown {
-  if (!INEXACT.test(text)) return JSON.parse(text); // nearly always
+  if (isPlain(text)) return JSON.parse(text); // nearly always
   const marked = text.replace(
     TOKEN,
     (token) =>

@@ -45,6 +45,8 @@ export class UsageError extends Error {
   override name = "UsageError";
   /** The unknown option, if no known one is similar. */
   readonly unknownOption: string | undefined;
+  /** The words of another tool, which are printed before the message. */
+  readonly output?: string;
 
   constructor(message: string, unknownOption?: string) {
     super(message);

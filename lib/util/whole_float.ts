@@ -22,5 +22,7 @@ export class WholeFloat {
 
 /** Turns the marked strings in JSON text into numbers. */
 export function unmark(json: string): string {
-  return json.replace(/"\\u0000number ([-+.e\d]+)"/g, "$1");
+  return json.includes("\\")
+    ? json.replace(/"\\u0000number ([-+.e\d]+)"/g, "$1")
+    : json;
 }

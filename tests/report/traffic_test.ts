@@ -1,6 +1,8 @@
 /** The figures that explain a test's messages and latencies. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
+import { leadLines } from "../../lib/report/command_result.ts";
+import { leadOf } from "../../lib/report/focus.ts";
 import { reportPage } from "../../lib/report/report.ts";
 import { trafficOf } from "../../lib/report/traffic_figures.ts";
 import { serviceLines } from "../../lib/report/traffic_lines.ts";
@@ -67,7 +69,7 @@ Deno.test("a missed latency names the node that kept the slowest value", async (
   );
   match(text, /median latency.*too slow\n {4}A typical value, \d+, reached/);
   assert(!text.includes("brought nothing new"), "that limit is met");
-  assert(!text.includes("The latency is longer"));
+  assert(!text.includes("latency is longer"));
 });
 
 Deno.test("a latency that the messages don't explain is not blamed on them", async () => {
@@ -80,8 +82,50 @@ Deno.test("a latency that the messages don't explain is not blamed on them", asy
   });
   match(
     text,
-    /in 20\d ms and 2 hops.*\n.*\n {4}The latency is longer: a read lacked/,
+    /in 20\d ms and 2 hops.*\n.*\nThe maximum latency is longer than that: a read lacked/,
   );
+});
+
+Deno.test("a latency that is shorter than its value's time is explained once", async () => {
+  const { text } = await testProgram(`${SMALL} --concurrency 30`, (node) => {
+    const handle = star({ ...PLAIN, keepsMs: 1500 })(node);
+    return async (body, src) => {
+      const reply = handle(body, src);
+      if (body.type === "broadcast") await node.sleep(500);
+      return reply;
+    };
+  });
+  assertEquals(text.match(/A latency can be shorter/g)?.length, 1);
+});
+
+Deno.test("the last line after a missed latency shows the slowest value until all nodes have it", async () => {
+  const { result, options, ...summary } = await testProgram(
+    SMALL,
+    star({ ...PLAIN, keepsMs: 900 }),
+  );
+  const lead = leadOf(result, options, summary);
+  const [line] = leadLines({ lead, directory: "store/latest" }, "gyre");
+  const [, value, to] =
+    /^Messages and logs: gyre show --value (\d+) --to ([\d.]+)$/.exec(line!)!;
+  const holders = result.messages.filter(({ line }) =>
+    line.includes(`"values":[${value}]`)
+  );
+  assertEquals(Number(value), summary.traffic!.slowest!.value);
+  assertEquals(Number(to), Math.ceil(holders.at(-1)!.arrivedUs! / 1000) / 1000);
+});
+
+Deno.test("the last line after a wrong result names a node to replay", async () => {
+  const { result, options, ...summary } = await testProgram(SMALL, (node) => {
+    const handle = star(PLAIN)(node);
+    return (body, src) =>
+      node.id === "n2" && body.type === "read"
+        ? { messages: [] }
+        : handle(body, src);
+  });
+  const lead = leadOf(result, options, summary);
+  assertEquals(leadLines({ lead, directory: "store/a/1" }, "gyre"), [
+    "Messages and logs: gyre show store/a/1    Debug: gyre replay n2 store/a/1",
+  ]);
 });
 
 Deno.test("too many messages are shown by type, with the share that brought nothing new", async () => {
@@ -169,7 +213,7 @@ for (const [name, protocol] of Object.entries(HIDDEN)) {
 }
 
 /** Sends all its values as ranges every 200 ms, and each new one at once if `floods`. */
-function ranges(floods: boolean): FakeProgram {
+function ranges(floods = false, isFlat = false): FakeProgram {
   return (node) => {
     const known = new Set<number>();
     (async () => {
@@ -182,14 +226,18 @@ function ranges(floods: boolean): FakeProgram {
           return [from, to];
         });
         for (const peer of node.peers) {
-          node.call(peer, { type: "sync", ranges });
+          node.call(peer, {
+            type: "sync",
+            ranges: isFlat ? ranges.flat() : ranges,
+          });
         }
       }
     })();
     return ({ type, message, ranges = [] }) => {
       if (type === "read") return { messages: [...known] };
       if (type !== "sync") known.add(message);
-      for (const [from, to] of ranges) {
+      for (const ends = ranges.flat(); ends.length > 0;) {
+        const [from, to] = ends.splice(0, 2);
         for (let value = from; value <= to; value++) known.add(value);
       }
       if (type !== "broadcast" || !floods) return {};
@@ -200,8 +248,13 @@ function ranges(floods: boolean): FakeProgram {
 }
 
 Deno.test("the ends of ranges don't count as values", async () => {
-  for (const floods of [false, true]) {
-    const { traffic } = await testProgram(SMALL, ranges(floods));
+  for (
+    const [floods, isFlat] of [[false, false], [true, false], [false, true], [
+      true,
+      true,
+    ]]
+  ) {
+    const { traffic } = await testProgram(SMALL, ranges(floods, isFlat));
     const sync = traffic!.types.find(({ type }) => type === "sync")!;
     assertEquals(sync.values, undefined);
   }

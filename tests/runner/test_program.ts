@@ -19,5 +19,6 @@ export async function testProgram(line: string, program: FakeProgram) {
   const grading = { ...command as TestCommand, args };
   const summary = summaryOf(result, options, grading, 0);
   const text = verdictLines(result, options, summary).join("\n");
-  return { ...summary, result, text, row: shortVerdict(result, summary) };
+  const row = shortVerdict(result, summary);
+  return { ...summary, result, options, text, row };
 }

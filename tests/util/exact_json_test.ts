@@ -20,4 +20,7 @@ Deno.test("parseExact rejects text that is not JSON", () => {
 Deno.test("a float without a fraction stays a float", () => {
   const text = '[1.0,1e3,1.05,"1.0",1]';
   assertEquals(stringifyExact(parseExact(text)), '[1.0,1000.0,1.05,"1.0",1]');
+  for (const alone of ["[2.0]", "[2.000]", "[2.0e0]"]) {
+    assertEquals(stringifyExact(parseExact(alone)), "[2.0]");
+  }
 });

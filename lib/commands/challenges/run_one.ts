@@ -7,7 +7,6 @@ import {
 } from "../../report/command_result.ts";
 import { StatusLine } from "../../report/status_line.ts";
 import { coloured } from "../../report/terminal.ts";
-import { UnbuiltProgram } from "../../runtimes/shared/toolchain.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { builder } from "../build.ts";
@@ -41,23 +40,18 @@ export async function runOne<T extends Flags, Options>(
   });
 }
 
-async function prepare<T extends Flags, Options>(
+function prepare<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   request: Request<T>,
 ): Promise<Task<Options>> {
   const warn = (text: string) => console.error(`${command.line.name}: ${text}`);
   const workshop = { warn, build: builder() };
-  try {
-    return await withProgramFor(
-      request.challenge,
-      String(request.parsed.values["bin"] ?? ""),
-      (program) => command.prepare(withProgram(request, program), workshop),
-      warn,
-    );
-  } catch (error) {
-    if (error instanceof UnbuiltProgram) console.error(error.output);
-    throw error;
-  }
+  return withProgramFor(
+    request.challenge,
+    String(request.parsed.values["bin"] ?? ""),
+    (program) => command.prepare(withProgram(request, program), workshop),
+    warn,
+  );
 }
 
 function print(
