@@ -27,8 +27,14 @@ export interface Route {
   hops: Hop[];
 }
 
-/** By receiver and value: the message that brought the value first. */
-type Firsts = Map<string, (Carrier | undefined)[]>;
+/** By value: the message that brought it to a node first, and the time of that. */
+interface Known {
+  carriers: (Carrier | undefined)[];
+  sinceMs: Float64Array;
+}
+
+/** By node. */
+type Firsts = Map<string, Known>;
 
 export class Spread {
   readonly #history: readonly HistoryEntry[];
@@ -71,9 +77,12 @@ export class Spread {
     const carriers = this.#carriers.sort((a, b) =>
       a.arrivedMs - b.arrivedMs || a.sentMs - b.sentMs
     );
-    this.#dropUnknown(carriers);
+    let firsts = this.#dropUnknown(carriers);
+    const before = this.#fields.candidates.length;
     this.#fields.dropLookalikes(carriers);
-    const firsts = this.#dropUnknown(carriers);
+    if (this.#fields.candidates.length < before) {
+      firsts = this.#dropUnknown(carriers);
+    }
     if (!this.#explainsReads(firsts, untilMs)) return undefined;
     countValues(carriers, firsts);
     const routes = this.#history
@@ -87,40 +96,48 @@ export class Spread {
   /** Rules out the fields with a number that the sender did not know as a value. */
   #dropUnknown(carriers: readonly Carrier[]): Firsts {
     for (;;) {
-      const firsts: Firsts = new Map();
-      for (const carrier of carriers) {
-        if (carrier.arrivedMs === Infinity) break;
-        const known = firsts.get(carrier.dest) ?? new Array(this.#count);
-        firsts.set(carrier.dest, known);
-        for (const value of valuesIn(carrier)) known[value] ??= carrier;
-      }
-      let hasDropped = false;
+      const firsts = this.#firstsOf(carriers);
+      const before = this.#fields.candidates.length;
       for (const { src, sentMs, numbers } of carriers) {
-        const known = firsts.get(src) ?? [];
         for (const [field, values] of numbers ?? []) {
-          if (!field.hasValues) continue;
-          field.hasValues = values.every((one) =>
-            arrival(known, one) <= sentMs
-          );
-          hasDropped ||= !field.hasValues;
+          field.hasValues &&= knows(firsts.get(src), values, sentMs);
         }
       }
-      if (!hasDropped) return firsts;
+      if (this.#fields.candidates.length === before) return firsts;
     }
+  }
+
+  #firstsOf(carriers: readonly Carrier[]): Firsts {
+    const firsts: Firsts = new Map();
+    for (const carrier of carriers) {
+      if (carrier.arrivedMs === Infinity) break;
+      const known = firsts.get(carrier.dest) ?? {
+        carriers: new Array(this.#count),
+        sinceMs: new Float64Array(this.#count).fill(Infinity),
+      };
+      firsts.set(carrier.dest, known);
+      for (const values of listsIn(carrier)) {
+        for (const value of values) {
+          if (known.sinceMs[value] !== Infinity) continue;
+          known.sinceMs[value] = carrier.arrivedMs;
+          known.carriers[value] = carrier;
+        }
+      }
+    }
+    return firsts;
   }
 
   /** Whether each value that a read returned had reached its node. It hasn't if nodes send ranges, or compress. */
   #explainsReads(firsts: Firsts, untilMs: number): boolean {
     return this.#history.every(({ f, node, result, completedAt }) => {
       if (f !== "read" || !Array.isArray(result)) return true;
-      const known = firsts.get(node) ?? [];
       return completedAt > untilMs ||
-        result.every((value) => arrival(known, value) <= completedAt + 0.001);
+        knows(firsts.get(node), result, completedAt + 0.001);
     });
   }
 
   #routeOf(value: number, firsts: Firsts): Route | undefined {
-    const firstAt = (id: string) => firsts.get(id)?.[value];
+    const firstAt = (id: string) => firsts.get(id)?.carriers[value];
     const arrivals = this.#nodes.map(firstAt);
     if (arrivals.includes(undefined)) return undefined;
     const last = (arrivals as Carrier[])
@@ -144,34 +161,41 @@ export class Spread {
   }
 }
 
-function arrival(
-  known: readonly (Carrier | undefined)[],
-  value: number,
-): number {
-  return known[value]?.arrivedMs ?? Infinity;
+/** Whether some values had all reached a node at a time. */
+function knows(
+  known: Known | undefined,
+  values: readonly number[],
+  atMs: number,
+): boolean {
+  if (known === undefined) return values.length === 0;
+  for (const value of values) {
+    if (!(known.sinceMs[value]! <= atMs)) return false;
+  }
+  return true;
 }
 
 function rounded(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }
 
-function valuesIn({ numbers, value }: Carrier): readonly number[] {
-  if (numbers === undefined) return [value!];
-  const lists = [...numbers].filter(([field]) => field.hasValues);
-  return lists.length === 1
-    ? lists[0]![1]
-    : [...new Set(lists.flatMap(([, values]) => values))];
+/** Returns the values in each field of a message. */
+function listsIn({ numbers, value }: Carrier): (readonly number[])[] {
+  if (numbers === undefined) return [[value!]];
+  return [...numbers].filter(([field]) => field.hasValues)
+    .map(([, values]) => values);
 }
 
 function countValues(carriers: readonly Carrier[], firsts: Firsts): void {
+  const useful = new Set([...firsts.values()].flatMap((one) => one.carriers));
   for (const carrier of carriers) {
-    const { type, dest, arrivedMs } = carrier;
+    const { type, arrivedMs } = carrier;
     if (type === undefined) continue;
-    const values = valuesIn(carrier);
-    const known = firsts.get(dest) ?? [];
-    const isUseless = arrivedMs < Infinity &&
-      !values.some((value) => known[value] === carrier);
-    type.values = (type.values ?? 0) + values.length;
+    const [first = [], ...others] = listsIn(carrier);
+    const count = others.length === 0
+      ? first.length
+      : new Set(first.concat(...others)).size;
+    const isUseless = arrivedMs < Infinity && !useful.has(carrier);
+    type.values = (type.values ?? 0) + count;
     type.nothingNew = (type.nothingNew ?? 0) + Number(isUseless);
   }
   for (const { type } of carriers) {

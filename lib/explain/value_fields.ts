@@ -39,6 +39,12 @@ export class ValueFields {
     this.#count = count;
   }
 
+  /** The fields that may still have values. */
+  get candidates(): Field[] {
+    return [...this.#fields.values()].flatMap((byPath) => [...byPath.values()])
+      .filter(({ hasValues }) => hasValues);
+  }
+
   /** Returns the numbers in the fields of a body that may still have values. */
   read(type: MessageType, body: object): Map<Field, number[]> {
     const fields = this.#fields.get(type) ?? new Map<string, Field>();
@@ -48,14 +54,17 @@ export class ValueFields {
       if (found.length === 0) return;
       const field = fields.get(path) ?? newField(path);
       fields.set(path, field);
-      if (!numbers.has(field)) numbers.set(field, []);
+      let [lowest, highest] = [0, field.highest];
       for (const number of found) {
-        field.hasValues &&= Number.isInteger(number) && number >= 0 &&
-          number < this.#count;
-        if (!field.hasValues) return;
-        field.highest = Math.max(field.highest, number);
-        numbers.get(field)!.push(number);
+        lowest = Number.isInteger(number) ? Math.min(lowest, number) : -1;
+        highest = Math.max(highest, number);
       }
+      field.highest = highest;
+      field.hasValues &&= lowest === 0 && highest < this.#count;
+      if (!field.hasValues) return;
+      const earlier = numbers.get(field);
+      if (!earlier) numbers.set(field, found);
+      else for (const number of found) earlier.push(number);
     };
     const visit = (part: unknown, path: string, depth: number): void => {
       if (!isCollection(part)) return add(path, numbersAmong([part]));
@@ -73,7 +82,7 @@ export class ValueFields {
       }
       add(`${path}.*key`, numbersAmong(Object.keys(part)));
       for (const [key, inner] of Object.entries(part)) {
-        if (depth === 0 && ENVELOPE.includes(key)) continue;
+        if (depth === 0 && ENVELOPE.includes(key) || isBlank(inner)) continue;
         // The keys of a map are values or ids, and so have digits.
         visit(inner, `${path}.${/\d/.test(key) ? "*" : key}`, depth + 1);
       }
@@ -86,10 +95,8 @@ export class ValueFields {
   /** Rules out the fields whose numbers are known values, but mean something else. */
   dropLookalikes(carriers: readonly Carrier[]): void {
     // A round or a number of hops stays small.
-    for (const byPath of this.#fields.values()) {
-      for (const field of byPath.values()) {
-        field.hasValues &&= field.highest >= this.#count / 2 && field.wasOdd;
-      }
+    for (const field of this.candidates) {
+      field.hasValues = field.highest >= this.#count / 2 && field.wasOdd;
     }
     for (const { numbers } of carriers) {
       if (numbers === undefined || numbers.size < 2) continue;
@@ -113,8 +120,16 @@ function newField(path: string): Field {
   return { owner, isList, hasValues: true, highest: 0, wasOdd: false };
 }
 
+/** Whether a part is the filler in a map that stands for a set: `true`, `null` or `{}`. */
+function isBlank(part: unknown): boolean {
+  if (!isCollection(part)) return part === true || part === null;
+  for (const _ in part) return false;
+  return true;
+}
+
 /** Numbers may be written as text. Keys of JSON objects must be. */
-function numbersAmong(items: readonly unknown[]): number[] {
+function numbersAmong(items: unknown[]): number[] {
+  if (items.every((item) => typeof item === "number")) return items;
   return items.filter((item) =>
     typeof item === "number" || typeof item === "string" && /^\d+$/.test(item)
   ).map(Number);

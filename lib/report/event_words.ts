@@ -14,9 +14,10 @@ const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;
 /** The words around a message in a log line that add nothing to it. */
 const FILLER =
   /\b(received?|receiving|recv|got|sent|send(ing)?|in|out|from|to|message|msg|request|reply|info|debug|trace|root|__main__|line|input|output|[nc]\d+|\w+-kv)\b|[\W\d]/gi;
-/** A message as JSON, or as a language prints its own types. A structured log line has a level. */
-const MESSAGE =
-  /^(?!.*\blevel\b)(\{\S+ \S+ \{|.*\b(msg_id|in_reply_to|body)\b)/i;
+/** A message as JSON, or as a language prints its own types. */
+const MESSAGE = /^\{\S+ \S+ \{|\b(msg_id|in_reply_to|body)\b/i;
+/** A structured log line has a level. */
+const LEVEL = /\blevel\b/i;
 
 export interface Envelope {
   src: string;
@@ -86,6 +87,6 @@ export function repeatsMessage(line: string): boolean {
   const [start, end] = [line.indexOf("{"), line.lastIndexOf("}")];
   const message = line.slice(start, end < start ? undefined : end);
   const around = line.slice(0, start) + (end < start ? "" : line.slice(end));
-  return start >= 0 && MESSAGE.test(message) &&
+  return start >= 0 && MESSAGE.test(message) && !LEVEL.test(message) &&
     withoutStamp(around).replace(FILLER, "") === "";
 }
