@@ -28,6 +28,9 @@ import type { ReplayEnd, ReplayListener } from "./replay.ts";
 
 /** Inputs have their time in the stored run. The node's own lines have none. */
 const NO_TIME = " ".repeat(11);
+const REPEATED = "The replay has repeated the run, with any wrong replies.";
+const UNCONTROLLED =
+  "Even an unchanged program can differ: a replay doesn't control its timers, threads and random numbers.";
 
 export class ReplayView implements ReplayListener {
   readonly #node: string;
@@ -136,9 +139,8 @@ export class ReplayView implements ReplayListener {
     ];
     for (const line of lines) if (line) this.#print(plainText(line));
     const isSame = !exit && !missing && different + misprinted === 0;
-    if (isSame) {
-      this.#print("The replay has repeated the run, with any wrong replies.");
-    }
+    if (isSame) this.#print(REPEATED);
+    else if (different > 0 || missing && !exit) this.#print(UNCONTROLLED);
     return isSame;
   }
 

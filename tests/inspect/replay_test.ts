@@ -70,6 +70,7 @@ Deno.test("replay marks a reply that differs", async () => {
     /add_ok \{"sum":7\} to c1\n +DIFFERS: the stored reply is add_ok \{"sum":2\}\n/,
   );
   assertStringIncludes(stdout, "1 as in the stored run, 1 different");
+  assertStringIncludes(stdout, "Even an unchanged program can differ");
   assertEquals(code, 1);
 });
 

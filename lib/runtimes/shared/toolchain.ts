@@ -33,7 +33,7 @@ export class NotOneProgram extends ProgramError {}
 /** A source has errors. */
 export class UnbuiltProgram extends ProgramError {
   /** The compiler's own words. */
-  override readonly output: string;
+  declare readonly output: string;
 
   constructor(problem: string, output: string) {
     super(problem);
