@@ -70,9 +70,9 @@ export function main(args: readonly string[]): Promise<number> {
 
 async function replay(parsed: Arguments<typeof FLAGS>): Promise<number> {
   const { positionals: [node, path, extra], values } = parsed;
-  if (node === undefined || extra !== undefined) {
+  if (node === undefined || extra !== undefined || /^n\d+$/.test(path ?? "")) {
     throw new UsageError(
-      "name one node, such as gyre replay n1. Arguments for the program follow after --",
+      "name one node, and then the run, as in gyre replay n1 store/latest. Arguments for the program follow after --",
     );
   }
   const run = await openRun(path);
@@ -81,6 +81,7 @@ async function replay(parsed: Arguments<typeof FLAGS>): Promise<number> {
   if (script.inputs.length === 0) {
     throw new UsageError(`${node} got no input in this run`);
   }
+  if (run.title) console.error(run.title);
   const program = await programFor(run, parsed);
   const command = [program.bin, ...program.args].map(quoted).join(" ");
   if (run.leftOut.messages > 0) {
@@ -108,16 +109,13 @@ async function replay(parsed: Arguments<typeof FLAGS>): Promise<number> {
         ? prompt(`${node} has got all its input. Press Enter to end it.`)
         : sleep(view.unanswered.size > 0 ? REPLY_MS : CRASH_MS),
   });
-  let isInterrupted = false;
-  const interrupt = () => {
-    isInterrupted = true;
-    replay.cancel();
-  };
+  const interrupt = () => replay.cancel();
   const stopListening = onInterrupt(interrupt);
   process.stdout.on("error", interrupt); // a reader such as head has gone
   try {
-    const isSame = view.conclude(await replay.run());
-    return isInterrupted ? 130 : isSame ? 0 : 1;
+    const end = await replay.run();
+    const isSame = view.conclude(end);
+    return end.isCancelled ? 130 : isSame ? 0 : 1;
   } finally {
     stopListening();
     input?.close();
@@ -131,7 +129,7 @@ async function programFor(
 ): Promise<NodeCommand> {
   if (bin === undefined && !isOwn) {
     throw new UsageError(
-      "this run is not in store/, so someone else may have chosen its program: name one with --bin",
+      "this run is not in the working directory's store/, so someone else may have chosen its program: name one with --bin, or change the directory",
     );
   }
   if (bin === undefined && !program) {

@@ -9,6 +9,7 @@ import {
   openRun,
 } from "../inspect/stored_run.ts";
 import { isClient } from "../explain/traffic.ts";
+import { SERVICES } from "../node/reply_limits.ts";
 import type { StoredEvent } from "../report/messages_file.ts";
 import {
   type Arguments,
@@ -25,7 +26,6 @@ import { plural } from "../util/plural.ts";
 import { COMMANDS } from "./commands.ts";
 
 const SECONDS = numberIn({ min: -1e6, max: 1e6, whole: false });
-const SERVICE = /^((lin|seq|lww)-kv|lin-tso)$/;
 
 const FLAGS = {
   node: {
@@ -90,8 +90,9 @@ async function show(
   const run = await openRun(path);
   const ends = values.node.flat();
   for (const id of ends) {
-    if (!isClient(id) && !SERVICE.test(id)) checkNode(run, id);
+    if (!isClient(id) && !SERVICES.has(id)) checkNode(run, id);
   }
+  if (run.title) console.error(run.title);
   const [fromMs, toMs] = [from * 1000, to * 1000];
   const filter = new Filter({ ends, operation, value, key, fromMs, toMs });
   const output = new Output();

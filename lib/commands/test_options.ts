@@ -24,6 +24,7 @@ import {
   UsageError,
   withTrait,
 } from "../util/command_line.ts";
+import { SERVICES } from "../node/reply_limits.ts";
 import type { ChosenChallenge } from "../report/summary.ts";
 import type { Request } from "./challenges/command.ts";
 import { requestOf, unknownChallenge } from "./challenges/words.ts";
@@ -530,9 +531,7 @@ function nodeIdsOf(values: Values): string[] {
   if (new Set(ids).size < ids.length) {
     throw new UsageError(`two nodes have the same id: ${ids.join(", ")}`);
   }
-  const reserved = ids.find((id) =>
-    /^(c\d+|(lin|seq|lww)-kv|lin-tso)$/.test(id)
-  );
+  const reserved = ids.find((id) => /^c\d+$/.test(id) || SERVICES.has(id));
   if (reserved !== undefined) {
     throw new UsageError(
       `a node can't have the id '${reserved}': c1, c2, … are clients, and services have their own names. Use n1, n2, …`,

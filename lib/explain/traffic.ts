@@ -168,6 +168,6 @@ export class Traffic {
 }
 
 /** Whether a message asks for a reply. */
-export function isRequest({ body }: TracedMessage): boolean {
+export function isRequest({ body }: { body: TracedBody }): boolean {
   return body.msg_id != null && body.in_reply_to == null;
 }

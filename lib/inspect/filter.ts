@@ -1,5 +1,6 @@
 /** Selects the events that `gyre show` prints. */
 import { contains, isCollection } from "../explain/relevance.ts";
+import { logText } from "../report/event_words.ts";
 import type { StoredEvent, StoredMessage } from "../report/messages_file.ts";
 import { canonical } from "../util/canonical.ts";
 import { bigintOf } from "../util/exact_json.ts";
@@ -79,13 +80,13 @@ export class Filter {
   #hasValue(event: StoredEvent): boolean {
     const { value } = this.#conditions;
     if (value === undefined || event.e === "fault") return true;
-    if (event.e !== "send") return this.#value!.test(event.text);
+    if (event.e !== "send") return this.#value!.test(logText(event.text));
     return this.#forms.some((form) => contains(event.body, form));
   }
 
   #hasKey(event: StoredEvent): boolean {
     if (this.#key === undefined || event.e === "fault") return true;
-    if (event.e !== "send") return this.#key.test(event.text);
+    if (event.e !== "send") return this.#key.test(logText(event.text));
     const { src, dest, body } = event;
     const isReply = this.#open.delete(`${dest} ${src} ${body.in_reply_to}`);
     const hasKey = keysIn(body).some((key) => this.#key!.test(key));

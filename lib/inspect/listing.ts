@@ -5,11 +5,11 @@ import {
   fateOf,
   faultText,
   gotText,
+  logText,
   plainText,
   preciseSeconds,
   rejectionText,
   sentText,
-  withoutStamp,
 } from "../report/event_words.ts";
 import type { StoredEvent, StoredMessage } from "../report/messages_file.ts";
 import type { Fault } from "../sim/trace/fault.ts";
@@ -61,7 +61,7 @@ export class Listing {
       return this.#line(
         t,
         e === "log"
-          ? `${node} logged: ${withoutStamp(text)}`
+          ? `${node} logged: ${logText(text)}`
           : rejectionText(node, text),
       );
     }

@@ -29,6 +29,7 @@ function identityOf(message: Envelope): string {
 export class Pairing {
   /** The new body of each stored message that the node has sent again. */
   readonly bodies: Map<TimedMessage, TracedBody> = new Map();
+  readonly #paired = new Set<TracedBody>();
   /** By role: the new messages without a partner. */
   readonly #candidates = new Map<string, Candidate[]>();
   /** By identity: the number of stored messages without a partner. */
@@ -59,9 +60,16 @@ export class Pairing {
       ? equal
       : candidates.findIndex((one) => !this.#unpaired.get(one.identity));
     if (at < 0) return undefined;
-    this.bodies.set(stored, candidates.splice(at, 1)[0]!.body);
+    const { body } = candidates.splice(at, 1)[0]!;
+    this.bodies.set(stored, body);
+    this.#paired.add(body);
     this.#count(identity, -1);
     return equal >= 0 ? "equal" : "similar";
+  }
+
+  /** Whether a message that the node has sent now has taken the place of a stored one. */
+  isPaired({ body }: Envelope): boolean {
+    return this.#paired.has(body);
   }
 
   #count(identity: string, change: number): void {

@@ -1,6 +1,7 @@
 /** Gives a process the input that a node had in a stored run. Each line waits for the node, not for the clock. */
 import { tmpdir } from "node:os";
-import { isClient } from "../explain/traffic.ts";
+import { isClient, isRequest } from "../explain/traffic.ts";
+import { SERVICES } from "../node/reply_limits.ts";
 import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";
 import type { Envelope } from "../report/event_words.ts";
@@ -25,7 +26,8 @@ export interface ReplayListener {
   logged(line: string): void;
   /** A request with another content has taken the place of a stored one. */
   replaced(stored: TimedMessage): void;
-  late(stored: TimedMessage): void;
+  /** @param surplus A request since the last input, for which the stored run has no reply at this point. */
+  late(stored: TimedMessage, surplus: Envelope | undefined): void;
 }
 
 /** The times for which a replay waits. */
@@ -43,6 +45,9 @@ export interface ReplayEnd {
   missing?: TimedMessage | undefined;
   /** It is set if the process has ended by itself. */
   exit?: ProcessExit | undefined;
+  /** The first request to a service for which the stored run had no reply. */
+  surplus?: Envelope | undefined;
+  isCancelled: boolean;
 }
 
 export class Replay {
@@ -61,6 +66,9 @@ export class Replay {
   #due = 0;
   /** The time of the latest input in the stored run. */
   #nowMs = 0;
+  /** The node's requests, and the number of those before the latest input. */
+  readonly #requests: Envelope[] = [];
+  #earlier = 0;
 
   constructor(
     script: NodeScript,
@@ -88,7 +96,13 @@ export class Replay {
   async run(): Promise<ReplayEnd> {
     try {
       const missing = await this.#play();
-      return { missing, exit: this.#exit };
+      const surplus = this.#surplus(0).find(({ dest }) => SERVICES.has(dest));
+      return {
+        missing,
+        exit: this.#exit,
+        surplus,
+        isCancelled: this.#isCancelled,
+      };
     } finally {
       await this.#stop();
     }
@@ -133,7 +147,9 @@ export class Replay {
     for (const stored of messages) {
       const lateMs = startMs + stored.t - this.#nowMs + LATE_MS;
       if (await this.#pairsBy(stored, lateMs)) continue;
-      if (!this.#isOver) this.#listener.late(stored);
+      if (!this.#isOver) {
+        this.#listener.late(stored, this.#surplus(this.#earlier).at(-1));
+      }
       if (!await this.#pairsBy(stored, lateMs + this.#waits.timeoutMs)) {
         return stored;
       }
@@ -141,11 +157,19 @@ export class Replay {
     return undefined;
   }
 
+  /** Returns the requests, from a position on, that have taken the place of no stored one. */
+  #surplus(start: number): Envelope[] {
+    return this.#requests.slice(start).filter((one) =>
+      !this.#pairing.isPaired(one)
+    );
+  }
+
   async #pairsBy(stored: TimedMessage, untilMs: number): Promise<boolean> {
     for (;;) {
       const match = this.#pairing.pair(stored);
-      const isRequest = stored.body.in_reply_to == null;
-      if (match === "similar" && isRequest) this.#listener.replaced(stored);
+      if (match === "similar" && isRequest(stored)) {
+        this.#listener.replaced(stored);
+      }
       if (match !== undefined) return true;
       const leftMs = untilMs - performance.now();
       if (this.#isOver || leftMs <= 0) return false;
@@ -167,6 +191,7 @@ export class Replay {
     const sent = request && this.#pairing.bodies.get(request);
     const body = sent ? { ...stored, in_reply_to: sent.msg_id } : stored;
     this.#nowMs = input.atMs;
+    this.#earlier = this.#requests.length;
     this.#listener.gave(input);
     this.#process?.send(stringifyExact({ id, src, dest, body }));
   }
@@ -204,6 +229,7 @@ export class Replay {
       return this.#listener.misprinted(line, parsed.problem);
     }
     this.#listener.sent(parsed.message);
+    if (isRequest(parsed.message)) this.#requests.push(parsed.message);
     this.#pairing.offer(parsed.message);
     this.#change.resolve();
   }

@@ -5,11 +5,11 @@ import {
   contentText,
   type Envelope,
   gotText,
+  logText,
   plainText,
   preciseSeconds,
   repeatsMessage,
   sentText,
-  withoutStamp,
 } from "../report/event_words.ts";
 import { MAX_LINE } from "../report/hints.ts";
 import { coloured } from "../report/terminal.ts";
@@ -28,9 +28,6 @@ import type { ReplayEnd, ReplayListener } from "./replay.ts";
 
 /** Inputs have their time in the stored run. The node's own lines have none. */
 const NO_TIME = " ".repeat(11);
-const REPEATED = "The replay has repeated the run, with any wrong replies.";
-const UNCONTROLLED =
-  "Even an unchanged program can differ: a replay doesn't control its timers, threads and random numbers.";
 
 export class ReplayView implements ReplayListener {
   readonly #node: string;
@@ -43,8 +40,7 @@ export class ReplayView implements ReplayListener {
   readonly #counts = { replies: 0, different: 0, misprinted: 0 };
   #firstReplaced: TimedMessage | undefined;
   #lastInput: TimedMessage | undefined;
-  /** A request since that input for which the stored run has no reply. */
-  #newRequest: Envelope | undefined;
+  #firstDifferent: TimedMessage | undefined;
 
   constructor({ node, awaited }: NodeScript, print: (line: string) => void) {
     this.#node = node;
@@ -59,22 +55,18 @@ export class ReplayView implements ReplayListener {
     const reply = { src: dest, dest: src, body: { type, in_reply_to } };
     if (isClient(src)) this.unanswered.set(roleOf(reply), message);
     this.#lastInput = message;
-    this.#newRequest = undefined;
     this.#print(timedLine(atMs, this.#labels.of(message) + gotText(message)));
   }
 
   sent(message: Envelope): void {
     this.#own(this.#labels.of(message) + sentText(message));
-    const { msg_id, in_reply_to } = message.body;
-    const isNew = !this.#stored.has(roleOf(message));
-    if (isNew && msg_id != null && in_reply_to == null) {
-      this.#newRequest = message;
-    }
+    const request = this.unanswered.get(roleOf(message));
     if (!this.unanswered.delete(roleOf(message))) return;
     this.#counts.replies++;
     const stored = this.#stored.get(roleOf(message))?.body;
     if (stored && contentOf(stored) === contentOf(message.body)) return;
     this.#counts.different++;
+    this.#firstDifferent ??= request;
     const text = stored
       ? `the stored reply is ${contentText(stored)}${
         setChanges(stored, message.body)
@@ -91,7 +83,7 @@ export class ReplayView implements ReplayListener {
 
   logged(line: string): void {
     if (repeatsMessage(line)) return;
-    this.#own(`${this.#node} logged: ${withoutStamp(line)}`);
+    this.#own(`${this.#node} logged: ${logText(line)}`);
   }
 
   replaced(stored: TimedMessage): void {
@@ -99,54 +91,68 @@ export class ReplayView implements ReplayListener {
     this.#own(`That takes the place of ${describe(stored)}.`);
   }
 
-  late(stored: TimedMessage): void {
-    const node = this.#node;
-    const reason = this.#newRequest
-      ? `${sentText(this.#newRequest)}, and the stored run has no reply to that`
-      : `${node} is at a breakpoint, is slow, or has left the stored run`;
+  late(stored: TimedMessage, surplus: Envelope | undefined): void {
+    const reason = surplus
+      ? `${sentText(surplus)}, and the stored run has no reply to that here`
+      : `${this.#node} is at a breakpoint, is slow, or has left the stored run`;
     this.#print(plainText(`Waiting for ${describe(stored)}.`));
     this.#print(plainText(`This time, ${reason}. Ctrl-C ends the replay.`));
   }
 
   /** Prints the result. Returns whether the node did the same as in the stored run. */
-  conclude({ missing, exit }: ReplayEnd): boolean {
+  conclude({ missing, exit, surplus, isCancelled }: ReplayEnd): boolean {
     const node = this.#node;
     const { replies, different, misprinted } = this.#counts;
     const how = exit?.signal
       ? `got ${exit.signal}`
       : `exited with code ${exit?.code}`;
     const last = this.#lastInput ? ` after message ${this.#lastInput.m}` : "";
-    const silent = [...this.unanswered].flatMap(([role, { op, body }]) =>
-      this.#stored.has(role) ? [] : op ?? body.type
+    const silent = [...this.unanswered].filter(([role]) =>
+      !this.#stored.has(role)
     );
+    const isSame = !exit && !missing && different + misprinted === 0 &&
+      !isCancelled;
+    const hasLeft = different > 0 ||
+      missing && !exit && (!isCancelled || surplus);
+    const first = this.#firstDifferent
+      ? ` The first of these is for ${nameOf(this.#firstDifferent)}.`
+      : "";
     const lines = [
       exit && `${node} ${how}${last}.`,
       missing &&
       `${node} has left the stored run at ${
         describe(missing)
       }. This time, it did not.`,
+      !isSame && surplus &&
+      `${
+        sentText(surplus)
+      }, and got no reply: a replay has only those of the stored run.`,
       this.#firstReplaced &&
       `From message ${this.#firstReplaced.m} on, ${node} got stored replies to requests that had another content.`,
       silent.length > 0 &&
       `As in the stored run, there was no reply to ${
         plural(silent.length, "request")
-      }. The first is ${typeof silent[0] === "number" ? "operation " : ""}${
-        silent[0]
-      }.`,
+      }. The first is ${nameOf(silent[0]![1])}.`,
       `Replies to clients: ${
         replies - different
-      } as in the stored run, ${different} different.`,
+      } as in the stored run, ${different} different.${first}`,
+      isSame && "The replay has repeated the run, with any wrong replies.",
+      hasLeft && !surplus &&
+      "Differences come from changes to the program, or from its timers, threads and random numbers.",
+      hasLeft && "Only a new run can check a fix.",
+      isCancelled && "The replay was interrupted.",
     ];
     for (const line of lines) if (line) this.#print(plainText(line));
-    const isSame = !exit && !missing && different + misprinted === 0;
-    if (isSame) this.#print(REPEATED);
-    else if (different > 0 || missing && !exit) this.#print(UNCONTROLLED);
     return isSame;
   }
 
   #own(text: string): void {
     this.#print(NO_TIME + plainText(text));
   }
+}
+
+function nameOf({ op, body }: TimedMessage): string {
+  return op === undefined ? body.type : `operation ${op}`;
 }
 
 function describe(stored: TimedMessage): string {

@@ -1,6 +1,6 @@
 /** Finds a stored run, and reads its `messages.jsonl` as a stream. */
 import { createReadStream, existsSync, realpathSync, statSync } from "node:fs";
-import { basename, dirname, join, sep } from "node:path";
+import { basename, dirname, join, relative, sep } from "node:path";
 import { plainText } from "../report/event_words.ts";
 import {
   FORMAT,
@@ -22,6 +22,8 @@ export class UnreadableRun extends UsageError {}
 
 export interface OpenRun extends RunHeader {
   file: string;
+  /** A line that tells it from other runs, if it has its results. */
+  title: string | undefined;
   /** Whether it is in `store/` of the working directory. Someone else may have written any other run. */
   isOwn: boolean;
 }
@@ -46,7 +48,7 @@ export async function openRun(path: string = latestRun()): Promise<OpenRun> {
       throw new UnreadableRun(`${file} is from a later version: update Gyre`);
     }
     if (!Array.isArray(header.nodes) || !header.leftOut) break;
-    return { ...header, file, isOwn };
+    return { ...header, file, isOwn, title: titleOf(shown) };
   }
   throw damaged(file, 1);
 }
@@ -62,10 +64,22 @@ function latestRun(): string {
   );
 }
 
-function whyMissing(directory: string): string {
+function resultsIn(directory: string): ReturnType<typeof readResults> {
   const path = realpathSync(directory);
-  const run = { workload: "", time: basename(path) };
-  const results = readResults(dirname(path), run);
+  return readResults(dirname(path), { workload: "", time: basename(path) });
+}
+
+/** A search that passes stores no run, so the latest one may be older than the user thinks. */
+function titleOf(directory: string): string | undefined {
+  const results = resultsIn(directory);
+  if (results === undefined || isLeaks(results)) return undefined;
+  const path = relative(realpathSync("."), realpathSync(directory));
+  const outcome = results.passed ? "passed" : "did not pass";
+  return plainText(`The run ${path} ${outcome}: ${results.command}`);
+}
+
+function whyMissing(directory: string): string {
+  const results = resultsIn(directory);
   if (results === undefined) {
     return `${directory} is not a finished run of gyre test or gyre sim: it has no ${MESSAGES_FILE}`;
   }
@@ -93,14 +107,14 @@ export function checkNode({ nodes }: OpenRun, node: string): void {
  * Calls a function for each event of a run.
  *
  * @param pause Is awaited after each piece of the file. It may return `false` to end early.
- * @throws {UnreadableRun} A line is damaged.
+ * @throws {UnreadableRun} A line is damaged or missing.
  */
 export async function eachEvent(
-  { file }: OpenRun,
+  { file, events: total = 0 }: OpenRun,
   take: (event: StoredEvent, line: string) => void,
   pause: () => Promise<boolean> | boolean = () => true,
 ): Promise<void> {
-  let number = 0;
+  let [number, taken] = [0, 0];
   for await (const lines of linesOf(file)) {
     const events = allParsed(lines);
     lines.forEach((line, i) => {
@@ -108,8 +122,12 @@ export async function eachEvent(
       const event = events[i] as StoredEvent | undefined;
       if (!event || !isWhole(event)) throw damaged(file, number);
       take(event, line);
+      taken++;
     });
     if (!await pause()) return;
+  }
+  if (taken < total) {
+    throw new UnreadableRun(`${file} has only ${taken} of its ${total} events`);
   }
 }
 

@@ -12,7 +12,7 @@ const INIT_LIMIT_MS = 9500;
 const MAX_CLIENTS = 10_000;
 
 /** The services that Maelstrom runs beside the nodes. */
-const SERVICES: ReadonlySet<string> = new Set([
+export const SERVICES: ReadonlySet<string> = new Set([
   "lin-kv",
   "seq-kv",
   "lww-kv",

@@ -77,9 +77,9 @@ export function rejectionText(node: string, line: string): string {
   }, and is ignored from now on`;
 }
 
-/** Removes the node's own time from a log line, as that is not the clock of the run. */
-export function withoutStamp(line: string): string {
-  return line.replace(STAMP, "");
+/** Removes control codes from a log line, and the node's own time, as that is not the clock of the run. */
+export function logText(line: string): string {
+  return plainText(line).replace(STAMP, "");
 }
 
 /** Whether a log line only says that a message was sent or received. */
@@ -88,5 +88,5 @@ export function repeatsMessage(line: string): boolean {
   const message = line.slice(start, end < start ? undefined : end);
   const around = line.slice(0, start) + (end < start ? "" : line.slice(end));
   return start >= 0 && MESSAGE.test(message) && !LEVEL.test(message) &&
-    withoutStamp(around).replace(FILLER, "") === "";
+    around.replace(STAMP, "").replace(FILLER, "") === "";
 }

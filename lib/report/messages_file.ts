@@ -20,6 +20,8 @@ const BATCH = 1 << 18;
 export interface RunHeader {
   e: "run";
   format: number;
+  /** The number of further lines. */
+  events?: number;
   nodes: readonly string[];
   challenge?: string | undefined;
   /** The value of `--bin` and its arguments. Nodes in the simulator have none. */
@@ -62,9 +64,12 @@ export function writeMessages(
   { nodeIds, named }: TestOptions,
   challenge: string | undefined,
 ): void {
+  const messages = (result.setUp ?? []).concat(result.messages);
+  const others = eventsBetween(result, logs);
   const header: RunHeader = {
     e: "run",
     format: FORMAT,
+    events: messages.length + others.length,
     nodes: nodeIds,
     challenge,
     program: named,
@@ -77,7 +82,7 @@ export function writeMessages(
   const file = openSync(join(directory, MESSAGES_FILE), "w");
   try {
     let batch = `${JSON.stringify(header)}\n`;
-    for (const line of linesOf(result, logs)) {
+    for (const line of linesOf(result.history, messages, others)) {
       batch += `${line}\n`;
       if (batch.length < BATCH) continue;
       writeFileSync(file, batch);
@@ -89,11 +94,12 @@ export function writeMessages(
   }
 }
 
-function* linesOf(result: TestResult, logs: TimedLogs): Generator<string> {
-  const { setUp = [], history } = result;
-  const messages = setUp.concat(result.messages);
+function* linesOf(
+  history: TestResult["history"],
+  messages: readonly SentMessage[],
+  others: readonly Between[],
+): Generator<string> {
   const operations = operationsOf(history, messages);
-  const others = eventsBetween(result, logs);
   let next = 0;
   for (const [m, message] of messages.entries()) {
     const t = message.sentUs / 1000;

@@ -7,7 +7,7 @@ import type { TestResult } from "../runner/result.ts";
 import { labelOf } from "../explain/traffic.ts";
 import { eventsOf, traceOf } from "../runner/trace.ts";
 import { baseType, inColourOrder } from "./colours.ts";
-import { plainText, withoutStamp } from "./event_words.ts";
+import { logText } from "./event_words.ts";
 import type { Focus } from "./focus.ts";
 import { MAX_LINE } from "./hints.ts";
 import type { LogLine } from "./timeline.ts";
@@ -96,7 +96,7 @@ function logsDuring(
     .slice(0, MAX_MESSAGES).map(({ atMs, node, text }) => ({
       atMs,
       node,
-      text: withoutStamp(plainText(text)).slice(0, MAX_LINE),
+      text: logText(text).slice(0, MAX_LINE),
     }));
 }
 

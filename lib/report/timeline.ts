@@ -13,13 +13,13 @@ import {
   contentText,
   fateOf,
   faultText,
+  logText,
   plainText,
   preciseSeconds,
   rejectionText,
   repeatsMessage,
   sentText,
   verbOf,
-  withoutStamp,
 } from "./event_words.ts";
 import { MAX_LINE } from "./hints.ts";
 import { type Silence, silencesOf } from "./silences.ts";
@@ -293,7 +293,7 @@ function logSteps(logs: readonly LogLine[], startMs: number): Step[] {
       sent === (before.sent ?? 0);
     burst = isInRow ? burst + 1 : 0;
     if (burst >= MAX_BURST) return [];
-    const words = withoutStamp(whole).slice(0, MAX_LINE);
+    const words = logText(whole).slice(0, MAX_LINE);
     const text = `${node} logged: ${words}`;
     const shape = `log ${words.replace(/[[{].*[\]}]|\d+/g, "0")}`;
     const isSetUp = atMs < startMs && sent > 0 || atMs <= Math.min(0, startMs);

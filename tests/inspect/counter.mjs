@@ -1,6 +1,7 @@
 // A counter in lin-kv, for the tests of gyre replay. Its argument changes its behaviour.
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 
 const [mode] = process.argv.slice(2);
 const calls = new Map();
@@ -25,6 +26,10 @@ async function handle({ type, node_id, delta, message }) {
   if (mode === "crashes") throw new Error("no additions");
   if (mode === "syncs") await call({ type: "write", key: "sync" });
   const { value } = await call({ type: "read", key: "sum" });
+  if (mode === "retries") {
+    await Promise.race([call({ type: "read", key: "sum" }), sleep(10)]);
+    return { error: "timeout" };
+  }
   console.error(`read ${value}`);
   return { sum: mode === "fixed" ? value + delta : delta };
 }

@@ -7,6 +7,8 @@ import {
   type TimedMessage,
 } from "../../lib/inspect/node_script.ts";
 import { Pairing } from "../../lib/inspect/pairing.ts";
+import { Replay } from "../../lib/inspect/replay.ts";
+import { ReplayView } from "../../lib/inspect/replay_view.ts";
 import { openRun } from "../../lib/inspect/stored_run.ts";
 import { inFolder } from "../commands/folder.ts";
 import { gyre, message, RUN, storeOf } from "./runs.ts";
@@ -70,7 +72,10 @@ Deno.test("replay marks a reply that differs", async () => {
     /add_ok \{"sum":7\} to c1\n +DIFFERS: the stored reply is add_ok \{"sum":2\}\n/,
   );
   assertStringIncludes(stdout, "1 as in the stored run, 1 different");
-  assertStringIncludes(stdout, "Even an unchanged program can differ");
+  match(
+    stdout,
+    /is for operation 0\.\nDifferences come from .*\nOnly a new run/,
+  );
   assertEquals(code, 1);
 });
 
@@ -91,6 +96,28 @@ Deno.test("replay says where a node leaves the run, and what it waits for", asyn
   );
   assertEquals(code, 1);
 });
+
+Deno.test("replay says that a fix's further request has got no reply", async () => {
+  const { stdout } = await replay(ADDITION, inMode("retries"));
+  match(
+    stdout,
+    /\nn0 sent read \{"key":"sum"\} to lin-kv, and got no reply: .*\nReplies .*\nOnly a new run can check a fix\.\n$/,
+  );
+});
+
+Deno.test("an interrupted replay doesn't claim to have repeated the run", () =>
+  inFolder(storeOf(ADDITION), async (folder) => {
+    const script = await readScript(await openRun(`${folder}/${RUN}`), "n0");
+    const lines: string[] = [];
+    const view = new ReplayView(script, (line) => lines.push(line));
+    const replay: Replay = new Replay(script, program, view, {
+      timeoutMs: Infinity,
+      started: () => Promise.resolve(replay.cancel()),
+      finished: () => Promise.resolve(),
+    });
+    assertEquals(view.conclude(await replay.run()), false);
+    assertEquals(lines.slice(1), ["The replay was interrupted."]);
+  }));
 
 Deno.test("replay shows a crash, and --wait prints the process id", async () => {
   const { code, stdout } = await replay(ADDITION, [

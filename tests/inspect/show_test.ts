@@ -3,6 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
+import { normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Conditions, Filter } from "../../lib/inspect/filter.ts";
 import { Listing } from "../../lib/inspect/listing.ts";
@@ -73,6 +74,27 @@ Deno.test("show prints the latest run on one clock", () =>
     assertEquals(code, 0);
   }));
 
+Deno.test("show names the run, as it may be older than the last search", () => {
+  const results = {
+    passed: false,
+    command: "gyre sim 4 --seed 2",
+    figures: { messagesPerOperation: 1 },
+    limits: [],
+    text: [],
+  };
+  const files = {
+    ...storeOf(EVENTS),
+    [`${RUN}/results.json`]: JSON.stringify(results),
+  };
+  return inFolder(files, async (folder) => {
+    const { stderr } = await gyre(folder, ["show"]);
+    assertEquals(
+      stderr,
+      `The run ${normalize(RUN)} did not pass: gyre sim 4 --seed 2\n`,
+    );
+  });
+});
+
 Deno.test("show filters by node, operation, value, key and time", () =>
   inFolder(storeOf(EVENTS), async (folder) => {
     const run = `${folder}/${RUN}`;
@@ -90,6 +112,11 @@ Deno.test("show filters by node, operation, value, key and time", () =>
     assertEquals(await times({ operation: 0 }), [0, 1, 2, 11, 12, 13]);
     // Faults always pass these two.
     assertEquals(await times({ value: "41" }), [0, 0, 2, 12]);
+    assertEquals(
+      await times({ value: "12" }),
+      [0],
+      "a log line's date is no value",
+    );
     assertEquals(await times({ key: "7" }), [0, 0, 1, 11, 12, 13, 200]);
     assertEquals(await times({ fromMs: 12, toMs: 60 }), [0, 12, 13, 60]);
     assertEquals(await times({ ends: ["n1"], fromMs: 80, toMs: 110 }), [102]);
@@ -129,6 +156,10 @@ Deno.test("show says what is wrong with a run or a filter", () => {
   const files = {
     ...store,
     "cut/messages.jsonl": file.slice(0, -9),
+    "short/messages.jsonl": file.replace(
+      '"format":1',
+      '"format":1,"events":12',
+    ),
     "later/messages.jsonl": file.replace('"format":1', '"format":2'),
   };
   const cases: [string[], number, RegExp][] = [
@@ -143,6 +174,7 @@ Deno.test("show says what is wrong with a run or a filter", () => {
       /gyre leaks, which stores no messages/,
     ],
     [["cut"], 2, /line 12 of cut.messages.jsonl is damaged/],
+    [["short"], 2, /has only 11 of its 12 events/],
     [["later"], 2, /from a later version/],
     [["--node", "n7"], 2, /no node 'n7'/],
     [["--operation", "9"], 1, /nothing in this run matches/],
@@ -218,7 +250,8 @@ Deno.test("a test stores its set-up, its faults, and its log lines between the m
       "0.001 s   logged: thinking",
       "0.006 s  operation 0:  replied echo_ok to ",
     ]);
-    const { leftOut, program } = await openRun(folder);
+    const { leftOut, program, events } = await openRun(folder);
+    assertEquals(events, lines.length);
     assertEquals(leftOut.echoes, result.history.length);
     assertEquals(program, { bin: Deno.execPath(), args: [] });
   }));
