@@ -33,13 +33,18 @@ export function assertMatch(text: string, pattern: RegExp): void {
   assert(pattern.test(text), `${text} doesn't match ${pattern}`);
 }
 
+/** Each reserves the port 10,000 above its own, as tests that run in parallel may choose the same. */
+const claims: Deno.Listener[] = [];
+
 /** Returns an unused address of this machine, outside of the range of outgoing connections. */
 export function freeAddress(): string {
+  const hostname = "127.0.0.1";
   for (;;) {
-    const port = 20_000 + Math.floor(Math.random() * 12_000);
+    const port = 22_000 + Math.floor(Math.random() * 10_000);
     try {
-      Deno.listen({ hostname: "127.0.0.1", port }).close();
-      return `127.0.0.1:${port}`;
+      claims.push(Deno.listen({ hostname, port: port - 10_000 }));
+      Deno.listen({ hostname, port }).close();
+      return `${hostname}:${port}`;
     } catch (error) {
       if (!(error instanceof Deno.errors.AddrInUse)) throw error;
     }

@@ -4,7 +4,8 @@
  * `GYRE_BIN` names one. `tests/nats/` has the tests of clusters.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
+import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { COMMANDS } from "../../lib/commands/commands.ts";
 import { type Outcome, outcome } from "../command.ts";
@@ -18,8 +19,13 @@ const deno = Deno.execPath();
 const main = fileURLToPath(new URL("main.ts", root));
 const binary = Deno.env.get("GYRE_BIN");
 const CHECKOUT: Program = [deno, "run", "--quiet", "-A", main];
+const NPM: Program = [
+  node,
+  `${installed}/node_modules/@gyre/node/dist/npm/gyre.js`,
+];
+const SHORT = ["--node-count", "1", "--time-limit", "1", "--rate", "20"];
 const BUILT: Record<string, Program> = {
-  npm: [node, `${installed}/node_modules/@gyre/node/dist/npm/gyre.js`],
+  npm: NPM,
   ...binary !== undefined && { binary: [binary] },
 };
 
@@ -52,7 +58,7 @@ Deno.test("npm: Repeat runs as printed after a switch to Deno", async () => {
   const args = [
     "run",
     "-A",
-    BUILT["npm"]![1]!,
+    NPM[1]!,
     "sim",
     "1",
     "--node",
@@ -135,61 +141,79 @@ for (const [name, gyre] of Object.entries(BUILT)) {
     );
     assertEquals([loop.code, invalid.code, serves.code], [2, 2, 2]);
   });
-
-  Deno.test(`${name}: new creates a project for Deno that passes its checks`, async () => {
-    await using project = new Project();
-    await run([...gyre, "new", "my node", "--runtime=deno"], project.dir);
-    const dir = `${project.dir}/my node`;
-    assertStringIncludes(await run([deno, "task", "ok"], dir), "3 passed");
-    const sim = await run([deno, "task", "sim", "--seed", "1"], dir);
-    assertStringIncludes(sim, "\npass; ");
-    assertStringIncludes(
-      await run([deno, "task", "gyre", "--version"], dir),
-      "gyre ",
-    );
-  });
 }
 
-for (const [name, gyre] of Object.entries({ checkout: CHECKOUT, ...BUILT })) {
-  Deno.test(`${name}: new creates a project for Node.js that passes its checks, and gyre test with a player`, async () => {
-    await using project = new Project();
-    await run([...gyre, "new", "my node", "--runtime=node"], project.dir);
-    const dir = `${project.dir}/my node`;
-    await run([npm, "install", "--no-audit", "--no-fund"], dir);
-    assertStringIncludes(await run([npm, "run", "ok"], dir), "pass 3");
-    const sim = await run([npm, "run", "sim", "--", "--seed", "1"], dir);
-    assertStringIncludes(sim, "\npass; ");
-    assert(existsSync(`${dir}/.gitignore`));
-    assert(existsSync(`${dir}/gyre/docs/getting-started.md`));
+Deno.test("npm: new creates a project for Deno that passes its checks", async () => {
+  await using project = new Project();
+  await run([...NPM, "new", "my node", "--runtime=deno"], project.dir);
+  const dir = `${project.dir}/my node`;
+  assertStringIncludes(await run([deno, "task", "ok"], dir), "3 passed");
+  const sim = await run([deno, "task", "sim", "--seed", "1"], dir);
+  assertStringIncludes(sim, "\npass; ");
+  assertStringIncludes(
+    await run([deno, "task", "gyre", "--version"], dir),
+    "gyre ",
+  );
+});
 
-    const test = [
-      "-w",
-      "echo",
-      "--node-count",
-      "1",
-      "--time-limit",
-      "1",
-      "--rate",
-      "20",
-    ];
-    await run(
-      [...gyre, "test", ...test, "--bin", node, "--", `${dir}/main.js`],
-      dir,
-    );
-    const report = project.read("my node/store/latest/index.html");
+Deno.test("npm: new creates a project for Node.js that passes its checks", async () => {
+  await using project = new Project();
+  await run([...NPM, "new", "my node", "--runtime=node"], project.dir);
+  const dir = `${project.dir}/my node`;
+  await run([npm, "install", "--no-audit", "--no-fund"], dir);
+  assertStringIncludes(await run([npm, "run", "ok"], dir), "pass 3");
+  const sim = await run([npm, "run", "sim", "--", "--seed", "1"], dir);
+  assertStringIncludes(sim, "\npass; ");
+  assert(existsSync(`${dir}/.gitignore`));
+  assert(existsSync(`${dir}/gyre/docs/getting-started.md`));
+  const test = ["test", "1", ...SHORT, "--bin", node, "--", `${dir}/main.js`];
+  assertStringIncludes(await run([...NPM, ...test], dir), "passed");
+});
+
+/** Returns the files of a new project by their paths, without source maps. */
+async function newFiles(gyre: Program, runtime: string) {
+  await using project = new Project();
+  await run([...gyre, "new", "my node", `--runtime=${runtime}`], project.dir);
+  const paths = readdirSync(project.dir, {
+    recursive: true,
+    withFileTypes: true,
+  })
+    .filter((entry) => entry.isFile() && !entry.name.endsWith(".map"))
+    .map((entry) => relative(project.dir, join(entry.parentPath, entry.name)));
+  return new Map(paths.sort().map((path) => [path, project.read(path)]));
+}
+
+// A checkout's project for Deno links to the checkout; `tests/projects.ts` checks that one.
+Deno.test("new creates the same projects from a checkout and the binary", async () => {
+  const forNode = await newFiles(NPM, "node");
+  assert(forNode.has(join("my node", "main.js")));
+  assertEquals(await newFiles(CHECKOUT, "node"), forNode);
+  if (binary === undefined) return;
+  assertEquals(await newFiles([binary], "node"), forNode);
+  assertEquals(await newFiles([binary], "deno"), await newFiles(NPM, "deno"));
+});
+
+for (const [name, gyre] of Object.entries({ checkout: CHECKOUT, ...BUILT })) {
+  Deno.test(`${name}: gyre test stores a run for the player, show and replay, and runs a table`, async () => {
+    await using project = new Project();
+    const [bin, ...args] = NPM;
+    const echo = [...SHORT, "--bin", bin, "--", ...args, "echo"];
+    await run([...gyre, "test", "1", ...echo], project.dir);
+    const report = project.read("store/latest/index.html");
     assert(/id="player-page">H4sI/.test(report), "the report has no player");
+    assertStringIncludes(
+      await run([...gyre, "show"], project.dir),
+      "n0 replied echo_ok",
+    );
+    assertStringIncludes(
+      await run([...gyre, "replay", "n0"], project.dir),
+      "has repeated the run",
+    );
 
     // The rows of a table run in threads.
-    const rows = [
-      "1",
-      "2",
-      ...test.slice(2),
-      "--bin",
-      node,
-      "--",
-      `${dir}/main.js`,
-    ];
-    const table = await outcome([...gyre, "test", ...rows], { cwd: dir });
+    const table = await outcome([...gyre, "test", "1", "2", ...echo], {
+      cwd: project.dir,
+    });
     assert(/^1 .* passed\n2 .* failed: /.test(table.stdout), table.stdout);
   });
 

@@ -87,7 +87,8 @@ async function repeat(learner: Learner): Promise<void> {
 
 /** In real time, a check mostly waits, so all run at once. */
 async function leaks(learner: Learner): Promise<void> {
-  const command = `${learner.gyre} leaks 1 --table-limit 100 --bin`;
+  const command =
+    `${learner.gyre} leaks 1 --table-limit 100 --max-seconds 400 --bin`;
   const findsLeak = async (file: string, words: string) =>
     assertStringIncludes(
       await learner.expect(1, `${command} ${words} leak`),
