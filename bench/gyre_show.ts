@@ -49,9 +49,12 @@ try {
   );
   for (const flags of OPTIONS) {
     const script = `import { main } from "${SHOW}";
+      let peak = 0;
+      const timer = setInterval(() => peak = Math.max(peak, Deno.memoryUsage().rss), 50);
       await main(${JSON.stringify([directory, ...flags])});
+      clearInterval(timer);
       const { user, system } = process.cpuUsage();
-      console.error(user + system, process.resourceUsage().maxRSS * 1024);`;
+      console.error(user + system, peak);`;
     const startMs = performance.now();
     const { stderr } = spawnSync(Deno.execPath(), [
       "eval",

@@ -136,10 +136,11 @@ export class ReplayView implements ReplayListener {
       `Replies to clients: ${
         replies - different
       } as in the stored run, ${different} different.${first}`,
-      isSame && "The replay has repeated the run, with any wrong replies.",
+      isSame && !this.#firstReplaced &&
+      "The replay has repeated the run, with any wrong replies.",
       hasLeft && !surplus &&
-      "Differences come from changes to the program, or from its timers, threads and random numbers.",
-      hasLeft && "Only a new run can check a fix.",
+      "Differences come from changes to the program, or from its clock, threads and random numbers.",
+      (hasLeft || this.#firstReplaced) && "Only a new run can check a fix.",
       isCancelled && "The replay was interrupted.",
     ];
     for (const line of lines) if (line) this.#print(plainText(line));

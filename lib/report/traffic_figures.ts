@@ -1,4 +1,4 @@
-/** The messages behind a test's figures: their types, and the ways of the values. */
+/** The messages behind a test's figures: their types, and the paths of the values. */
 import { type MessageType, TypeCounts } from "../explain/message_types.ts";
 import { type Route, Spread } from "../explain/spread.ts";
 import { isClient, isInternal } from "../explain/traffic.ts";

@@ -22,7 +22,7 @@ export function trafficPart(traffic: TrafficFigures | undefined): string {
 ${text([...types, ...lackLines(traffic)])}`;
   if (!slowest?.hops.length) return counts;
   return `${counts}
-<h2>The ways of values</h2>
+<h2>The paths of values</h2>
 ${text(figureLines("medianLatencyMs", traffic))}
 ${text(figureLines("maximumLatencyMs", traffic))}
 <p>Each row is a hop of the value ${slowest.value}: first it

@@ -25,7 +25,8 @@ async function handle({ type, node_id, delta, message }) {
   if (type !== "add") return {};
   if (mode === "crashes") throw new Error("no additions");
   if (mode === "syncs") await call({ type: "write", key: "sync" });
-  const { value } = await call({ type: "read", key: "sum" });
+  const more = mode === "asks-more" && { exact: true };
+  const { value } = await call({ type: "read", key: "sum", ...more });
   if (mode === "retries") {
     await Promise.race([call({ type: "read", key: "sum" }), sleep(10)]);
     return { error: "timeout" };

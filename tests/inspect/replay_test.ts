@@ -105,6 +105,14 @@ Deno.test("replay says that a fix's further request has got no reply", async () 
   );
 });
 
+Deno.test("the same replies after another request don't count as a repeated run", async () => {
+  const { stdout } = await replay(ADDITION, inMode("asks-more"));
+  match(
+    stdout,
+    /another content\.\n.* 0 different\.\nOnly a new run can check a fix\.\n$/,
+  );
+});
+
 Deno.test("an interrupted replay doesn't claim to have repeated the run", () =>
   inFolder(storeOf(ADDITION), async (folder) => {
     const script = await readScript(await openRun(`${folder}/${RUN}`), "n0");
