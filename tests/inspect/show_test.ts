@@ -122,6 +122,20 @@ Deno.test("show filters by node, operation, value, key and time", () =>
     assertEquals(await times({ ends: ["n1"], fromMs: 80, toMs: 110 }), [102]);
   }));
 
+Deno.test("show keeps large integers and whole floats exact", () => {
+  const store = storeOf([message(0, "n0", "n1", { type: "ids", ids: "IDS" })]);
+  const [[path, file]] = Object.entries(store) as [[string, string]];
+  const ids = "[9007199254740993,1.0]";
+  return inFolder({ [path]: file.replace('"IDS"', ids) }, async (folder) => {
+    assertEquals(
+      await listed(`${folder}/${RUN}`, { value: "9007199254740993" }),
+      [
+        `0.000 s  n0 sent ids {"ids":${ids}} to n1`,
+      ],
+    );
+  });
+});
+
 Deno.test("a node's text can't control the terminal, also not in JSON", () => {
   const evil = "\x1b]0;title\x07\x1b[2J\x9b1m\r\x7fend";
   const events = [

@@ -169,6 +169,10 @@ const FOUND: Record<string, Protocol> = {
     pack: ([data], round) => ({ deltas: [{ data, id: round + 1 }] }),
     unpack: ({ deltas }) => [deltas[0].data],
   },
+  "a list beside one with ids in the same range": {
+    pack: (values) => ({ values, ids: [(values[0]! + 10) % 30] }),
+    unpack: ({ values }) => values,
+  },
   "a list beside a position that is a known value": {
     pack: (values) => ({ values, position: values[0] }),
     unpack: ({ values }) => values,
