@@ -167,9 +167,11 @@ function damaged(file: string, line: number): UnreadableRun {
 /** Yields the lines that end in each piece of a file. */
 async function* linesOf(file: string): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();
+  const stream = createReadStream(file);
+  const closed = new Promise<void>((resolve) => stream.on("close", resolve));
   let rest = "";
   try {
-    for await (const piece of createReadStream(file)) {
+    for await (const piece of stream) {
       const lines = decoder.decode(piece, { stream: true }).split("\n");
       lines[0] = rest + lines[0];
       rest = lines.pop()!;
@@ -179,6 +181,8 @@ async function* linesOf(file: string): AsyncGenerator<string[]> {
   } catch (error) {
     const { message } = error as Error;
     throw new UnreadableRun(`${file} can't be read: ${message}`);
+  } finally {
+    await closed; // Windows can't remove an open file
   }
   yield [rest];
 }
