@@ -54,13 +54,13 @@ export class ValueFields {
       if (found.length === 0) return;
       const field = fields.get(path) ?? newField(path);
       fields.set(path, field);
-      let [lowest, highest] = [0, field.highest];
+      let { hasValues, highest } = field;
       for (const number of found) {
-        lowest = Number.isInteger(number) ? Math.min(lowest, number) : -1;
+        hasValues &&= Number.isInteger(number) && number >= 0;
         highest = Math.max(highest, number);
       }
       field.highest = highest;
-      field.hasValues &&= lowest === 0 && highest < this.#count;
+      field.hasValues = hasValues && highest < this.#count;
       if (!field.hasValues) return;
       const earlier = numbers.get(field);
       if (!earlier) numbers.set(field, found);

@@ -60,10 +60,11 @@ export class ReplayView implements ReplayListener {
 
   sent(message: Envelope): void {
     this.#own(this.#labels.of(message) + sentText(message));
-    const request = this.unanswered.get(roleOf(message));
-    if (!this.unanswered.delete(roleOf(message))) return;
+    const role = roleOf(message);
+    const request = this.unanswered.get(role);
+    if (!this.unanswered.delete(role)) return;
     this.#counts.replies++;
-    const stored = this.#stored.get(roleOf(message))?.body;
+    const stored = this.#stored.get(role)?.body;
     if (stored && contentOf(stored) === contentOf(message.body)) return;
     this.#counts.different++;
     this.#firstDifferent ??= request;

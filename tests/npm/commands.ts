@@ -4,14 +4,14 @@
  * `GYRE_BIN` names one. `tests/nats/` has the tests of clusters.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { existsSync, readdirSync } from "node:fs";
-import { join, relative } from "node:path";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { COMMANDS } from "../../lib/commands/commands.ts";
 import { type Outcome, outcome } from "../command.ts";
 import { root } from "../process.ts";
 import { Project } from "../project.ts";
-import { installed, node, npm, run } from "./installed.ts";
+import { installed, node, npm, run, textsIn } from "./installed.ts";
 
 type Program = readonly [string, ...string[]];
 
@@ -174,13 +174,9 @@ Deno.test("npm: new creates a project for Node.js that passes its checks", async
 async function newFiles(gyre: Program, runtime: string) {
   await using project = new Project();
   await run([...gyre, "new", "my node", `--runtime=${runtime}`], project.dir);
-  const paths = readdirSync(project.dir, {
-    recursive: true,
-    withFileTypes: true,
-  })
-    .filter((entry) => entry.isFile() && !entry.name.endsWith(".map"))
-    .map((entry) => relative(project.dir, join(entry.parentPath, entry.name)));
-  return new Map(paths.sort().map((path) => [path, project.read(path)]));
+  return new Map(
+    [...textsIn(project.dir)].filter(([path]) => !path.endsWith(".map")),
+  );
 }
 
 // A checkout's project for Deno links to the checkout; `tests/projects.ts` checks that one.

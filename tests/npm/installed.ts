@@ -1,5 +1,7 @@
 /** A temporary project that has installed the npm package. */
 import { assertEquals } from "@std/assert";
+import { readdirSync, readFileSync } from "node:fs";
+import { join, relative } from "node:path";
 import { outcome } from "../command.ts";
 import { root } from "../process.ts";
 
@@ -18,6 +20,17 @@ export async function run(
   const { code, stdout, stderr } = await outcome(command, { cwd, input });
   assertEquals(code, 0, `${command}: ${stdout}${stderr}`);
   return stdout;
+}
+
+/** Returns the texts of the files below a directory, by their relative paths. */
+export function textsIn(dir: string): Map<string, string> {
+  const files = readdirSync(dir, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name))
+    .sort();
+  return new Map(
+    files.map((file) => [relative(dir, file), readFileSync(file, "utf8")]),
+  );
 }
 
 /** The project's directory. */

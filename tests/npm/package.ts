@@ -3,7 +3,6 @@
  * folder, and used in Node.js and Chromium. `deno task test:npm` runs it.
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import config from "../../deno.json" with { type: "json" };
@@ -18,6 +17,7 @@ import {
   npm,
   npx,
   run,
+  textsIn,
 } from "./installed.ts";
 import "./commands.ts";
 
@@ -52,14 +52,7 @@ function types(lines: string): string[] {
 
 /** The compiled files of the package that a project has installed, by path. */
 function compiled(dir: string): Map<string, string> {
-  const built = join(dir, "node_modules/@gyre/node/dist/npm");
-  const files = readdirSync(built, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name))
-    .sort();
-  return new Map(
-    files.map((file) => [file.slice(built.length), readFileSync(file, "utf8")]),
-  );
+  return textsIn(join(dir, "node_modules/@gyre/node/dist/npm"));
 }
 
 Deno.test("the package has no dependencies, and the name and version of the JSR package", () => {
