@@ -19,10 +19,3 @@ export function interruptibly<T>(
   const stopListening = onInterrupt(() => controller.abort());
   return run(controller.signal).finally(stopListening);
 }
-
-/** Calls a function when a signal aborts, or at once if it has. Returns a function that undoes this. */
-export function onAbort(signal: AbortSignal, listener: () => void): () => void {
-  if (signal.aborted) listener();
-  signal.addEventListener("abort", listener);
-  return () => signal.removeEventListener("abort", listener);
-}

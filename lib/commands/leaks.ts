@@ -23,6 +23,7 @@ import {
   UsageError,
 } from "../util/command_line.ts";
 import { deferred } from "../util/deferred.ts";
+import { onAbort } from "../util/on_abort.ts";
 import { quoted } from "../util/shell.ts";
 import type {
   ChallengeCommand,
@@ -34,7 +35,6 @@ import type {
 } from "./challenges/command.ts";
 import { COMMANDS } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
-import { onAbort } from "./interrupt.ts";
 import { NO_WORDS, randomSeed, TEST, testCommandOf } from "./test_options.ts";
 
 /** The interval of progress lines in real time, if stderr is no terminal. */

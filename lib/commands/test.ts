@@ -24,6 +24,7 @@ import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
 import { type Flags, givenValues, UsageError } from "../util/command_line.ts";
+import { onAbort } from "../util/on_abort.ts";
 import { quoted } from "../util/shell.ts";
 import type {
   ChallengeCommand,
@@ -35,7 +36,6 @@ import type {
 } from "./challenges/command.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
-import { onAbort } from "./interrupt.ts";
 import { mayBeDelayed } from "./test_delays.ts";
 import {
   randomSeed,

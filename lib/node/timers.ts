@@ -1,6 +1,7 @@
 /** A node's periodic and delayed work. */
 import { checkDuration, type Clock } from "../util/clock.ts";
 import { deferred } from "../util/deferred.ts";
+import { onAbort } from "../util/on_abort.ts";
 import { shuttingDown } from "../util/shut_down.ts";
 
 /** Calls a function, and logs errors that it throws; `what` describes it. */
@@ -96,14 +97,13 @@ export class Timers {
       resolve();
       return promise; // delayed work that goes on
     });
-    const abort = () => reject(signal!.reason);
-    signal?.addEventListener("abort", abort);
+    const stopListening = onAbort(signal, () => reject(signal!.reason));
     this.#sleeping.add(reject);
     try {
       await promise;
     } finally {
       cancel();
-      signal?.removeEventListener("abort", abort);
+      stopListening();
       this.#sleeping.delete(reject);
     }
   }

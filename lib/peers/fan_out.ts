@@ -9,6 +9,7 @@ import {
 } from "../node/call_options.ts";
 import { checkDuration } from "../util/clock.ts";
 import { ErrorCode, isDefinite, RpcError } from "../util/errors.ts";
+import { onAbort } from "../util/on_abort.ts";
 import type { Body } from "../rpc/message.ts";
 import type { AnyNode, AskingNode, SendBody } from "../node/node.ts";
 import type {
@@ -260,11 +261,12 @@ function fanOut(
   let asked = 0;
   let over = false;
   let cancelHedge = () => {};
+  let stopListening = () => {};
 
   function end(): void {
     over = true;
     cancelHedge();
-    signal?.removeEventListener("abort", abort);
+    stopListening();
     rest.abort();
   }
   function abort(): void {
@@ -319,8 +321,7 @@ function fanOut(
   }
 
   if (needed === 0) return Promise.resolve([]);
-  if (signal?.aborted) abort();
-  else signal?.addEventListener("abort", abort);
+  stopListening = onAbort(signal, abort);
   askNext();
   if (hedgeMs === undefined) dests.forEach(askNext);
   return promise;

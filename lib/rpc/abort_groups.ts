@@ -1,8 +1,6 @@
-/**
- * The pending RPCs of each `AbortSignal`. All RPCs of a signal share one listener,
- * because adding a listener takes longer the more there are. The listener is removed
- * with the last RPC.
- */
+import { onAbort } from "../util/on_abort.ts";
+
+/** The pending RPCs of each `AbortSignal`, which are cancelled together. */
 export class AbortGroups {
   readonly #groups: Map<
     AbortSignal,
@@ -24,9 +22,8 @@ export class AbortGroups {
     let group = this.#groups.get(signal);
     if (group === undefined) {
       const ids = new Set<number>();
-      const abort = () => this.#aborted(signal, ids.values());
-      signal.addEventListener("abort", abort);
-      group = { ids, stop: () => signal.removeEventListener("abort", abort) };
+      const stop = onAbort(signal, () => this.#aborted(signal, ids.values()));
+      group = { ids, stop };
       this.#groups.set(signal, group);
     }
     group.ids.add(msgId);

@@ -60,7 +60,8 @@ async function shortened(script: string): Promise<string> {
   return escaped(
     (await minify(script, {
       ecma: 2020,
-      compress: { passes: 3 },
+      // `0 === x` compresses less well than `x === 0`.
+      compress: { passes: 3, lhs_constants: false },
       mangle: { nth_identifier: { get: nameOf } },
     })).code!,
   );

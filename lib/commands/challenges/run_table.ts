@@ -8,7 +8,8 @@ import {
 } from "../../runtimes/shared/toolchain.ts";
 import type { Arguments, Flags } from "../../util/command_line.ts";
 import { builder } from "../build.ts";
-import { interruptibly, onAbort } from "../interrupt.ts";
+import { onAbort } from "../../util/on_abort.ts";
+import { interruptibly } from "../interrupt.ts";
 import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
 import type { Picked } from "./pick_program.ts";
 import { adviceOn, programsFor } from "./programs.ts";
