@@ -13,9 +13,10 @@ export interface RpcOptions {
   timeoutMs?: number | undefined;
   /**
    * The latest time for the reply, in ms on the node's clock
-   * ({@linkcode Node.now}). Several RPCs may share a deadline. The time left is
-   * sent as `deadline_ms`, and limits the RPCs of the other node's handler. With
-   * less than 1 ms left nothing is sent, and the RPC times out (code 0).
+   * ({@linkcode Node.now}, not `Date.now()`). Several RPCs may share a deadline.
+   * The time left is sent as `deadline_ms`, and limits the RPCs of the other
+   * node's handler. With less than 1 ms left nothing is sent, and the RPC times
+   * out (code 0).
    *
    * @default none
    */

@@ -70,6 +70,7 @@ import { Replier } from "./replier.ts";
 import { ReplyLimits } from "./reply_limits.ts";
 import { Rpcs } from "./rpcs.ts";
 import { Timers } from "./timers.ts";
+import { setWarningLog, warnOfWallClock } from "./wall_clock.ts";
 
 export { LOG_LEVELS } from "./options.ts";
 export type {
@@ -281,6 +282,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
       log: (level, text, facts) => this.#logFacts(facts, level, text),
       failed: (what, error, facts) => this.#failed(what, error, facts),
     });
+    const warn = (text: string) => this.#log("warn", text);
     this.#rpcs = new Rpcs({
       clock,
       timeoutMs: rpcTimeoutMs,
@@ -291,8 +293,9 @@ export class Node<Handled = Untyped, Asked = Handled> {
       send: (dest, body) => this.#sendRpc(dest, body),
       reaped: (report) => this.#reaped(report, onReap),
       failed: (what, error) => this.#failed(what, error),
-      warn: (text) => this.#log("warn", text),
+      warn,
     });
+    setWarningLog(this, warn);
   }
 
   /** This node's id, such as "n1". Empty before `init`; reading it then logs a warning. */
@@ -747,7 +750,11 @@ export class Node<Handled = Untyped, Asked = Handled> {
   reject(line: string, error: Error, readableAt?: number): void {
     this.#invalidLines++;
     const start = JSON.stringify(line.slice(0, 100));
-    this.#log("warn", `invalid line: ${error.message}: ${start}`);
+    const hint = this.#transport?.hintFor?.(line, this.#nodeId, this.#nodeIds);
+    this.#log(
+      "warn",
+      `invalid line: ${error.message}: ${start}${hint ? `; ${hint}` : ""}`,
+    );
     if (error instanceof InvalidMessageError && error.replyTo) {
       const { src, dest, msgId } = error.replyTo;
       // The reply would have no sender.
@@ -851,6 +858,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
     callback: RpcCallback,
   ): number {
     checkNoReply(body);
+    warnOfWallClock(this, options.deadline);
     const msgId = this.#nextMsgId;
     this.#rpcs.start(msgId, dest, body, options, callback);
     return msgId;

@@ -39,6 +39,18 @@ export interface Transport {
    * larger message.
    */
   readonly maxMessageBytes?: number | undefined;
+  /**
+   * Returns advice for an invalid line, which the node adds to its log line.
+   *
+   * @param nodeId The node's id; `undefined` before `init`.
+   */
+  hintFor?:
+    | ((
+      line: string,
+      nodeId: string | undefined,
+      nodeIds: readonly string[],
+    ) => string | undefined)
+    | undefined;
   /** Number of replies that `sendReply` dropped. */
   readonly droppedReplies?: number;
   /**

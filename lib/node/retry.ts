@@ -7,6 +7,7 @@ import {
 } from "./call_options.ts";
 import { isFrom, MAX_DELAY_MS, shown } from "../util/clock.ts";
 import { ErrorCode, RpcError } from "../util/errors.ts";
+import { warnOfWallClock } from "./wall_clock.ts";
 
 export type { RetryOptions };
 
@@ -85,6 +86,7 @@ export async function retry<T>(
   checkRange("maxDelayMs", maxDelayMs, minDelayMs, MAX_DELAY_MS);
   const { signal, deadline: given = Infinity } = rpcOptions;
   checkRange("deadline", given, -Infinity, Infinity); // NaN would never pass
+  warnOfWallClock(node, given);
   const deadline = Math.min(given, node.now() + totalMs);
   let mayHaveHappened = false;
   for (let attempts = 1, longestMs = minDelayMs;; attempts++) {

@@ -23,6 +23,7 @@ import {
 import { UsageError } from "../util/usage.ts";
 import { collect, plainEventLoop, type Process } from "./runtime.ts";
 import { SERVE_DEFAULTS, serveOn, type ServeOptions } from "./serve.ts";
+import { inputHint } from "./input_hint.ts";
 
 export type { Input } from "./inbox.ts";
 export { type StderrLog, stderrLog } from "./log.ts";
@@ -118,7 +119,12 @@ async function serveIn(
     return await serveOn(
       node,
       { ...options, lines, log, ...process.quicker?.(input, output) },
-      { ...process, repliesAtOnce: true, used: () => memory.used() },
+      {
+        ...process,
+        repliesAtOnce: true,
+        hintFor: inputHint,
+        used: () => memory.used(),
+      },
     );
   } finally {
     restoreConsole();

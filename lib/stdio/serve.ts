@@ -2,6 +2,7 @@
 import { guard } from "../util/guard.ts";
 import type { AnyNode, LogLevel } from "../node/node.ts";
 import { plural } from "../util/plural.ts";
+import type { Transport } from "../node/options.ts";
 import { ArrivalTimes } from "./arrivals.ts";
 import { type EventLoop, withTimeout } from "./event_loop.ts";
 import { Inbox, type Input } from "./inbox.ts";
@@ -82,6 +83,8 @@ export interface Runtime {
   repliesAtOnce?: boolean;
   /** Called after each read and before each reap, which may use or free memory. */
   used?: () => void;
+  /** Advice on invalid lines, for a person who types them. */
+  hintFor?: Transport["hintFor"];
   /** Whether the process and its pipes are simulated: see {@linkcode InboxOptions}. */
   isSimulated?: boolean;
 }
@@ -160,6 +163,7 @@ export async function serveOn(
   node.connect({
     send: (line) => send(line),
     sendReply: send,
+    hintFor: runtime.hintFor,
     maxMessageBytes: maxLineBytes, // the other nodes run the same program
     get droppedReplies() {
       return droppedReplies;
