@@ -23,7 +23,7 @@ const DEPENDENCIES = [
   /^https?:\/\/([^?]*?[^/](?=@)|[^/]+)/,
 ];
 
-/** Gyre's binary ignores `NODE_OPTIONS`, so `main.ts` loads this file from beside that of the requests. */
+/** Gyre's binary ignores `NODE_OPTIONS`, so `deno_host.ts` loads this file from beside that of the requests. */
 const sourceFor = (requests: string): string => `
 const fs = require("node:fs");
 function start() {

@@ -3,15 +3,15 @@ import { quotedForSh } from "../../util/shell.ts";
 
 /**
  * Returns a script that starts Deno with the probe's permissions: `--allow-sys`, and
- * reading one file. Deno joins the lists of repeated flags, so a further flag is harmless
- * unless the node has the whole permission. In doubt, the script adds less: then the
- * node runs as usual, without a probe.
+ * reading one file. Deno joins the lists of repeated `--allow-read` flags, so a further
+ * one is harmless unless the node has the whole permission. Deno 2.7 refuses a second
+ * `--allow-sys`. In doubt, the script adds less: then the node runs without a probe.
  */
 export function denoWrapper(deno: string, requests: string): string {
   // A comma would split the path into a list.
   const read = requests.includes(",") ? "" : `--allow-read=${requests}`;
   return `#!/bin/sh
-read=${quotedForSh(read)}
+sys=--allow-sys read=${quotedForSh(read)}
 # The new flags go before the argument with this number.
 at=
 i=0 previous=
@@ -27,10 +27,12 @@ for word; do
     # Deno refuses other permissions beside these, or lets them replace those of the set.
     --allow-all | --permission-set*) at=; break ;;
     --allow-read) read= ;;
+    --allow-sys | --allow-sys=*) sys= ;;
     --*) ;;
     -*)
       # Short flags may be joined, as in -qA or -RW=path. Only the last one has the list.
       case \${word%%=*} in *[AP]*) at=; break ;; esac
+      case \${word%%=*} in *S*) sys= ;; esac
       case \${word%%?=*} in *R*) read= ;; esac ;;
     # The arguments after the script are its own.
     *.js | *.[cm]js | *.ts | *.[cm]ts | *.[jt]sx) at=\${at:-$i}; break ;;
@@ -43,7 +45,7 @@ i=0
 for word; do
   i=$((i + 1))
   shift
-  [ $i = "$at" ] && set -- "$@" --allow-sys \${read:+"$read"}
+  [ $i = "$at" ] && set -- "$@" $sys \${read:+"$read"}
   set -- "$@" "$word"
 done
 exec ${quotedForSh(deno)} "$@"
@@ -81,5 +83,6 @@ export function withPermissions(
   }
   const canRead = has(/^(--allow-read|-\w*R\w*)$/) || requests.includes(",");
   const read = canRead ? [] : [`--allow-read=${requests}`];
-  return [command, "--allow-sys", ...read, ...rest];
+  const sys = has(/^(--allow-sys|-\w*S)/) ? [] : ["--allow-sys"];
+  return [command, ...sys, ...read, ...rest];
 }
