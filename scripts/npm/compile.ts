@@ -121,7 +121,10 @@ async function bundlePackages(compiled: string): Promise<void> {
 async function addKoffi(stage: string, compiled: string): Promise<void> {
   const project = join(stage, "koffi");
   Deno.mkdirSync(project);
-  const manifest = { dependencies: { [KOFFI.name]: KOFFI.version } };
+  // Only the main package has the licence.
+  const manifest = {
+    dependencies: { [KOFFI.name]: KOFFI.version, koffi: KOFFI.version },
+  };
   Deno.writeTextFileSync(
     join(project, "package.json"),
     JSON.stringify(manifest),
@@ -136,9 +139,12 @@ async function addKoffi(stage: string, compiled: string): Promise<void> {
     join(project, "node_modules", KOFFI.name, "win32_x64/koffi.node"),
     file,
   );
+  const licence = Deno.readTextFileSync(
+    join(project, "node_modules/koffi/LICENSE.txt"),
+  );
   Deno.writeTextFileSync(
     `${file}.txt`,
-    `Koffi ${KOFFI.version} by Niels Martignène: https://koffi.dev/ (MIT licence)\n`,
+    `Koffi ${KOFFI.version} by Niels Martignène: https://koffi.dev/\n\n${licence}`,
   );
 }
 
