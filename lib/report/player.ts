@@ -100,10 +100,13 @@ function logsDuring(
     }));
 }
 
+/** The page is read only once, as a checkout starts a process to check that it is current. */
+let playerPage: string | undefined;
+
 /** Returns the player's compressed page. A report is still useful without it. */
 function readPlayer(): string | undefined {
   try {
-    return readAsset("player.txt").toString();
+    return playerPage ??= readAsset("player.txt").toString();
   } catch (error) {
     console.error(`The report has no player: ${(error as Error).message}`);
     return undefined;
