@@ -36,6 +36,10 @@ const SUITES: Record<string, [string, () => Promise<{ default: Suite }>]> = {
     () => import("./growth.ts"),
   ],
   nats: ["echo over NATS; needs nats-server", () => import("./nats.ts")],
+  outages: [
+    "recovery from outages of a NATS server; needs nats-server",
+    () => import("./outages.ts"),
+  ],
   playground: [
     "frames and steps back in Chromium",
     () => import("./playground.ts"),

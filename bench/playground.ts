@@ -4,7 +4,7 @@ import type { Browser, Page } from "npm:playwright-core@1.64.1";
 import { encodeLink, type LinkedRun } from "../lib/sim/mod.ts";
 import { runOf } from "../playground/runs.ts";
 import { build } from "../scripts/playground/build.ts";
-import { hasBrowser, launch } from "../tests/browser.ts";
+import { hasBrowser, launch } from "../tests/support/browser.ts";
 import {
   openPlayground,
   type Playground,

@@ -10,32 +10,41 @@ export interface Host {
   main: string;
   /** Describes the running program. A node never calls it. */
   self(): Omit<Self, "version">;
-  /** Prepares the process for a node, and returns its streams. */
-  beforeNode?(): Promise<Pick<RunOptions, "input" | "lines" | "output">>;
+  /** Returns an exit code if a command can't run, after printing why. */
+  beforeCommand?(name: string): number | undefined;
+  /** Prepares the process for a node. Returns an exit code if the node can't run. */
+  beforeNode?(args: readonly string[]): Promise<number | undefined>;
 }
 
-/** Runs a command line, and returns the exit code. */
-export async function dispatch(
+/** Runs the command that a command line names, and returns its exit code; `undefined` if it names none. */
+export async function runCommandIn(
   args: readonly string[],
   host: Host,
-): Promise<number> {
+): Promise<number | undefined> {
   const [name = "", ...rest] = args[0] === "help"
     ? [...args.slice(1, 2), "--help"]
     : args;
-  if (Object.hasOwn(COMMANDS, name)) {
-    // Not a literal: Deno would read every command, and download its packages, for each node.
-    const file = `lib/commands/${name}${host.main.slice(-".ts".length)}`;
-    const module: { main: Command } = await import(
-      new URL(file, host.main).href
-    );
-    return await module.main(rest, { ...host.self(), version: host.version });
-  }
-  return await run(SUBCOMMANDS, {
+  if (!Object.hasOwn(COMMANDS, name)) return undefined;
+  const refusal = host.beforeCommand?.(name);
+  if (refusal !== undefined) return refusal;
+  // Not a literal: Deno would read every command, and download its packages, for each node.
+  const file = `lib/commands/${name}${host.main.slice(-".ts".length)}`;
+  const module: { main: Command } = await import(new URL(file, host.main).href);
+  return await module.main(rest, { ...host.self(), version: host.version });
+}
+
+/** Runs the node that a command line names until its input ends, and returns the exit code. */
+export async function runNode(
+  args: readonly string[],
+  host: Host,
+  streams: Pick<RunOptions, "input" | "lines" | "output"> = {},
+): Promise<number> {
+  return await host.beforeNode?.(args) ?? await run(SUBCOMMANDS, {
     name: "gyre",
     does: "Maelstrom nodes whose RPC callbacks never leak",
     version: host.version,
     commands: COMMANDS,
     args,
-    ...await host.beforeNode?.(),
+    ...streams,
   });
 }

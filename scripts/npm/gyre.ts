@@ -2,9 +2,13 @@
 /** The program `gyre` on Node.js: the command of the npm package. */
 import process from "node:process";
 import config from "../../deno.json" with { type: "json" };
-import { dispatch } from "../../lib/commands/dispatcher.ts";
+import {
+  type Host,
+  runCommandIn,
+  runNode,
+} from "../../lib/commands/dispatcher.ts";
 
-const code: number = await dispatch(process.argv.slice(2), {
+const host: Host = {
   version: config.version,
   main: import.meta.url,
   self() {
@@ -15,5 +19,6 @@ const code: number = await dispatch(process.argv.slice(2), {
     const args = ["run", "-A", script];
     return { typed: ["deno", ...args], file, args };
   },
-});
-process.exit(code);
+};
+const args = process.argv.slice(2);
+process.exit(await runCommandIn(args, host) ?? await runNode(args, host));

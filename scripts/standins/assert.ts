@@ -1,4 +1,8 @@
-/** Stand-in for `@std/assert` where JSR is out of reach: the part that Gyre's tests use, over `node:assert/strict`. */
+/**
+ * Stand-in for `@std/assert` where JSR is out of reach: the part that Gyre's tests
+ * use, over `node:assert/strict`. It must refuse all that the real package refuses,
+ * in its types and when it runs. It may refuse more, such as -0 for 0.
+ */
 import nodeAssert from "node:assert/strict";
 
 /** Thrown by every assertion that does not hold. */
@@ -10,10 +14,10 @@ function asserting(run: () => void, msg?: string): void {
   try {
     run();
   } catch (error) {
-    throw new AssertionError(
-      msg === undefined ? (error as Error).message : msg,
-      { cause: error },
-    );
+    const { message } = error as Error;
+    throw new AssertionError(msg ? `${msg}\n${message}` : message, {
+      cause: error,
+    });
   }
 }
 
@@ -24,7 +28,42 @@ export function assert(expr: unknown, msg = ""): asserts expr {
 
 /** Passes if both are deeply equal. */
 export function assertEquals<T>(actual: T, expected: T, msg?: string): void {
-  asserting(() => nodeAssert.deepEqual(actual, expected), msg);
+  asserting(() => {
+    nodeAssert.deepEqual(actual, expected);
+    compareHidden(actual, expected, new Set());
+  }, msg);
+}
+
+/**
+ * Compares the properties that Node.js skips in two equal values: the getters of
+ * classes, and properties that aren't enumerable, such as an error's `stack`.
+ */
+function compareHidden(a: unknown, b: unknown, seen: Set<object>): void {
+  if (typeof a !== "object" || a === null || a === b || seen.has(a)) return;
+  if (ArrayBuffer.isView(a) || a instanceof Set || a instanceof URL) return;
+  seen.add(a);
+  const [first, second] = [a, b] as [Fields, Fields];
+  if (a instanceof Map) {
+    for (const [key, value] of a) {
+      const other = (b as typeof a).get(key);
+      if (other !== undefined) compareHidden(value, other, seen);
+    }
+    return;
+  }
+  for (const key of hiddenKeysOf(a)) {
+    nodeAssert.deepEqual(first[key], second[key], `'${key}' differs`);
+  }
+  for (const key in a) compareHidden(first[key], second[key], seen);
+}
+
+type Fields = Record<string, unknown>;
+
+/** Returns the names of an instance's properties, including the inherited ones. Plain objects and arrays have none. */
+function hiddenKeysOf(object: object): string[] {
+  const parent = Object.getPrototypeOf(object);
+  if ([null, Object.prototype, Array.prototype].includes(parent)) return [];
+  return [object, parent].flatMap(Object.getOwnPropertyNames)
+    .concat(hiddenKeysOf(parent));
 }
 
 /** Passes if both are the same value, by `Object.is`. */
@@ -44,34 +83,43 @@ export function assertStringIncludes(
 ): void {
   if (!actual.includes(expected)) {
     throw new AssertionError(
-      msg ?? `Expected "${actual}" to contain "${expected}".`,
+      `Expected "${actual}" to contain "${expected}". ${msg ?? ""}`.trimEnd(),
     );
   }
 }
 
 // deno-lint-ignore no-explicit-any
-type ErrorClass<E extends Error> = new (...args: any[]) => E;
+type ErrorClass<E extends Error> = abstract new (...args: any[]) => E;
 
-function checkThrown<E extends Error>(
+function checkThrown(
   error: unknown,
-  errorClass?: ErrorClass<E>,
-  msgIncludes?: string,
-): E {
-  if (errorClass && !(error instanceof errorClass)) {
+  errorClass: ErrorClass<Error> | string | undefined,
+  msgIncludes: string | undefined,
+): unknown {
+  if (typeof errorClass !== "function") return error;
+  if (!(error instanceof errorClass)) {
     throw new AssertionError(
       `Expected an error of class ${errorClass.name}, got ${String(error)}.`,
     );
   }
-  if (msgIncludes) assertStringIncludes((error as Error).message, msgIncludes);
-  return error as E;
+  if (msgIncludes) assertStringIncludes(error.message, msgIncludes);
+  return error;
 }
 
 /** Passes if `fn` throws; returns what it threw. */
+export function assertThrows(fn: () => unknown, msg?: string): unknown;
+/** Passes if `fn` throws an error of a class; returns that error. */
 export function assertThrows<E extends Error = Error>(
   fn: () => unknown,
-  errorClass?: ErrorClass<E>,
+  errorClass: ErrorClass<E>,
   msgIncludes?: string,
-): E {
+  msg?: string,
+): E;
+export function assertThrows(
+  fn: () => unknown,
+  errorClass?: ErrorClass<Error> | string,
+  msgIncludes?: string,
+): unknown {
   try {
     fn();
   } catch (error) {
@@ -81,13 +129,32 @@ export function assertThrows<E extends Error = Error>(
 }
 
 /** Passes if the promise that `fn` returns rejects; resolves with the reason. */
-export async function assertRejects<E extends Error = Error>(
+export function assertRejects(
   fn: () => PromiseLike<unknown>,
-  errorClass?: ErrorClass<E>,
+  msg?: string,
+): Promise<unknown>;
+/** Passes if the promise that `fn` returns rejects with an error of a class; resolves with that error. */
+export function assertRejects<E extends Error = Error>(
+  fn: () => PromiseLike<unknown>,
+  errorClass: ErrorClass<E>,
   msgIncludes?: string,
-): Promise<E> {
+  msg?: string,
+): Promise<E>;
+export async function assertRejects(
+  fn: () => PromiseLike<unknown>,
+  errorClass?: ErrorClass<Error> | string,
+  msgIncludes?: string,
+): Promise<unknown> {
+  let promise;
   try {
-    await fn();
+    promise = fn();
+  } catch (cause) {
+    throw new AssertionError("Expected a rejection, but the function threw.", {
+      cause,
+    });
+  }
+  try {
+    await promise;
   } catch (error) {
     return checkThrown(error, errorClass, msgIncludes);
   }

@@ -2,7 +2,7 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { checkCallbacks } from "../../lib/checkers/callbacks.ts";
 import type { HistoryEntry } from "../../lib/checkers/history.ts";
-import { readArguments } from "../../lib/commands/test_options.ts";
+import { testCommand } from "../support/test_command.ts";
 
 /** Checks one RPC that is sent at 0 ms, and a count at another time. */
 function check(repliedAt: number[], atMs: number, count: number) {
@@ -50,12 +50,8 @@ Deno.test("callbacks: a finding names the mistake and its operation", () => {
 });
 
 Deno.test("callbacks: the test has defaults of its own, and refuses faults", () => {
-  const read = (...more: string[]) =>
-    readArguments(["-w", "callbacks", "--bin", Deno.execPath(), ...more]);
-  const { options } = read("--rate", "5") as Exclude<
-    ReturnType<typeof read>,
-    "help"
-  >;
+  const read = (...more: string[]) => testCommand(["-w", "callbacks", ...more]);
+  const { options } = read("--rate", "5");
   assertEquals([options.nodeIds, options.timeLimitMs, options.rate], [
     ["n1"],
     7000,

@@ -1,6 +1,6 @@
 /** The graph in which the checkers of transactions look for cycles. */
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import fc from "../support/fast_check.ts";
 import { Graph } from "../../lib/checkers/graph.ts";
 
 const VERTICES = Array.from({ length: 8 }, (_, i) => i);

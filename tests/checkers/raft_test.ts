@@ -108,8 +108,9 @@ for (const [property, [nodes, harm]] of Object.entries(BROKEN)) {
   Deno.test(`raftChecks: finds a violation of ${property}`, async () => {
     // A run ends at its first violation, which may concern another property.
     const found: string[] = [];
-    for (let seed = 1; seed <= 5 && !found.includes(property); seed++) {
-      found.push(...await simulate(seed));
+    // Seed 4 comes first, as the slowest property needs it.
+    for (const seed of [4, 1, 2, 3, 5]) {
+      if (!found.includes(property)) found.push(...await simulate(seed));
     }
     assert(found.includes(property), found.join());
   });

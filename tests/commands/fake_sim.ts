@@ -17,8 +17,9 @@ import { parseFlags } from "../../lib/util/command_line.ts";
 import { stringifyExact } from "../../lib/util/exact_json.ts";
 import { quoted } from "../../lib/util/shell.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
-import { latestRun } from "../latest_run.ts";
+import { latestRun } from "../support/latest_run.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
+import { fixFirstSeed } from "../support/form.ts";
 
 const STORED = [
   "index.html",
@@ -44,7 +45,12 @@ export function read(line: string, lack?: Lack) {
   );
   const parsed = parseFlags(SIM, args);
   assert(parsed !== "help");
-  return { args, ...programSearchOf(requestOf(parsed, args), lack) };
+  const undo = fixFirstSeed();
+  try {
+    return { args, ...programSearchOf(requestOf(parsed, args), lack) };
+  } finally {
+    undo();
+  }
 }
 
 /** Runs the command. It is interrupted before the run with the number `interruptAt`. */

@@ -5,10 +5,10 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
 import UPNG from "npm:upng-js@2.1.0";
 import { readTask } from "../../scripts/options.ts";
-import { hasBrowser, launch } from "../browser.ts";
-import { outcome } from "../command.ts";
-import { root } from "../process.ts";
-import { Project } from "../project.ts";
+import { hasBrowser, launch } from "../support/browser.ts";
+import { outcome } from "../support/outcome.ts";
+import { root } from "../support/root.ts";
+import { Project } from "../support/project.ts";
 import { BUGS, programOf } from "../virtual/bugs/bugs.ts";
 
 const PICTURE = "docs/report.png";

@@ -9,6 +9,7 @@ import { RaftStorage } from "../../lib/raft/storage.ts";
 import { explore, replay, walk } from "../../lib/sim/mod.ts";
 import { Elections, type ElectionsOptions } from "./elections.ts";
 import { RAFT_FAULTS } from "../mutants/raft_faults.ts";
+import { byForm } from "../support/form.ts";
 
 /** Runs a function while a fault is planted. */
 function withFault<T>(name: string, run: () => T): T {
@@ -74,10 +75,10 @@ for (const [name, scene, found] of FAULTS) {
 }
 
 Deno.test("explore elections: random walks find a problem only if votes are not stored", () => {
-  const walked = () =>
-    walk({ start: () => new Elections({ walks: true }), seed: 1, walks: 200 })
+  const walked = (walks = 200) =>
+    walk({ start: () => new Elections({ walks: true }), seed: 1, walks })
       .counterexample?.problem;
-  assertEquals(walked(), undefined);
+  assertEquals(walked(byForm(20, 200)), undefined);
   assertStringIncludes(
     withFault("a vote is not stored", walked)!,
     "election safety: ",

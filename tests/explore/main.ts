@@ -10,6 +10,7 @@ import { type World, WORLDS } from "./worlds.ts";
 import { didYouMean } from "../../lib/util/suggest.ts";
 import { numberIn } from "../../lib/util/usage.ts";
 import { readTask, usageError } from "../../scripts/options.ts";
+import { seed } from "../support/form.ts";
 
 const NAMES = Object.keys(WORLDS);
 /** The default of `--seconds`. */
@@ -108,7 +109,6 @@ function explored(name: string): boolean {
 }
 
 function walked(name: string, start: World["start"]): boolean {
-  const seed = Math.floor(Math.random() * 2 ** 32);
   const length = depth === undefined ? {} : { length: depth };
   const maxMs = seconds * 1000;
   const most = seconds === Infinity ? {} : { walks: Infinity };

@@ -1,7 +1,7 @@
 /** Stored runs for the tests of `gyre show` and `gyre replay`. */
 import { fileURLToPath } from "node:url";
-import { outcome } from "../command.ts";
-import { root } from "../process.ts";
+import { outcome } from "../support/outcome.ts";
+import { root } from "../support/root.ts";
 
 export const RUN = "store/test/20261201T000000.000Z";
 const MAIN = fileURLToPath(new URL("main.ts", root));

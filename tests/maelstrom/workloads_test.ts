@@ -1,9 +1,5 @@
 /** `gyre test` fails the histories that Maelstrom fails, and passes those that it passes. */
 import { assertEquals } from "@std/assert";
-import {
-  readArguments,
-  type TestCommand,
-} from "../../lib/commands/test_options.ts";
 import { createWorkload } from "../../lib/maelstrom/workloads.ts";
 import {
   checkHistory,
@@ -11,15 +7,11 @@ import {
   outcomeOf,
 } from "../../lib/runner/conclusion.ts";
 import { historyOf, type Step } from "../checkers/history.ts";
+import { testCommand } from "../support/test_command.ts";
 
 /** Returns the outcome, or "hint" for a valid history with a hint. */
 function judge(args: string, ...steps: Step[]): string {
-  const command = readArguments([
-    "--bin",
-    Deno.execPath(),
-    "-w",
-    ...args.split(" "),
-  ]) as TestCommand;
+  const command = testCommand(["-w", ...args.split(" ")]);
   const options = { ...command.options, seed: 1 };
   const workload = createWorkload(options.workload, options);
   const history = historyOf(

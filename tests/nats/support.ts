@@ -6,7 +6,7 @@ import { type AnyNode, Node } from "../../lib/mod.ts";
 import { LineProcess } from "../../lib/process/line_process.ts";
 import { findServer } from "../../lib/nats/server.ts";
 import { type ClusterOptions, connect } from "../../lib/nats/node.ts";
-import { root } from "../process.ts";
+import { root } from "../support/root.ts";
 
 /** A directory for the files of the tests. */
 export const temporary: string = Deno.makeTempDirSync({ prefix: "gyre-nats-" });

@@ -12,6 +12,7 @@ import type { ReapReport } from "../../lib/rpc/reaper.ts";
 import { TestNode, type TestNodeOptions } from "../../lib/testing/mod.ts";
 import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
 import { callbacks } from "../../lib/workloads/callbacks.ts";
+import { byForm } from "../support/form.ts";
 
 // deno-lint-ignore no-explicit-any
 type Json = any;
@@ -819,7 +820,9 @@ Deno.test("all fields of a body are sent, even __proto__, with and without Objec
   try {
     for (const engine of ["new", "old"]) {
       if (engine === "old") delete (Object as Json).groupBy;
-      const { Node } = await import(`../../lib/node/node.ts?${engine}`);
+      const { Node } = engine === "new"
+        ? await import("../../lib/node/node.ts")
+        : await import("../../lib/node/node.ts?old");
       const sent: string[] = [];
       const node = new Node();
       node.connect({ send: (line: string) => sent.push(line) });
@@ -1541,9 +1544,13 @@ Deno.test("callbacks workload: echo returns the value, and stats the node's coun
   assert(body.sent === 2);
 });
 
-Deno.test("`maxPending` is 1,000,000 by default, and 0 allows no RPC", () => {
+Deno.test("`maxPending` limits RPCs, by default to 1,000,000, and 0 allows none", () => {
+  const many = byForm<[object, number]>([{ maxPending: 1000 }, 1000], [
+    {},
+    1_000_000,
+  ]);
   for (
-    const [options, limit] of [[{}, 1_000_000], [{ maxPending: 0 }, 0]] as const
+    const [options, limit] of [many, [{ maxPending: 0 }, 0]] as const
   ) {
     const { node } = setUp(options);
     node.connect({ send() {} });

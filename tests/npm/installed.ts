@@ -1,26 +1,15 @@
 /** A temporary project that has installed the npm package. */
-import { assertEquals } from "@std/assert";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { outcome } from "../command.ts";
-import { root } from "../process.ts";
+import { outcome } from "../support/outcome.ts";
+import { root } from "../support/root.ts";
+import { succeed } from "../support/succeed.ts";
 
 /** `GYRE_NODE` overrides the Node.js in PATH. */
 export const node: string = Deno.env.get("GYRE_NODE") ??
   (await outcome(["node", "-p", "process.execPath"])).stdout.trim();
 export const npx: string = Deno.build.os === "windows" ? "npx.cmd" : "npx";
 export const npm: string = Deno.build.os === "windows" ? "npm.cmd" : "npm";
-
-/** Runs a program in a directory and returns its stdout. Fails if the exit code is not 0. */
-export async function run(
-  command: readonly [string, ...string[]],
-  cwd: string | URL,
-  input = "",
-): Promise<string> {
-  const { code, stdout, stderr } = await outcome(command, { cwd, input });
-  assertEquals(code, 0, `${command}: ${stdout}${stderr}`);
-  return stdout;
-}
 
 /** Returns the texts of the files below a directory, by their relative paths. */
 export function textsIn(dir: string): Map<string, string> {
@@ -44,7 +33,7 @@ export const archive: string = Deno.env.get("GYRE_PACKAGE") ??
   `${installed}/package.tgz`;
 
 if (!Deno.env.has("GYRE_PACKAGE")) {
-  await run([
+  await succeed([
     Deno.execPath(),
     "run",
     "-A",
@@ -57,7 +46,7 @@ Deno.writeTextFileSync(
   `${installed}/package.json`,
   JSON.stringify({ private: true, type: "module" }),
 );
-await run(
+await succeed(
   [
     npm,
     "install",

@@ -8,6 +8,7 @@ import {
   Simulation,
 } from "../../lib/sim/mod.ts";
 import { TestNode } from "../../lib/testing/mod.ts";
+import { byForm } from "../support/form.ts";
 
 const NODES = ["n2", "n3", "n4", "n5"];
 const body = { type: "ask" };
@@ -310,7 +311,8 @@ Deno.test("rpcAll, rpcQuorum and rpcHedged reject invalid arguments without send
 
 Deno.test("rpcAll, rpcQuorum and rpcHedged violate no invariant under any fault", async () => {
   let ok = 0;
-  for (let seed = 0; seed < 10; seed++) {
+  const seeds = byForm(4, 10);
+  for (let seed = 0; seed < seeds; seed++) {
     const { violations, counts } = await new Simulation({
       seed,
       nodes: 5,
@@ -334,5 +336,5 @@ Deno.test("rpcAll, rpcQuorum and rpcHedged violate no invariant under any fault"
     assertEquals(violations, [], `seed ${seed}`);
     ok += counts.ok;
   }
-  assert(ok > 250);
+  assert(ok > 25 * seeds);
 });

@@ -13,6 +13,7 @@ import {
   type Workload,
 } from "../../lib/sim/mod.ts";
 import { TestNode, type TestNodeOptions } from "../../lib/testing/mod.ts";
+import { byForm, everyNth } from "../support/form.ts";
 
 type Options = Partial<GossipOptions<number[]>>;
 
@@ -411,7 +412,7 @@ Deno.test("all nodes have all updates within 2 s after a partition, and keep non
   ];
   const topologies = [star(), star({ hubDelayMs: 800, leafDelayMs: 300 })];
   for (const [i, drops] of partitions.entries()) {
-    for (const topology of topologies) {
+    for (const topology of byForm([topologies[i % 2]!], topologies)) {
       const { knownAt, unacknowledged } = await measure({ topology }, {
         operations: 800,
         faults: [
@@ -487,7 +488,7 @@ Deno.test("while a peer is unreachable, kept updates and message sizes stay boun
 
 Deno.test("after a long partition, updates arrive within 2 s in messages of at most `maxParts`", async () => {
   const ids = ["n0", "n1", "n2", "n3", "n4"];
-  for (const cut of [ids, ids.toReversed()]) {
+  for (const cut of everyNth(2, [ids, ids.toReversed()])) {
     let longest = 0;
     const gossips: Gossip<number[]>[] = [];
     let most = 0;
@@ -612,7 +613,7 @@ Deno.test("a node gets no more updates after it has sent `far` with an acknowled
 });
 
 Deno.test("the running nodes exchange all updates while the hub and its replacement are down", async () => {
-  for (const down of [["n0"], ["n0", "n1"], ["n1"]]) {
+  for (const down of byForm([["n0", "n1"]], [["n0"], ["n0", "n1"], ["n1"]])) {
     const { history } = await new Simulation({
       seed: 1,
       nodes: 5,
@@ -681,7 +682,7 @@ Deno.test("after a hub's restart, the number of messages returns to normal", asy
 
 Deno.test("all updates reach all nodes under every fault except crashes", async () => {
   const faults = FAULT_KINDS.filter((kind) => kind !== "crash");
-  for (let seed = 0; seed < 14; seed++) {
+  for (let seed = 0; seed < byForm(7, 14); seed++) {
     const nodes = 1 + seed % 7;
     const topologies = [
       star(),

@@ -6,7 +6,7 @@ import {
   build,
   type Playground as Built,
 } from "../../scripts/playground/build.ts";
-import { hasBrowser, isFirefox, launch } from "../browser.ts";
+import { hasBrowser, isFirefox, launch } from "../support/browser.ts";
 import {
   type Look,
   openPlayground,

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only who needs a browser downloads it
 import type { Browser, Locator, Page } from "npm:playwright-core@1.64.1";
-import { isFirefox } from "../browser.ts";
+import { isFirefox } from "../support/browser.ts";
 import { decodeLink, type LinkedRun, Simulation } from "../../lib/sim/mod.ts";
 import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
 

@@ -1,4 +1,5 @@
 /** The playground's worker, layout and lessons without a browser. `tests/playground/` uses one. */
+import "../support/without_env.ts";
 import { assert, assertEquals } from "@std/assert";
 import { callbacks } from "../../lib/mod.ts";
 import {
@@ -54,6 +55,7 @@ import { remarkOn } from "../../playground/worker/remark.ts";
 import { SimulatedSession } from "../../playground/worker/session.ts";
 import { ShownRun } from "../../playground/worker/shown_run.ts";
 import { stepText } from "../../playground/worker/step_text.ts";
+import { everyNth } from "../support/form.ts";
 
 const options = {
   seed: 1,
@@ -217,7 +219,7 @@ Deno.test("recorder: a diagram of the last events includes older pending RPCs, m
 
 Deno.test("diagram: all types of messages have different colours, and a reply that of its request", async () => {
   const session = new SimulatedSession(() => {});
-  for (const workload of REPLICATED) {
+  for (const workload of everyNth(4, [...REPLICATED])) {
     const run = runOf(workload, { meanMs: 20, faults: ["crash"] });
     await session.load(run, { atMs: 15_000 }, undefined);
     const drawing = { most: 50_000, width: 400, clients: true };

@@ -1,4 +1,5 @@
 /** Syntax errors, types and loops in the user's code. */
+import "../support/without_env.ts";
 import { assert, assertEquals } from "@std/assert";
 import { strip } from "../../playground/editor/strip.ts";
 

@@ -1,22 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import type { Payload } from "../../lib/raft/messages.ts";
 import { Raft } from "../../lib/raft/raft.ts";
-import { transcribe } from "./transcript.ts";
-
-const directory = new URL("transcripts/", import.meta.url);
-
-for (
-  const { name } of [...Deno.readDirSync(directory)]
-    .sort((a, b) => a.name < b.name ? -1 : 1)
-) {
-  Deno.test(`raft, transcript ${name}`, async () => {
-    const file = new URL(name, directory);
-    const text = await Deno.readTextFile(file);
-    const said = transcribe(text);
-    if (Deno.env.get("UPDATE") === "1") await Deno.writeTextFile(file, said);
-    else assertEquals(said, text);
-  });
-}
 
 /** Creates the leader of a cluster of n1 and n2. `acknowledge` delivers a successful reply. */
 function leading(maxInFlight = 16) {

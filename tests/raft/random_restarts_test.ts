@@ -4,6 +4,7 @@ import {
   registerModel,
 } from "../../lib/checkers/linearizability.ts";
 import { Random } from "../../lib/util/random.ts";
+import { byForm } from "../support/form.ts";
 import { Cluster, NODE_IDS } from "./cluster.ts";
 
 /** Starts nodes late, pauses them and restarts them, mostly without a journal. */
@@ -69,7 +70,8 @@ class Faults {
 
 Deno.test("raft, restarts: a register stays linearizable if nodes start late, pause and lose their memory", async () => {
   let acknowledged = 0;
-  for (let seed = 0; seed < 8; seed++) {
+  const seeds = byForm(4, 8);
+  for (let seed = 0; seed < seeds; seed++) {
     const random = new Random(seed, "faults");
     const hasDisks = random.chance(0.25);
     const cluster = new Cluster({ seed, hasDisks });
@@ -95,5 +97,5 @@ Deno.test("raft, restarts: a register stays linearizable if nodes start late, pa
     const { outcome } = isLinearizable(history, registerModel, 100_000);
     assert(outcome !== "fail", `seed ${seed}`); // the search may reach its limit
   }
-  assert(acknowledged > 500, `${acknowledged}`);
+  assert(acknowledged > 62.5 * seeds, `${acknowledged}`);
 });

@@ -1,7 +1,11 @@
 import { assert, assertEquals } from "@std/assert";
+import { byForm } from "../support/form.ts";
 import { Cluster } from "./cluster.ts";
 
-const SEEDS = Array.from({ length: 20 }, (_, seed) => seed);
+const SEEDS = byForm(
+  [0, 1, 2, 15],
+  Array.from({ length: 20 }, (_, seed) => seed),
+);
 const NEW = { restarted: false };
 const RESTARTED = { restarted: true };
 const KEY_DOES_NOT_EXIST = 20;

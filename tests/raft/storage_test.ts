@@ -1,6 +1,6 @@
 /** The persistent state of Raft members. */
 import { assertEquals, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import fc from "../support/fast_check.ts";
 import { type Journal, MemoryJournal } from "../../lib/raft/journal.ts";
 import type { Log } from "../../lib/raft/log.ts";
 import { RaftStorage } from "../../lib/raft/storage.ts";

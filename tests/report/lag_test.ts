@@ -1,13 +1,10 @@
 /** The limits of a challenge, when Gyre itself is late. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import {
-  readArguments,
-  type TestCommand,
-} from "../../lib/commands/test_options.ts";
 import { gradeOf, summaryOf } from "../../lib/report/summary.ts";
 import { shortVerdict, verdictLines } from "../../lib/report/verdict.ts";
 import { TestRun } from "../../lib/runner/run.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
+import { testCommand } from "../support/test_command.ts";
 
 /** Sends all values to its peer on a ticker. Each copy costs two messages. */
 const ticker = (tickMs: number, copies: number): FakeProgram => (node) => {
@@ -38,8 +35,8 @@ async function play(program: FakeProgram, stall = { ms: 0, everyMs: 1000 }) {
   const args =
     "3e --node-count 2 --time-limit 3 --recovery-time 0.9 --latency 0"
       .split(" ");
-  const command = readArguments([...args, "--bin", Deno.execPath()]);
-  const options = { ...(command as TestCommand).options, seed: 1 };
+  const command = testCommand(args);
+  const options = { ...command.options, seed: 1 };
   const machine = fakeMachine(program);
   const schedule = machine.time.schedule.bind(machine.time);
   machine.time.schedule = (us, fn) => {
@@ -48,7 +45,7 @@ async function play(program: FakeProgram, stall = { ms: 0, everyMs: 1000 }) {
   };
   const result = await new TestRun(options, machine, { print() {} }).run();
   return (wasFree: boolean) => {
-    const grading = { ...command as TestCommand, args, wasFree };
+    const grading = { ...command, args, wasFree };
     const summary = summaryOf(result, options, grading, 0);
     const text = verdictLines(result, options, summary).join("\n");
     const row = shortVerdict(result, summary);

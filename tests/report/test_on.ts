@@ -1,5 +1,4 @@
 /** The results of `gyre test` for a given history, without processes. */
-import { readArguments } from "../../lib/commands/test_options.ts";
 import { createWorkload } from "../../lib/maelstrom/workloads.ts";
 import { summaryOf } from "../../lib/report/summary.ts";
 import { verdictLines } from "../../lib/report/verdict.ts";
@@ -11,6 +10,7 @@ import {
 import type { TestResult } from "../../lib/runner/result.ts";
 import { historyOf, type Step } from "../checkers/history.ts";
 import { assertSameCausesOfTest } from "../explain/oddities.ts";
+import { testCommand } from "../support/test_command.ts";
 
 /** Checks and grades operations, for a command line without `--bin`. */
 export function testOn(
@@ -18,8 +18,7 @@ export function testOn(
   operations: readonly Step[],
   fields: Partial<TestResult> = {},
 ) {
-  const command = readArguments([...args, "--bin", Deno.execPath()]);
-  if (command === "help") throw new Error("not a test");
+  const command = testCommand(args);
   const options = { ...command.options, seed: 4711 };
   const workload = createWorkload(options.workload, options);
   const history = historyOf(

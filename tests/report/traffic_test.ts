@@ -144,6 +144,16 @@ Deno.test("too many messages are shown by type, with the share that brought noth
   );
 });
 
+Deno.test("a lost message doesn't count as one that brought nothing new", async () => {
+  const { traffic, result } = await testProgram(
+    `${SMALL} --time-limit 6 --nemesis partition --nemesis-interval 1`,
+    star(PLAIN),
+  );
+  assert(result.messages.some(({ arrivedUs }) => arrivedUs === undefined));
+  // In this star, each message that arrives brings a new value.
+  assertEquals(traffic!.types[0]!.nothingNew, 0);
+});
+
 const FOUND: Record<string, Protocol> = {
   "the keys of a map": {
     pack: ([value]) => ({ set: { [value!]: true } }),

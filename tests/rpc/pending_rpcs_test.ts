@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import fc from "fast-check";
+import fc from "../support/fast_check.ts";
 import { RpcError } from "../../lib/util/errors.ts";
 import type { Body } from "../../lib/rpc/message.ts";
 import { PendingRpcs, type RpcCallback } from "../../lib/rpc/pending_rpcs.ts";
@@ -435,27 +435,4 @@ Deno.test("property: thousands of callbacks run exactly once and in order", () =
     ),
     { numRuns: 20 },
   );
-});
-
-Deno.test("the table releases callbacks and destinations after use, and bodies after sending", async () => {
-  const { stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "--v8-flags=--expose-gc", "tests/rpc/leak_check.ts"],
-    cwd: new URL("../../", import.meta.url),
-    stderr: "inherit",
-  }).output();
-  const { leftHeap, heap, external, ...others } = JSON.parse(
-    new TextDecoder().decode(stdout),
-  );
-  assertEquals(others, {
-    keptBody: false,
-    leftPending: 10,
-    leftAlive: 10,
-    pending: 0,
-    emptied: 0,
-    alive: 0,
-  });
-  // 30,000 leaked names would be over 6 MB.
-  assert(leftHeap < 4_000_000, `${leftHeap} bytes more with 10 left`);
-  assert(heap < 300_000, `${heap} bytes more on the heap`);
-  assert(external < 500_000, `${external} bytes more beside it`);
 });

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import fc from "fast-check";
+import fc from "../support/fast_check.ts";
 import { PendingRpcs } from "../../lib/rpc/pending_rpcs.ts";
 import { Reaper, type ReapReport } from "../../lib/rpc/reaper.ts";
 import { nextMacrotask } from "../../lib/testing/macrotask.ts";

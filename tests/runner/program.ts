@@ -1,6 +1,7 @@
 /** Runs `gyre test` as a program. */
 import { fileURLToPath } from "node:url";
-import { root } from "../process.ts";
+import { root } from "../support/root.ts";
+import { seed } from "../support/form.ts";
 
 const MAIN = fileURLToPath(new URL("main.ts", root));
 const VERDICTS = fileURLToPath(new URL("tests/verdicts/main.ts", root));
@@ -41,8 +42,9 @@ export function nodeArguments(name: string): string[] {
 export function startGyreTest(args: readonly string[]) {
   const directory = Deno.makeTempDirSync({ prefix: "gyre-test-" });
   const deno = ["run", "--no-check", "-A", `--config=${CONFIG}`, MAIN];
+  const seeded = args.includes("--seed") ? [] : ["--seed", `${seed}`];
   const child = new Deno.Command(Deno.execPath(), {
-    args: [...deno, "test", ...args],
+    args: [...deno, "test", ...seeded, ...args],
     cwd: directory,
     stdin: "null",
     stdout: "piped",

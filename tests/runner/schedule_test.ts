@@ -1,19 +1,15 @@
 /** The requests and faults of `gyre test`, in virtual time. */
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import {
-  readArguments,
-  type TestCommand,
-} from "../../lib/commands/test_options.ts";
 import { createWorkload } from "../../lib/maelstrom/workloads.ts";
 import { Load } from "../../lib/runner/load.ts";
 import { Nemesis } from "../../lib/runner/nemesis.ts";
 import { TestNetwork } from "../../lib/runner/network.ts";
 import { Random } from "../../lib/util/random.ts";
+import { testCommand } from "../support/test_command.ts";
 import { VirtualTime } from "./virtual_time.ts";
 
 function optionsOf(args: string, seed = 1) {
-  const command = readArguments(["--bin", Deno.execPath(), ...args.split(" ")]);
-  return { ...(command as TestCommand).options, seed };
+  return { ...testCommand(args.split(" ")).options, seed };
 }
 
 const FIELDS: Record<string, object> = {

@@ -1,9 +1,5 @@
 /** Scripts: drawing, cutting and playing them. */
 import { assert, assertEquals } from "@std/assert";
-import {
-  readArguments,
-  type TestCommand,
-} from "../../lib/commands/test_options.ts";
 import { cutRun } from "../../lib/search/programs/cut_run.ts";
 import {
   drawRun,
@@ -13,11 +9,11 @@ import { playRun } from "../../lib/search/programs/play_run.ts";
 import { SCRIPT_FAULTS } from "../../lib/runner/script.ts";
 import { eventsOf } from "../../lib/runner/trace.ts";
 import type { Fault } from "../../lib/sim/trace/fault.ts";
+import { testCommand } from "../support/test_command.ts";
 import { fakeMachine, type FakeProgram } from "./fake_machine.ts";
 
 function testOf(args: string) {
-  const command = readArguments([...args.split(" "), "--bin", Deno.execPath()]);
-  return (command as TestCommand).options;
+  return testCommand(args.split(" ")).options;
 }
 
 /** A run of three nodes. Each request is a time and a client. */

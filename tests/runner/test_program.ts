@@ -1,22 +1,19 @@
 /** Runs `gyre test` in virtual time, with nodes that are functions. */
-import {
-  readArguments,
-  type TestCommand,
-} from "../../lib/commands/test_options.ts";
 import { summaryOf } from "../../lib/report/summary.ts";
 import { shortVerdict, verdictLines } from "../../lib/report/verdict.ts";
 import { TestRun } from "../../lib/runner/run.ts";
+import { testCommand } from "../support/test_command.ts";
 import { fakeMachine, type FakeProgram } from "./fake_machine.ts";
 
 /** @param line The arguments, without `--bin`. */
 export async function testProgram(line: string, program: FakeProgram) {
   const args = line.split(" ");
-  const command = readArguments([...args, "--bin", Deno.execPath()]);
-  const options = { ...(command as TestCommand).options, seed: 1 };
+  const command = testCommand(args);
+  const options = { ...command.options, seed: 1 };
   const result = await new TestRun(options, fakeMachine(program), {
     print() {},
   }).run();
-  const grading = { ...command as TestCommand, args };
+  const grading = { ...command, args };
   const summary = summaryOf(result, options, grading, 0);
   const text = verdictLines(result, options, summary).join("\n");
   const row = shortVerdict(result, summary);

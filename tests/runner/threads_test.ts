@@ -1,4 +1,4 @@
-/** Race reports and stacks as text. `tests/virtual/threads.ts` has real programs. */
+/** Race reports and stacks as text. `tests/virtual/threads.system.ts` has real programs. */
 import { assertEquals } from "@std/assert";
 import {
   raceLines,

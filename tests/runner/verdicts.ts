@@ -1,16 +1,26 @@
 /**
  * Runs the nodes of `tests/verdicts/` as processes, and compares the verdicts of
  * `gyre test` with those of a real Maelstrom.
- *
- * Usage: deno task verify verdicts [NAME …], such as echo or echo/extra-field
  */
 import table from "../verdicts/table.json" with { type: "json" };
+import { readTask, usageError } from "../../scripts/options.ts";
 import { verdictOf } from "./program.ts";
 
-const names = Object.keys(table).filter((name) =>
-  Deno.args.length === 0 ||
-  Deno.args.some((arg) => name === arg || name.startsWith(`${arg}/`))
-) as (keyof typeof table)[];
+const TASK = {
+  name: "deno task verify verdicts",
+  does: "compares the verdicts of gyre test with Maelstrom's",
+  usage: ["[NAME…]"],
+  notes: ["A NAME is a workload or a node, such as echo or echo/extra-field."],
+  flags: {},
+  positionals: true,
+};
+const { positionals: wanted } = readTask(TASK);
+const all = Object.keys(table) as (keyof typeof table)[];
+const named = (word: string) =>
+  all.filter((name) => name === word || name.startsWith(`${word}/`));
+const unknown = wanted.find((word) => named(word).length === 0);
+if (unknown !== undefined) usageError(TASK, `there is no node '${unknown}'`);
+const names = wanted.length === 0 ? all : wanted.flatMap(named);
 /** A wrong node may pass by chance, for example if a busy computer sends it few requests. */
 const MAX_ATTEMPTS = 3;
 let different = 0;

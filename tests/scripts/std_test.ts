@@ -66,3 +66,41 @@ Deno.test("@std/assert: each assertion passes and fails correctly", async () => 
     AssertionError,
   );
 });
+
+Deno.test("@std/assert: without a class, an error has no type", async () => {
+  const fail = () => Promise.reject(new RangeError("no"));
+  const thrown = assertThrows(() => JSON.parse(""), "a message");
+  // @ts-expect-error: the error is `unknown`
+  assertEquals(thrown.name, "SyntaxError");
+  // @ts-expect-error: as above
+  assertEquals((await assertRejects(fail)).message, "no");
+  // @ts-expect-error: a type argument needs the class
+  await assertRejects<RangeError>(fail);
+});
+
+Deno.test("@std/assert: a function that throws at once doesn't count as a rejection", async () => {
+  const throwAtOnce = () => {
+    throw new RangeError("no");
+  };
+  await assertRejects(() => assertRejects(throwAtOnce), AssertionError);
+});
+
+Deno.test("@std/assert: instances differ by their getters, and errors by their stacks", () => {
+  class Box {
+    readonly #value: number;
+    constructor(value: number) {
+      this.#value = value;
+    }
+    get value() {
+      return this.#value;
+    }
+  }
+  assertEquals({ boxes: [new Box(1)] }, { boxes: [new Box(1)] });
+  for (
+    const [a, b] of [
+      [{ boxes: [new Box(1)] }, { boxes: [new Box(2)] }],
+      [new Map([[1, new Box(1)]]), new Map([[1, new Box(2)]])],
+      [new Error("same"), new Error("same")],
+    ]
+  ) assertThrows(() => assertEquals(a, b), AssertionError);
+});

@@ -14,8 +14,8 @@
  *
  * Nodes don't reply to a message of `node.send`, and final transactions are short.
  */
+import "../support/without_env.ts";
 import { assert, assertEquals } from "@std/assert";
-import { fileURLToPath } from "node:url";
 import * as gyre from "../../lib/mod.ts";
 import {
   decodeLink,
@@ -31,14 +31,13 @@ import { exampleOf } from "../../playground/views/examples.ts";
 import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
 import { Trace } from "../../lib/sim/trace/trace.ts";
 import { replayed } from "../../lib/search/nodes/plan.ts";
+import firstLinks from "./first_links.json" with { type: "json" };
+import firstRequests from "./first_requests.json" with { type: "json" };
 
 type Origin = "deno task sim" | "playground" | "lessons";
-const read = (file: string): Record<Origin, Record<string, string>> =>
-  JSON.parse(
-    Deno.readTextFileSync(fileURLToPath(new URL(file, import.meta.url))),
-  );
-const links = read("first_links.json");
-const requests = read("first_requests.json");
+const links: Record<Origin, Record<string, string>> = firstLinks;
+const requests: Record<Exclude<Origin, "playground">, Record<string, string>> =
+  firstRequests;
 
 /**
  * Runs a simulation, and hashes the requests of its clients, except those after

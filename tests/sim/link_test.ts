@@ -1,6 +1,6 @@
 /** Links that contain a run. */
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import fc from "fast-check";
+import fc from "../support/fast_check.ts";
 import {
   decodeLink,
   encodeLink,
@@ -12,6 +12,7 @@ import {
 import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
 import { SCENARIOS } from "../../lib/sim/scenarios/scenarios.ts";
 import { linkOf, plan, replayed } from "../../lib/search/nodes/plan.ts";
+import { everyNth } from "../support/form.ts";
 
 const RUN: LinkedRun = {
   workload: "broadcast",
@@ -111,7 +112,9 @@ Deno.test("link: a run from the playground has the same hash on the command line
 });
 
 Deno.test("link: the links of all planned workloads replay with the same hash", async () => {
-  for (const [i, workload] of Object.keys(SCENARIOS).entries()) {
+  for (
+    const [i, workload] of everyNth(3, [...Object.keys(SCENARIOS).entries()])
+  ) {
     const bytes = i % 2 === 0;
     const planned = await plan({
       seed: 2,

@@ -7,7 +7,7 @@ import {
   assertThrows,
 } from "@std/assert";
 import { TextLineStream } from "@std/streams/text-line-stream";
-import fc from "fast-check";
+import fc from "../support/fast_check.ts";
 import { type AnyNode, callbacks, echo } from "../../lib/mod.ts";
 import {
   callbacksWorkload,
@@ -23,6 +23,7 @@ import {
   type SimulationOptions,
 } from "../../lib/sim/mod.ts";
 import { SCENARIOS } from "../../lib/sim/scenarios/scenarios.ts";
+import { byForm, everyNth } from "../support/form.ts";
 
 // deno-lint-ignore no-explicit-any
 type Json = any;
@@ -130,7 +131,11 @@ async function interrupted(options: SimulationOptions) {
 }
 
 Deno.test("every scenario passes, and gives the same result with step and runUntil as with run", async () => {
-  for (const [seed, scenario] of Object.values(SCENARIOS).entries()) {
+  for (
+    const [seed, scenario] of everyNth(3, [
+      ...Object.values(SCENARIOS).entries(),
+    ])
+  ) {
     const options = {
       seed,
       nodes: 3,
@@ -279,7 +284,7 @@ Deno.test("a snapshot has `shownError` if the state passed to `show` can't be cl
 });
 
 Deno.test("the verdicts during a passing run never contain a failure", async () => {
-  for (const [name, scenario] of Object.entries(SCENARIOS)) {
+  for (const [name, scenario] of everyNth(3, Object.entries(SCENARIOS))) {
     const options = { seed: 5, operations: 40, durationMs: 4000, ...scenario };
     const simulation = new Simulation(options);
     while (await simulation.step()) {
@@ -732,7 +737,7 @@ Deno.test("random interventions replay to the same result and violate no invaria
         assertEquals(broken, []);
       },
     ),
-    { numRuns: 15 },
+    { numRuns: byForm(5, 15) },
   );
 });
 

@@ -6,8 +6,8 @@ import { fileURLToPath } from "node:url";
 import { findProgram } from "../../lib/process/find_program.ts";
 import { isWindows } from "../../lib/process/system/system.ts";
 import { quoted } from "../../lib/util/shell.ts";
-import { type Outcome, outcome } from "../command.ts";
-import { root } from "../process.ts";
+import { type Outcome, outcome } from "../support/outcome.ts";
+import { root } from "../support/root.ts";
 
 export type Host = "Deno" | "Node.js";
 export type Shell = "sh" | "cmd" | "powershell" | "pwsh";

@@ -1,4 +1,4 @@
-/** A node for process_faults_test.ts. Its handlers report settled RPCs, hang, leave rejections unhandled, or have a short `replyLimitMs`. */
+/** A node for process_faults.process_test.ts. Its handlers report settled RPCs, hang, stop the process, leave rejections unhandled, or have a short `replyLimitMs`. */
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { Node } from "../../lib/mod.ts";
 import { serve, stderrLog } from "../../lib/stdio/mod.ts";
@@ -21,16 +21,21 @@ async function repeat(): Promise<void> {
   }
 }
 node.on("stats", () => node.stats());
-node.on<{ timeouts: number[] }>("rpcs", ({ body: { timeouts } }) => {
-  for (const [index, timeoutMs] of timeouts.entries()) {
-    const startedAt = performance.now();
-    node.rpc("n2", { type: "x" }, (error) => {
-      const early = performance.now() - startedAt < timeoutMs;
-      node.send("c1", { type: "settled", index, code: error?.code, early });
-    }, { timeoutMs });
-  }
-  return {};
-});
+node.on<{ timeouts: number[]; stops?: true }>(
+  "rpcs",
+  ({ body: { timeouts, stops } }) => {
+    // This timer is due before any deadline, however slow the machine is.
+    if (stops) setTimeout(() => process.kill(process.pid, "SIGSTOP"), 0);
+    for (const [index, timeoutMs] of timeouts.entries()) {
+      const startedAt = performance.now();
+      node.rpc("n2", { type: "x" }, (error) => {
+        const early = performance.now() - startedAt < timeoutMs;
+        node.send("c1", { type: "settled", index, code: error?.code, early });
+      }, { timeoutMs });
+    }
+    return {};
+  },
+);
 void Promise.reject("forgotten at the start");
 const code = await serve(node, { lines: new TextLineStream(), log });
 await flush();

@@ -8,7 +8,7 @@ import { TextLineStream } from "@std/streams/text-line-stream";
 import { callbacks, type LogLevel, MAX_DEPTH, Node } from "../../lib/mod.ts";
 import { Random } from "../../lib/util/random.ts";
 import { type Input, type Output, serve } from "../../lib/stdio/mod.ts";
-import { linesOf, NodeProcess } from "../process.ts";
+import { linesOf, NodeProcess } from "../support/node_process.ts";
 import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
 import { numberIn } from "../../lib/util/usage.ts";
 import { readTask } from "../../scripts/options.ts";

@@ -64,5 +64,6 @@ for (
     assertEquals(node.stats().dropped_replies, 0);
     arrived.resolve(null);
     assertEquals(await end, 0);
+    await new Promise<void>(soon); // Deno 2.7 calls a pending timer a leak
   });
 }

@@ -1,4 +1,4 @@
-/** A node for process_faults_test.ts: a key-value store with a journal in the directory of its argument. */
+/** A node for process_faults.process_test.ts: a key-value store with a journal in the directory of its argument. */
 import { FileJournal } from "../../lib/raft/file_journal.ts";
 import { linKv, Node } from "../../lib/mod.ts";
 import { serve } from "../../lib/stdio/mod.ts";

@@ -3,7 +3,8 @@
  * or answered twice, and checks its memory and its counters.
  */
 import { Random } from "../../lib/util/random.ts";
-import { command, root } from "../process.ts";
+import { command } from "../support/node_process.ts";
+import { root } from "../support/root.ts";
 import { numberIn } from "../../lib/util/usage.ts";
 import { readTask } from "../../scripts/options.ts";
 

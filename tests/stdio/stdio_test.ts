@@ -692,21 +692,23 @@ async function timeToFail(
   return ms;
 }
 let wakeUp = () => {};
+/** A grace period that no test could wait for. */
+const DAY_MS = 86_400_000;
 
 Deno.test("an RPC times out without the input grace period if no input arrives", async () => {
   const ms = await timeToFail(
     () => new Promise((resolve) => wakeUp = () => resolve(0)),
-    10_000,
+    DAY_MS,
   );
-  assert(ms >= 5 && ms < 10_000, `${ms} ms`);
+  assert(ms >= 5, `${ms} ms`);
 });
 
 Deno.test("continuous short reads don't delay a timeout", async () => {
   const ms = await timeToFail((buffer) => {
     buffer[0] = 10;
     return new Promise((resolve) => setImmediate(() => resolve(1)));
-  }, 10_000);
-  assert(ms >= 5 && ms < 10_000, `${ms} ms`);
+  }, DAY_MS);
+  assert(ms >= 5, `${ms} ms`);
 });
 
 for (

@@ -1,4 +1,4 @@
-/** A node for console_test.ts that calls every `console` method; with `--run` also during set-up. */
+/** A node for console.process_test.ts that calls every `console` method; with `--run` also during set-up. */
 import { Node } from "../../lib/mod.ts";
 import { run, serve } from "../../lib/stdio/mod.ts";
 

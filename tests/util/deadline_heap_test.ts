@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import fc from "fast-check";
+import fc from "../support/fast_check.ts";
 import { DeadlineHeap } from "../../lib/util/deadline_heap.ts";
 
 type Entry = { deadline: number; id: number; position: number };

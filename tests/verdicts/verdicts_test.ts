@@ -1,6 +1,6 @@
 /** Compares the simulator's verdicts on the nodes in `tests/verdicts/` with those of Maelstrom. */
 import { assert, assertEquals } from "@std/assert";
-import { report, type Table } from "../real_maelstrom/verdicts.ts";
+import type { Table } from "../real_maelstrom/verdicts.ts";
 import { simulate } from "./simulate.ts";
 import table from "./table.json" with { type: "json" };
 import { BY_NAME, VARIANTS } from "./variants.ts";
@@ -19,12 +19,6 @@ Deno.test("table.json has a current verdict for each node, and each workload has
     const isCurrent = options === BY_NAME.get(name)!.maelstrom && runs >= 2;
     assert(isCurrent, `${name}: run deno task maelstrom --verdicts`);
   }
-});
-
-Deno.test("verdicts/README.md is up to date (update it with deno task maelstrom --verdicts)", () => {
-  const url = new URL("README.md", import.meta.url);
-  const text = Deno.readTextFileSync(url).replaceAll("\r\n", "\n");
-  assertEquals(text, report(JUDGED));
 });
 
 for (const [name, variant] of BY_NAME) {

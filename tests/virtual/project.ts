@@ -1,7 +1,7 @@
 /** A user's folder with source code, in which Gyre runs. */
 import { Buffer } from "node:buffer";
 import { writeFiles } from "../../lib/process/files.ts";
-import { type Outcome, outcome } from "../command.ts";
+import { type Outcome, outcome } from "../support/outcome.ts";
 import { GYRE } from "./native/gyre.ts";
 
 /** Go and Deno keep their caches beside that of Gyre, and new ones would take long to fill. */

@@ -7,6 +7,7 @@ import { kafkaWorkload, partitionDrops } from "../../lib/sim/mod.ts";
 import { pollsBehind } from "../../lib/checkers/kafka.ts";
 import { TestNode } from "../../lib/testing/mod.ts";
 import { kafka } from "../../lib/workloads/kafka.ts";
+import { byForm } from "../support/form.ts";
 import { Trials } from "./trials.ts";
 
 type Pair = [offset: number, msg: unknown];
@@ -105,7 +106,7 @@ Deno.test("kafka: polls catch up within 1.3 s and six latencies after a partitio
   const wayMs = 10;
   const recoveryMs = 1300 + 6 * wayMs;
   const [at, until] = [1500, 2500];
-  for (const nodes of [2, 5]) {
+  for (const nodes of byForm([2], [2, 5])) {
     const ids = Array.from({ length: nodes }, (_, i) => `n${i}`);
     for (
       const drops of [

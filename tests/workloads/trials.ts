@@ -7,6 +7,7 @@ import {
   type SimulationResult,
   type Workload,
 } from "../../lib/sim/mod.ts";
+import { byForm } from "../support/form.ts";
 
 type SetUp = SimulationOptions["setUp"];
 
@@ -40,7 +41,8 @@ export class Trials {
   /** Asserts that a node passes under every fault except crashes and duplication. */
   async withstandsFaults(setUp: SetUp): Promise<void> {
     let ok = 0;
-    for (let seed = 0; seed < 15; seed++) {
+    const seeds = byForm(5, 15);
+    for (let seed = 0; seed < seeds; seed++) {
       const { outcome, reasons, counts } = await this.run(setUp, {
         seed,
         nodes: 1 + seed % 5,
@@ -49,7 +51,7 @@ export class Trials {
       assertEquals([outcome, reasons], ["pass", []], `seed ${seed}`);
       ok += counts.ok;
     }
-    assert(ok > 1800);
+    assert(ok > 120 * seeds);
   }
 
   /** Asserts that all nodes reply to all requests during partitions. */

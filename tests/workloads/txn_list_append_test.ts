@@ -1,6 +1,6 @@
 /** txn-list-append: the checker, and faulty nodes that it must detect. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import fc from "fast-check";
+import fc from "../support/fast_check.ts";
 import { ErrorCode, RpcError } from "../../lib/util/errors.ts";
 import type { AnyNode } from "../../lib/node/node.ts";
 import {
@@ -13,6 +13,7 @@ import {
 import { realTimeOrder } from "../../lib/checkers/dependencies.ts";
 import { SCENARIOS } from "../../lib/sim/scenarios/scenarios.ts";
 import { isSerializable } from "../checkers/serializable.ts";
+import { byForm } from "../support/form.ts";
 import { Trials } from "./trials.ts";
 
 type Txn = (
@@ -87,7 +88,8 @@ function led(
 Deno.test("txn-list-append: a database in one key of lin-kv is strict serializable under its faults", async () => {
   const { setUp, faults } = SCENARIOS["txn-list-append-proxy"]!;
   let ok = 0;
-  for (let seed = 0; seed < 30; seed++) {
+  const seeds = byForm(10, 30);
+  for (let seed = 0; seed < seeds; seed++) {
     const { outcome, reasons, counts } = await trials.run(setUp, {
       seed,
       nodes: 1 + seed % 5,
@@ -97,7 +99,7 @@ Deno.test("txn-list-append: a database in one key of lin-kv is strict serializab
     assertEquals([outcome, reasons], ["pass", []], `seed ${seed}`);
     ok += counts.ok;
   }
-  assert(ok > 2000, String(ok));
+  assert(ok > 67 * seeds, String(ok));
 });
 
 Deno.test("lists: a correct node passes", async () => {

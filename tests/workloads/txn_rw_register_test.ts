@@ -1,7 +1,7 @@
 /** txn-rw-register: the node, its checker, and faulty nodes that the checker must detect. */
 import { assert, assertEquals } from "@std/assert";
 import { ErrorCode, RpcError } from "../../lib/util/errors.ts";
-import fc from "fast-check";
+import fc from "../support/fast_check.ts";
 import type { AnyNode } from "../../lib/node/node.ts";
 import {
   checkTransactions,

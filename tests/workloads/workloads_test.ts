@@ -18,20 +18,22 @@ import { gCounter } from "../../lib/workloads/g_counter.ts";
 import { gSet } from "../../lib/workloads/g_set.ts";
 import { pnCounter } from "../../lib/workloads/pn_counter.ts";
 import { uniqueIds } from "../../lib/workloads/unique_ids.ts";
+import { byForm } from "../support/form.ts";
 
 /** Faults for workloads that keep their state in memory. */
 const IN_MEMORY = FAULT_KINDS.filter((kind) => kind !== "crash");
 /** The same without duplication, for workloads whose requests aren't idempotent. */
 const ONCE = IN_MEMORY.filter((kind) => kind !== "duplication");
 
-/** Runs 15 seeds without violations; returns the total number of successful operations. */
+/** Runs several seeds without violations; returns the mean number of successful operations. */
 async function survive(
   setUp: (node: AnyNode) => void,
   workload: Workload,
   faults: readonly FaultKind[],
 ): Promise<number> {
   let ok = 0;
-  for (let seed = 0; seed < 15; seed++) {
+  const seeds = byForm(5, 15);
+  for (let seed = 0; seed < seeds; seed++) {
     const { violations, counts } = await new Simulation({
       seed,
       nodes: 1 + seed % 5,
@@ -42,7 +44,7 @@ async function survive(
     assertEquals(violations, [], `seed ${seed}`);
     ok += counts.ok;
   }
-  return ok;
+  return ok / seeds;
 }
 
 /** Measures the messages between nodes per operation, with 100 operations per second for 20 s. */
@@ -75,7 +77,7 @@ async function ask(
 }
 
 Deno.test("unique-ids: ids are unique under every fault, without messages between nodes", async () => {
-  assert(await survive(uniqueIds, uniqueIdsWorkload, FAULT_KINDS) > 800);
+  assert(await survive(uniqueIds, uniqueIdsWorkload, FAULT_KINDS) > 54);
   assertEquals(await messagesPerOperation(uniqueIds, uniqueIdsWorkload, 3), 0);
 });
 
@@ -95,9 +97,9 @@ Deno.test("unique-ids: a restarted node generates new ids", async () => {
 Deno.test("broadcast, g-set: all values reach all nodes under every fault except crashes", async () => {
   for (const aim of ["speed", "thrift"] as const) {
     const setUp = (node: AnyNode) => broadcast(node, { aim });
-    assert(await survive(setUp, broadcastWorkload, IN_MEMORY) > 600);
+    assert(await survive(setUp, broadcastWorkload, IN_MEMORY) > 40);
   }
-  assert(await survive(gSet, gSetWorkload, IN_MEMORY) > 600);
+  assert(await survive(gSet, gSetWorkload, IN_MEMORY) > 40);
 });
 
 Deno.test("broadcast: needs at most 2.5 messages per operation for speed, the default, 0.8 for thrift", async () => {
@@ -120,7 +122,7 @@ Deno.test("broadcast: with a latency of 100 ms, all nodes have all messages with
   const nodeIds = ["n0", "n1", "n2"];
   let longestMs = 0;
   for (const aim of ["speed", "thrift"] as const) {
-    for (let seed = 0; seed < 20; seed++) {
+    for (let seed = 0; seed < 20; seed += byForm(4, 1)) {
       const until = 4000 + 51 * seed;
       const { violations, history } = await new Simulation({
         seed,
@@ -166,8 +168,8 @@ Deno.test("broadcast: with a latency of 100 ms, all nodes have all messages with
 });
 
 Deno.test("pn-counter, g-counter: all nodes return the right sum under every fault except crashes", async () => {
-  assert(await survive(pnCounter, pnCounterWorkload, ONCE) > 600);
-  assert(await survive(gCounter, gCounterWorkload, ONCE) > 600);
+  assert(await survive(pnCounter, pnCounterWorkload, ONCE) > 40);
+  assert(await survive(gCounter, gCounterWorkload, ONCE) > 40);
 });
 
 Deno.test("g-counter: 3 nodes need at most 0.6 messages per operation", async () => {

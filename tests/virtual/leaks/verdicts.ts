@@ -1,7 +1,7 @@
 /** `deno task verify leaks`: `gyre leaks` finds each leak, and calls no correct node leaking. */
 import { listOf, numberIn, oneOf } from "../../../lib/util/command_line.ts";
 import { readTask } from "../../../scripts/options.ts";
-import { outcome } from "../../command.ts";
+import { outcome } from "../../support/outcome.ts";
 import { GYRE } from "../native/gyre.ts";
 import { record } from "../../leaks/recordings.ts";
 import { CASES, isRight } from "./nodes.ts";
@@ -28,7 +28,7 @@ const { values } = readTask({
     sample: { help: `only ${SAMPLE.join(", ")}, with one seed` },
     record: {
       help:
-        "store the samples of runs with probes for tests/leaks/rule_test.ts",
+        "store the samples of runs with probes for tests/leaks/rule.process_test.ts",
     },
     seeds: {
       value: "N",

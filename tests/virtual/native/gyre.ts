@@ -1,7 +1,7 @@
 /** Starts Gyre for tests of native programs. With `GYRE_BIN`, that is the binary. */
 import { fileURLToPath } from "node:url";
-import { outcome } from "../../command.ts";
-import { root } from "../../process.ts";
+import { outcome } from "../../support/outcome.ts";
+import { root } from "../../support/root.ts";
 
 const binary = Deno.env.get("GYRE_BIN");
 export const GYRE: [string, ...string[]] = binary === undefined

@@ -1,0 +1,100 @@
+/** The parts of `gyre` that are special to Deno: its binaries, its permissions, and the probe. */
+import type { Self } from "./commands.ts";
+import type { Host } from "./dispatcher.ts";
+
+const PERMISSIONS = [
+  "run",
+  "env",
+  "read",
+  "write",
+  "net",
+  "sys",
+  "ffi",
+  "import",
+] as const;
+
+/** Describes `gyre` in a checkout, or in a binary. */
+export function denoHost(main: ImportMeta, version: string): Host {
+  return {
+    version,
+    main: main.url,
+    self: () => selfOf(main.filename!),
+    beforeCommand: (name) => beforeCommand(name, main),
+    beforeNode,
+  };
+}
+
+function selfOf(script: string): Omit<Self, "version"> {
+  const file = Deno.execPath();
+  if (Deno.build.standalone) return { typed: ["gyre"], file, args: [] };
+  const args = ["run", "-A", script];
+  // The script of `deno task install` sets this variable.
+  const typed = Deno.env.has("GYRE_INSTALLED") ? ["gyre"] : ["deno", ...args];
+  return { typed, file, args };
+}
+
+/** Refuses a command that can't be loaded. On a terminal, `deno run` asks for permissions instead. */
+function beforeCommand(name: string, main: ImportMeta): number | undefined {
+  if (Deno.build.standalone) {
+    // `deno task compile` bundles the sources into JavaScript.
+    return main.url.endsWith(".ts")
+      ? refuse(`has no command '${name}'`)
+      : undefined;
+  }
+  const canLoad = main.dirname === undefined ||
+    isGranted({ name: "read", path: main.dirname });
+  if (canLoad || Deno.stdin.isTerminal()) return undefined;
+  console.error(
+    `gyre: the command '${name}' needs permissions: use deno run -A, or deno task gyre ${name}`,
+  );
+  return 2;
+}
+
+/** Prints what the binary of a plain `deno compile` can't do, and returns the exit code. */
+function refuse(lack: string): number {
+  console.error(
+    `gyre: this binary ${lack}, as deno compile alone built it: run deno task compile, and use dist/gyre`,
+  );
+  return 2;
+}
+
+/** Gives up all permissions: a node needs none, except for the files of `--journal`. */
+async function beforeNode(
+  args: readonly string[],
+): Promise<number | undefined> {
+  const path = journalIn(args);
+  if (Deno.build.standalone) {
+    if (path && !isGranted({ name: "write", path })) {
+      return refuse("may not write the files of --journal");
+    }
+    if (isGranted({ name: "env" }) && isGranted({ name: "read" })) {
+      await loadProbe();
+    }
+  }
+  for (const name of PERMISSIONS) {
+    if (path && (name === "read" || name === "write")) continue;
+    Deno.permissions.revokeSync({ name });
+  }
+  return undefined;
+}
+
+/** Returns the value of `--journal`. */
+function journalIn(args: readonly string[]): string | undefined {
+  const at = args.findIndex((arg) => arg.split("=")[0] === "--journal");
+  if (at === -1) return undefined;
+  return args[at]!.slice("--journal=".length) || args[at + 1];
+}
+
+function isGranted(permission: Deno.PermissionDescriptor): boolean {
+  return Deno.permissions.querySync(permission).state === "granted";
+}
+
+/** Loads the probe of `gyre leaks`. A binary ignores `NODE_OPTIONS`, with which Deno gets it. */
+async function loadProbe(): Promise<void> {
+  const requests = Deno.env.get("GYRE_PROBE");
+  if (!requests) return;
+  const { createRequire } = await import("node:module");
+  const path = requests.replace(/\w+$/, "gyre_probe.cjs");
+  const code = Deno.readTextFileSync(path);
+  new Function("require", code)(createRequire(requests));
+}

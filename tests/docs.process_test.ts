@@ -1,0 +1,116 @@
+/**
+ * Runs the commands of the README and of docs/reaper.md, and compares their output.
+ * Those that need the binary run only if `GYRE_BIN` names it, as in CI.
+ */
+import { assert, assertEquals } from "@std/assert";
+import { TextLineStream } from "@std/streams/text-line-stream";
+import { fileURLToPath } from "node:url";
+import { outcome } from "./support/outcome.ts";
+import { root } from "./support/root.ts";
+import { test, variable } from "./support/permissions.ts";
+
+const NPX = "npx -y deno@2.9.6";
+const binary = variable("GYRE_BIN");
+const read = (path: string) => Deno.readTextFileSync(new URL(path, root));
+
+/** Returns a page's blocks of commands, each with the lines of the output below it. */
+function blocksOf(path: string) {
+  const blocks = read(path).matchAll(
+    /^```sh\n([^`]*)```\n(?:\n```text\n([^`]*)\n```)?/gm,
+  );
+  return Array.from(
+    blocks,
+    ([, script, output]) => ({
+      script: script!,
+      output: output?.split("\n") ?? [],
+    }),
+  );
+}
+
+/** Hides the figures that differ between runs. */
+const steady = (line: string) => line.replace(/\d+(?= ms old)/g, "N");
+
+/** Runs a conversation with a node. Instead of sleeping, it waits for the reaper. */
+async function converse(script: string): Promise<string[]> {
+  const command = script.replace(NPX, `"${Deno.execPath()}"`).replace(
+    /sleep \d+/,
+    "cat",
+  );
+  const child = new Deno.Command("sh", {
+    args: ["-c", `(${command}) 2>&1`],
+    cwd: fileURLToPath(root),
+    stdin: "piped",
+    stdout: "piped",
+  }).spawn();
+  const lines: string[] = [];
+  const output = child.stdout.pipeThrough(new TextDecoderStream()).pipeThrough(
+    new TextLineStream(),
+  );
+  for await (const line of output) {
+    if (line.startsWith("{") || line.includes(": reaped ")) {
+      lines.push(steady(line));
+    }
+    if (line.includes(": reaped ")) await child.stdin.close();
+  }
+  await child.stdin.close().catch(() => {}); // it is still open if nothing was reaped
+  assertEquals((await child.status).code, 0);
+  return lines;
+}
+
+for (
+  const [path, count] of [["README.md", 1], ["docs/reaper.md", 2]] as const
+) {
+  test({
+    name: `${path}: the node answers as shown`,
+    ignore: Deno.build.os === "windows",
+    async fn() {
+      const blocks = blocksOf(path).filter(({ script }) =>
+        script.includes("task -q start")
+      );
+      assertEquals(blocks.length, count);
+      await Promise.all(blocks.map(async ({ script, output }) => {
+        const expected = output.map(steady);
+        assertEquals(await converse(script), expected);
+      }));
+    },
+  });
+}
+
+test({
+  name: "README.md: the commands of the binary work as shown",
+  ignore: binary === undefined || Deno.build.os === "windows",
+  async fn() {
+    const dir = Deno.makeTempDirSync({ prefix: "gyre-readme-" });
+    Deno.mkdirSync(`${dir}/gyre/dist`, { recursive: true });
+    Deno.symlinkSync(Deno.realPathSync(binary!), `${dir}/gyre/dist/gyre`);
+    const blocks = blocksOf("README.md").filter(({ script }) =>
+      script.includes("dist/gyre")
+    );
+    assertEquals(blocks.length, 1);
+    // The binary is built already, and takes Maelstrom's options.
+    const prelude =
+      `set -e; npx() { :; }; maelstrom() { "\${MAELSTROM:-dist/gyre}" "$@"; }`;
+    const { code, stdout, stderr } = await outcome(
+      ["sh", "-c", `${prelude}\n${blocks[0]!.script}\ndist/gyre new my-node`],
+      { cwd: `${dir}/gyre` },
+    );
+    assertEquals(code, 0, stdout + stderr);
+    assert(stdout.includes("Valid: both sample cases match"), stdout);
+    assert(Deno.statSync(`${dir}/gyre/my-node/node.ts`).isFile);
+    Deno.removeSync(dir, { recursive: true });
+  },
+});
+
+test("README.md has at most 120 lines, and lists every page", () => {
+  const readme = read("README.md");
+  assert(readme.trimEnd().split("\n").length <= 120);
+  const pages = [...Deno.readDirSync(new URL("docs/", root))].map(({ name }) =>
+    name
+  );
+  assertEquals(
+    pages.filter((name) =>
+      name.endsWith(".md") && !readme.includes(`](docs/${name}) `)
+    ),
+    [],
+  );
+});

@@ -1,3 +1,0 @@
-import { load } from "../load_page_tests.ts";
-
-await load("contents");

@@ -1,0 +1,78 @@
+/** Projects that use Gyre pass their own checks. `deno task test:projects` runs this. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import config from "../deno.json" with { type: "json" };
+import { exportAll, LOOSEST, STRICTEST } from "./support/consumer.ts";
+import { root } from "./support/root.ts";
+import { Project } from "./support/project.ts";
+import { compileOptions } from "./support/official_runtime.ts";
+import { succeed } from "./support/succeed.ts";
+import { SAMPLES } from "./support/samples.ts";
+
+for (
+  const [name, compilerOptions] of Object.entries({
+    "the loosest options": LOOSEST,
+    "the strictest options": STRICTEST,
+  })
+) {
+  Deno.test(`every export of every entry type checks with ${name}`, async () => {
+    await using project = new Project();
+    project.write(
+      "deno.json",
+      JSON.stringify({
+        imports: { "@gyre/node": `jsr:@gyre/node@${config.version}` },
+        links: [relative(project.dir, fileURLToPath(root))],
+        vendor: true,
+        lock: false,
+        nodeModulesDir: "none",
+        compilerOptions,
+      }),
+    );
+    project.write("all.ts", exportAll(Object.keys(config.exports)));
+    await project.script("setup.ts", ".");
+    const { code, stderr } = await project.deno(["check", "all.ts"]);
+    assertEquals(code, 0, stderr);
+  });
+}
+
+Deno.test("a new project with the documented counter passes its 'ok' task and long simulations", async () => {
+  await using project = new Project();
+  await project.create("node");
+  project.addCounter("node");
+  const task = (...args: string[]) =>
+    project.deno(["task", ...args], { below: "node" });
+  const ok = await task("ok");
+  assertStringIncludes(ok.stdout, "3 passed | 0 failed", ok.stderr);
+  assertEquals(ok.code, 0, ok.stderr);
+  const options = ["--seeds", "3", "--ops", "3000"];
+  const sim = await task(
+    ...["sim", "--node", "./counter.ts", ...options],
+    ...["--faults", "loss,crash,pause,slow"],
+  );
+  assertEquals(sim.code, 0, sim.stdout + sim.stderr);
+  assertStringIncludes(sim.stdout, "pn-counter");
+});
+
+Deno.test("the documented first project type checks", async () => {
+  await using project = new Project();
+  await project.create("node");
+  project.addGettingStarted("node");
+  const test = await project.deno(["task", "test"], { below: "node" });
+  assertStringIncludes(test.stdout, "1 passed | 0 failed", test.stderr);
+  assertEquals(test.code, 0, test.stderr);
+});
+
+Deno.test("the binary of a new project answers init", async () => {
+  await using project = new Project();
+  await project.create("node");
+  const compile = ["task", "compile", ...await compileOptions()];
+  const { code, stderr } = await project.deno(compile, { below: "node" });
+  assertEquals(code, 0, stderr);
+  const output = await succeed(
+    [`${project.dir}/node/dist/node`],
+    project.dir,
+    SAMPLES[0]!.input,
+  );
+  assertStringIncludes(output, "init_ok");
+});

@@ -1,0 +1,42 @@
+/**
+ * Runs the programs of `tests/verdicts/programs/`, which handle the wire format
+ * themselves, and expects the exit codes of Maelstrom 0.2.4. They need Python.
+ * With `MAELSTROM` set, that program runs them instead of `gyre test`.
+ */
+import { assertEquals } from "@std/assert";
+import { fileURLToPath } from "node:url";
+import { outcome } from "../support/outcome.ts";
+import programs from "../verdicts/programs.json" with { type: "json" };
+import { gyreTest } from "./program.ts";
+
+const maelstrom = Deno.env.get("MAELSTROM");
+/** The tests mostly wait, but Maelstrom needs the processor. */
+const AT_ONCE = maelstrom ? 2 : 6;
+
+async function run(args: string[]): Promise<{ code: number; stdout: string }> {
+  if (!maelstrom) return await gyreTest(args);
+  const cwd = Deno.makeTempDirSync();
+  const { code } = await outcome([maelstrom, "test", ...args], { cwd });
+  Deno.removeSync(cwd, { recursive: true });
+  return { code, stdout: "" };
+}
+
+/** Maelstrom's checker fails on some invalid histories, and then has no verdict. */
+const asVerdict = (code: number) => code === 2 ? 1 : code;
+
+Deno.test("programs get Maelstrom's verdicts", async () => {
+  const waiting = Object.entries(programs).values();
+  const differences: string[] = [];
+  await Promise.all(Array.from({ length: AT_ONCE }, async () => {
+    for (const [name, { options, exitCode }] of waiting) {
+      const bin = fileURLToPath(
+        new URL(`../verdicts/programs/${name}`, import.meta.url),
+      );
+      const { code, stdout } = await run([...options.split(" "), "--bin", bin]);
+      if (asVerdict(code) !== asVerdict(exitCode)) {
+        differences.push(`${name}: exit code ${code}\n${stdout}`);
+      }
+    }
+  }));
+  assertEquals(differences, []);
+});

@@ -1,0 +1,92 @@
+/** Tests that all tasks exist and have a `--help`. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import config from "../../deno.json" with { type: "json" };
+import { outcome } from "../support/outcome.ts";
+import { root } from "../support/root.ts";
+import { CHECKS, UPDATES } from "../checks/table.ts";
+import { test } from "../support/permissions.ts";
+
+const tasks: Record<string, string | { command: string }> = config.tasks;
+const ROWS = { ...CHECKS, ...UPDATES };
+
+Deno.test("deno task lists the main tasks first, and the aliases last", () => {
+  assertEquals(Object.keys(tasks).slice(0, 4), [
+    "demo",
+    "start",
+    "test",
+    "compile",
+  ]);
+  const isAlias = Object.values(tasks).map((task) => typeof task === "string");
+  assertEquals(isAlias.indexOf(true), isAlias.lastIndexOf(false) + 1);
+});
+
+Deno.test("every alias of deno task verify names a check", () => {
+  const named = Object.values(tasks).flatMap((task) =>
+    /^deno task --quiet verify (.*)/.exec(String(task))?.[1] ?? []
+  );
+  assert(named.length > 0);
+  assertEquals(named.filter((name) => !(name in ROWS)), []);
+});
+
+test("every task and check prints its usage with --help", async () => {
+  const commands = [
+    ..."bench compile demo install new npm playground sim site verify".split(
+      " ",
+    ).map(
+      (name) => {
+        const { command } = tasks[name] as { command: string };
+        // Without `deno task setup`, which has run before the tests.
+        return [name, command.split(" && ").at(-1)!.replace(/^deno /, "")];
+      },
+    ),
+    ..."coverage explore fuzz maelstrom mutants runs soak verdicts".split(" ")
+      .map((name) => [`verify ${name}`, ROWS[name]!.full]),
+  ];
+  await Promise.all([commands, commands].map(async (queue) => { // two at a time
+    for (let next; (next = queue.shift()) !== undefined;) {
+      const [name, args] = next;
+      const { code, stdout, stderr } = await outcome(
+        [Deno.execPath(), ...args!.split(" "), "--help"],
+        { cwd: root },
+      );
+      assertEquals(code, 0, `${name}: ${stderr}`);
+      assert(RegExp(`(deno task|gyre) ${name}`).test(stdout), stdout);
+    }
+  }));
+});
+
+test("deno task verify passes on a check's arguments and exit code, and refuses other names", async () => {
+  const verify = (...args: string[]) =>
+    outcome([Deno.execPath(), "run", "-A", "tests/checks/verify.ts", ...args], {
+      cwd: root,
+    });
+  const [passed, unknown] = await Promise.all([
+    verify("coverage", "--nope"),
+    verify("sook"),
+  ]);
+  assertEquals([passed.code, unknown.code], [2, 2]);
+  assertStringIncludes(
+    passed.stderr,
+    "verify coverage: Unknown option '--nope'",
+  );
+  assertStringIncludes(
+    unknown.stderr,
+    "there is no check 'sook': did you mean soak?",
+  );
+});
+
+test("removed options are accepted with a message that they have no effect", async () => {
+  for (
+    const [script, args, told] of [
+      ["tests/mutants/main.ts", "--suite core --list", "--suite has no effect"],
+      ["bench/main.ts", "steady --help", "no effect: steady"],
+    ] as const
+  ) {
+    const { code, stderr } = await outcome(
+      [Deno.execPath(), "run", "-A", script, ...args.split(" ")],
+      { cwd: root },
+    );
+    assertEquals(code, 0, stderr);
+    assertStringIncludes(stderr, told);
+  }
+});

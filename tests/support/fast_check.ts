@@ -1,0 +1,7 @@
+/** fast-check, with the seed of this run's form. */
+import fc from "fast-check";
+import { seed } from "./form.ts";
+
+fc.configureGlobal({ seed });
+
+export default fc;

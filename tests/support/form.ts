@@ -1,0 +1,32 @@
+/**
+ * The two forms of the tests. The short one has fewer seeds, and always the same
+ * ones. `GYRE_FORM=full` chooses the full one, as `.ci/run --all` does.
+ */
+import { variable } from "./permissions.ts";
+
+export const isFull: boolean = variable("GYRE_FORM") === "full";
+
+/** Returns the value for this run's form, such as a number of seeds. */
+export function byForm<T>(short: T, full: T): T {
+  return isFull ? full : short;
+}
+
+/** The seed of randomized tests. A failure prints it, and `GYRE_SEED` repeats it. */
+export const seed: number = Number(
+  variable("GYRE_SEED") ?? byForm(1, Math.floor(Math.random() * 2 ** 31)),
+);
+
+/** Returns all cases in the full form, and else every nth one, from the first. */
+export function everyNth<T>(n: number, cases: readonly T[]): readonly T[] {
+  return byForm(cases.filter((_, i) => i % n === 0), cases);
+}
+
+/** Makes `gyre sim` in this thread begin with {@linkcode seed} instead of a random one. Returns a function that undoes this. */
+export function fixFirstSeed(): () => void {
+  const { getRandomValues } = crypto;
+  crypto.getRandomValues = (array) =>
+    array instanceof Uint32Array
+      ? array.fill(seed)
+      : getRandomValues.call(crypto, array) as typeof array;
+  return () => crypto.getRandomValues = getRandomValues;
+}

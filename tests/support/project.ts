@@ -1,0 +1,97 @@
+/** A project in a temporary directory, without access to JSR. */
+import { assert } from "@std/assert";
+import { type Outcome, outcome } from "./outcome.ts";
+import { root } from "./root.ts";
+
+/** Returns the code block of a documentation page that begins with `start`. */
+function documented(path: string, start: string): string {
+  const text = Deno.readTextFileSync(new URL(path, root));
+  const blocks = text.matchAll(/^```ts(?: ignore)?\n(.*?)^```$/gms);
+  const block = Array.from(blocks, ([, code]) => code!)
+    .find((code) => code.startsWith(start));
+  assert(block !== undefined, `${path} has no ${start}`);
+  return block;
+}
+
+/** A temporary directory in which Deno runs. */
+export class Project implements AsyncDisposable {
+  /** The real path: on macOS, a link leads to the temporary folder. */
+  readonly dir: string = Deno.realPathSync(
+    Deno.makeTempDirSync({ prefix: "gyre-project-" }),
+  );
+
+  /** Writes a file. */
+  write(name: string, text: string): void {
+    Deno.writeTextFileSync(`${this.dir}/${name}`, text);
+  }
+
+  /** Reads a file. */
+  read(name: string): string {
+    return Deno.readTextFileSync(`${this.dir}/${name}`);
+  }
+
+  /** Runs Deno in the directory, or in one below it. */
+  deno(
+    args: string[],
+    { input = "", below = "." } = {},
+  ): Promise<Outcome> {
+    return outcome([Deno.execPath(), ...args], {
+      cwd: `${this.dir}/${below}`,
+      // The task that runs the tests sets these variables. Override them.
+      env: { JSR_URL: "http://127.0.0.1:1/", INIT_CWD: this.dir },
+      input,
+    });
+  }
+
+  /** Runs one of Gyre's scripts. */
+  script(name: string, ...args: string[]): Promise<Outcome> {
+    const path = new URL(`scripts/${name}`, root).href;
+    return this.deno(["run", "--no-config", "--quiet", "-A", path, ...args]);
+  }
+
+  /** Runs `gyre new` of the checkout. */
+  create(...args: string[]): Promise<Outcome> {
+    const main = new URL("main.ts", root).href;
+    return this.deno([
+      "run",
+      "--no-config",
+      "--quiet",
+      "-A",
+      main,
+      "new",
+      ...args,
+    ]);
+  }
+
+  /** Adds the counter of the docs to a project that `gyre new` made. */
+  addCounter(below: string): void {
+    this.write(
+      `${below}/counter.ts`,
+      documented("docs/services.md", "// counter.ts\n"),
+    );
+    this.write(
+      `${below}/main.ts`,
+      documented("templates/deno/README.md", "#!/usr/bin/env"),
+    );
+  }
+
+  /**
+   * Writes the files of docs/getting-started.md to a project that `gyre new`
+   * made, and removes its other test. Returns their names.
+   */
+  addGettingStarted(below: string): string[] {
+    const page = new URL("docs/getting-started.md", root);
+    const blocks = Deno.readTextFileSync(page)
+      .matchAll(/^```ts ignore\n\/\/ (\S+\.ts)\n(.*?)^```$/gms);
+    const names = Array.from(blocks, ([, name, code]) => {
+      this.write(`${below}/${name}`, code!);
+      return name!;
+    });
+    Deno.removeSync(`${this.dir}/${below}/sim_test.ts`);
+    return names;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Deno.remove(this.dir, { recursive: true });
+  }
+}

@@ -1,0 +1,2 @@
+/** The project's directory. */
+export const root: URL = new URL("../../", import.meta.url);
