@@ -3,6 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { root } from "../support/root.ts";
 import { runScriptIn } from "../support/run_script.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
+import { byForm } from "../support/form.ts";
 
 const directory = temporaryFolder();
 
@@ -29,7 +30,7 @@ test("custom workload: the documented lock service passes with --seeds and --twi
     "locks",
     locks(),
     // In about one run of 400, a lost reply leaves all locks taken: undecided.
-    ...["--seed", "1", "--seeds", "4", "--ops", "200", "--twice"],
+    ...["--seed", "1", "--seeds", "4", "--ops", byForm("60", "200"), "--twice"],
   );
   assertEquals(code, 0, stdout + stderr);
   assert(/^workload custom +4 /m.test(stdout), stdout);

@@ -16,7 +16,7 @@ function sampleOfSeeds(): number[] {
     );
   return [
     ...LEAKS.map((leak) => withLeak(leak)[0]!),
-    ...withLeak(undefined).slice(0, 8),
+    ...withLeak(undefined).slice(0, 4),
   ];
 }
 

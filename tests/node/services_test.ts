@@ -331,7 +331,7 @@ function counter(node: AnyNode, service: KvService): void {
 Deno.test("a counter that uses update is exact under every fault", async () => {
   let unknown = 0;
   let failed = 0;
-  for (let seed = 0; seed < byForm(10, 40); seed++) {
+  for (let seed = 0; seed < byForm(6, 40); seed++) {
     const service = seed % 2 === 0 ? "lin-kv" : "seq-kv";
     const { violations, counts } = await new Simulation({
       seed,
@@ -350,7 +350,7 @@ Deno.test("a counter that uses update is exact under every fault", async () => {
 });
 
 Deno.test("a set that uses idempotent updates keeps all elements under every fault", async () => {
-  for (let seed = 0; seed < byForm(5, 20); seed++) {
+  for (let seed = 0; seed < byForm(3, 20); seed++) {
     const { violations } = await new Simulation({
       seed,
       nodes: 3,

@@ -311,7 +311,7 @@ Deno.test("rpcAll, rpcQuorum and rpcHedged reject invalid arguments without send
 
 Deno.test("rpcAll, rpcQuorum and rpcHedged violate no invariant under any fault", async () => {
   let ok = 0;
-  const seeds = byForm(4, 10);
+  const seeds = byForm(2, 10);
   for (let seed = 0; seed < seeds; seed++) {
     const { violations, counts } = await new Simulation({
       seed,

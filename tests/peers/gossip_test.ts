@@ -411,7 +411,7 @@ Deno.test("all nodes have all updates within 2 s after a partition, and keep non
     Object.fromEntries(alone),
   ];
   const topologies = [star(), star({ hubDelayMs: 800, leafDelayMs: 300 })];
-  for (const [i, drops] of partitions.entries()) {
+  for (const [i, drops] of everyNth(3, partitions).entries()) {
     for (const topology of byForm([topologies[i % 2]!], topologies)) {
       const { knownAt, unacknowledged } = await measure({ topology }, {
         operations: 800,

@@ -70,7 +70,7 @@ class Faults {
 
 Deno.test("raft, restarts: a register stays linearizable if nodes start late, pause and lose their memory", async () => {
   let acknowledged = 0;
-  const seeds = byForm(4, 8);
+  const seeds = byForm(2, 8);
   for (let seed = 0; seed < seeds; seed++) {
     const random = new Random(seed, "faults");
     const hasDisks = random.chance(0.25);

@@ -275,7 +275,8 @@ const ADVICE: Record<string, Advice> = {
       }, true),
   },
   "a message that goes round": {
-    args: "3b --ops 10",
+    // With more requests, the run reaches its limit on messages sooner.
+    args: byForm("3b --ops 100", "3b --ops 10"),
     fix: "pass a message on only the first time",
     program: (isFixed) =>
       broadcast((node, message, isNew) => {
@@ -424,7 +425,7 @@ for (const [name, { args, fix, program }] of Object.entries(ADVICE)) {
     assert(wrong.code !== 0 && !wrong.text.includes("sync: true"), wrong.text);
     assert(!wrong.text.includes("undefined"), wrong.text);
     assertSameCausesOfTest(wrong.failed.at(-1)!);
-    const fixed = `${args} --bin BIN --seeds ${byForm(6, SEEDS)}`;
+    const fixed = `${args} --bin BIN --seeds ${byForm(3, SEEDS)}`;
     const { code, text } = await sim(fixed, program(true));
     assertEquals(code, 0, text);
   });

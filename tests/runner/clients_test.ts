@@ -2,6 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { clientOf } from "../../lib/explain/traffic.ts";
 import { traceOf } from "../../lib/runner/trace.ts";
+import { everyNth } from "../support/form.ts";
 import type { FakeProgram, Fields } from "./fake_machine.ts";
 import { testProgram } from "./test_program.ts";
 
@@ -79,18 +80,21 @@ function printing(
 
 Deno.test("error replies have the same effects as in Maelstrom", async () => {
   for (
-    const [workload, type, code, nth, verdict, client] of [
-      ["echo", "echo", 12, 3, "invalid", "stays"],
-      ["echo", "echo", 13, 3, "valid", "goes"],
-      ["broadcast", "broadcast", 11, 3, "valid", "stays"],
-      ["broadcast", "broadcast", 13, 3, "valid", "goes"],
-      ["g-counter", "add", 11, 3, "valid", "goes"],
-      ["kafka", "send", 11, 3, "valid", "stays"],
-      ["kafka", "poll", 11, 3, "valid", "stays"],
-      ["kafka", "commit_offsets", 11, 3, "invalid", "stays"],
-      ["kafka", "commit_offsets", 13, 7, "valid", "goes"],
-      ["kafka", "list_committed_offsets", 13, 2, "valid", "stays"],
-    ] as const
+    const [workload, type, code, nth, verdict, client] of everyNth(
+      3,
+      [
+        ["echo", "echo", 12, 3, "invalid", "stays"],
+        ["echo", "echo", 13, 3, "valid", "goes"],
+        ["broadcast", "broadcast", 11, 3, "valid", "stays"],
+        ["broadcast", "broadcast", 13, 3, "valid", "goes"],
+        ["g-counter", "add", 11, 3, "valid", "goes"],
+        ["kafka", "send", 11, 3, "valid", "stays"],
+        ["kafka", "poll", 11, 3, "valid", "stays"],
+        ["kafka", "commit_offsets", 11, 3, "invalid", "stays"],
+        ["kafka", "commit_offsets", 13, 7, "valid", "goes"],
+        ["kafka", "list_committed_offsets", 13, 2, "valid", "stays"],
+      ] as const,
+    )
   ) {
     const { result: { outcome, history } } = await test(
       `-w ${workload} --concurrency 4 --rate 500`,

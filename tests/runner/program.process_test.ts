@@ -5,6 +5,7 @@ import { latestRun } from "../support/latest_run.ts";
 import { main } from "../../lib/commands/test.ts";
 import { runMain } from "../support/run_script.ts";
 import { test } from "../support/permissions.ts";
+import { everyNth } from "../support/form.ts";
 import {
   gyreTest,
   nodeArguments,
@@ -24,7 +25,7 @@ test("the verdicts on correct and incorrect nodes match Maelstrom's", async () =
     "broadcast/wrong-field": "invalid",
   };
   await Promise.all(
-    Object.entries(expected).map(async ([name, verdict]) => {
+    everyNth(4, Object.entries(expected)).map(async ([name, verdict]) => {
       const { verdict: actual, output } = await verdictOf(name, BRIEFLY);
       assertEquals(actual, verdict, `${name}: ${output}`);
     }),

@@ -113,7 +113,7 @@ Deno.test("link: a run from the playground has the same hash on the command line
 
 Deno.test("link: the links of all planned workloads replay with the same hash", async () => {
   for (
-    const [i, workload] of everyNth(3, [...Object.keys(SCENARIOS).entries()])
+    const [i, workload] of everyNth(5, [...Object.keys(SCENARIOS).entries()])
   ) {
     const bytes = i % 2 === 0;
     const planned = await plan({

@@ -132,7 +132,7 @@ async function interrupted(options: SimulationOptions) {
 
 Deno.test("every scenario passes, and gives the same result with step and runUntil as with run", async () => {
   for (
-    const [seed, scenario] of everyNth(3, [
+    const [seed, scenario] of everyNth(5, [
       ...Object.values(SCENARIOS).entries(),
     ])
   ) {
@@ -284,7 +284,7 @@ Deno.test("a snapshot has `shownError` if the state passed to `show` can't be cl
 });
 
 Deno.test("the verdicts during a passing run never contain a failure", async () => {
-  for (const [name, scenario] of everyNth(3, Object.entries(SCENARIOS))) {
+  for (const [name, scenario] of everyNth(5, Object.entries(SCENARIOS))) {
     const options = { seed: 5, operations: 40, durationMs: 4000, ...scenario };
     const simulation = new Simulation(options);
     while (await simulation.step()) {

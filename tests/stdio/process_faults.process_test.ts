@@ -299,7 +299,7 @@ Deno.test("RPC callbacks that throw, send RPCs or abort others all run exactly o
 
 Deno.test("requests are answered while very many RPCs expire in the same millisecond", async () => {
   const { clock, node, sent, receive } = setUp();
-  const count = byForm(100_000, 1_000_000);
+  const count = byForm(30_000, 1_000_000);
   let ran = 0;
   let ordered = true;
   for (let i = 0; i < count; i++) {

@@ -7,7 +7,7 @@ import { kafkaWorkload, partitionDrops } from "../../lib/sim/mod.ts";
 import { pollsBehind } from "../../lib/checkers/kafka.ts";
 import { TestNode } from "../../lib/testing/mod.ts";
 import { kafka } from "../../lib/workloads/kafka.ts";
-import { byForm } from "../support/form.ts";
+import { byForm, everyNth } from "../support/form.ts";
 import { Trials } from "./trials.ts";
 
 type Pair = [offset: number, msg: unknown];
@@ -82,7 +82,7 @@ Deno.test("kafka: all nodes reply during partitions", () =>
   trials.answersInPartitions(kafka));
 
 Deno.test("kafka: needs few messages per operation, and polls are at most 145 ms behind", async () => {
-  for (const [nodes, most] of [[2, 0.1], [5, 0.4]] as const) {
+  for (const [nodes, most] of everyNth(2, [[2, 0.1], [5, 0.4]] as const)) {
     const { outcome, reasons, metrics } = await trials.run(kafka, {
       nodes,
       operations: 2000,

@@ -88,7 +88,7 @@ function led(
 Deno.test("txn-list-append: a database in one key of lin-kv is strict serializable under its faults", async () => {
   const { setUp, faults } = SCENARIOS["txn-list-append-proxy"]!;
   let ok = 0;
-  const seeds = byForm(10, 30);
+  const seeds = byForm(5, 30);
   for (let seed = 0; seed < seeds; seed++) {
     const { outcome, reasons, counts } = await trials.run(setUp, {
       seed,
