@@ -74,7 +74,7 @@ async function forNodes(request: SimRequest): Promise<Prepared> {
   const { plan, settings } = await nodeSearchOf(request);
   const stallSeconds = request.parsed.values["stall-seconds"];
   const workers = new Workers<NodeTask>("search/nodes/worker", stallSeconds);
-  const start = async (_: AbortSignal, cleanUps: (() => void)[]) => {
+  const start = async (_: RunContext, cleanUps: (() => void)[]) => {
     const first = { ...settings.choices, seed: plan.firstSeed };
     try {
       const choices = await prepareNode(first, workers, cleanUps);
@@ -96,7 +96,7 @@ async function search(
   const commandWith = (flags: Record<string, string | undefined>) =>
     `${program} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
   try {
-    const engine = await start(signal, cleanUps);
+    const engine = await start(context, cleanUps);
     if ("refusal" in engine) {
       const { refusal: error } = engine;
       return { grade: "refused", summary: "can't start", lines: [], error };

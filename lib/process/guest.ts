@@ -1,6 +1,7 @@
 /** The interface of a program that runs only when it is told to: a traced process, or WebAssembly. */
 import type { Coverage } from "../runtimes/runtime.ts";
 import type { Random } from "../util/random.ts";
+import type { NodeExperiment } from "./lock_experiment.ts";
 import type { ProcessExit, ProcessOptions, Refusal, Usage } from "./machine.ts";
 import type { NodeClock } from "./node_clock.ts";
 
@@ -40,6 +41,8 @@ export interface GuestHost {
   readonly clock: NodeClock;
   /** The number of guests that the test has started before this one. */
   readonly index: number;
+  /** In an experiment, this decides on the thread switches instead of the seed. */
+  readonly experiment?: NodeExperiment | undefined;
   /** Returns a generator for one purpose. The seed, the guest and the purpose decide its numbers. */
   random(purpose: string): Random;
   /** Takes bytes of its stdout. The guest may reuse them afterwards. */

@@ -2,6 +2,7 @@
 import { tmpdir } from "node:os";
 import type { Guests } from "./guest.ts";
 import { LineProcess } from "./line_process.ts";
+import type { LockExperiment } from "./lock_experiment.ts";
 import type { Machine, Pace } from "./machine.ts";
 import { openNative } from "./native/open.ts";
 import { firstOfMonth } from "./node_clock.ts";
@@ -21,6 +22,7 @@ export interface MachineOptions {
   date?: string | undefined;
   /** Tells tests that run side by side apart, from 0, so that each gets its own core. */
   core?: number | undefined;
+  experiment?: LockExperiment | undefined;
 }
 
 /**
@@ -31,7 +33,7 @@ export interface MachineOptions {
 export async function openMachine(
   options: MachineOptions,
 ): Promise<Machine> {
-  const { seed, pace, date = firstOfMonth() } = options;
+  const { seed, pace, experiment, date = firstOfMonth() } = options;
   const guests = await guestsFor(options);
   if (guests === undefined) return realMachine();
   const time = pace === undefined ? new RealTime() : new VirtualTime();
@@ -42,7 +44,7 @@ export async function openMachine(
     time,
     // deno-lint-ignore require-await -- errors become rejections
     start: async (process) =>
-      new VirtualProcess(process, { ...context, index: index++ }),
+      new VirtualProcess(process, { ...context, experiment, index: index++ }),
     close: () => guests.close(),
   };
 }

@@ -8,6 +8,7 @@ import {
   MAX_COMPUTE_MS,
   Unsupported,
 } from "./guest.ts";
+import type { LockExperiment } from "./lock_experiment.ts";
 import { LoopWatch } from "./loop_watch.ts";
 import type {
   ClockFault,
@@ -48,6 +49,7 @@ export interface VirtualContext {
   index: number;
   /** The mean time for which it is busy before it reads new input, in ms. */
   busyMs: number;
+  experiment?: LockExperiment | undefined;
 }
 
 /** Runs a guest whenever it has input, or one of its timers is due. */
@@ -78,7 +80,7 @@ export class VirtualProcess implements NodeProcess {
 
   constructor(
     options: ProcessOptions,
-    { time, guests, seed, startMs, index, busyMs }: VirtualContext,
+    { time, guests, seed, startMs, index, busyMs, experiment }: VirtualContext,
   ) {
     const random = (purpose: string) => new Random(seed, `${purpose} ${index}`);
     this.exited = new Promise((resolve) => this.#resolve = resolve);
@@ -91,6 +93,11 @@ export class VirtualProcess implements NodeProcess {
       clock: this.#clock,
       index,
       random,
+      experiment: experiment?.forNode(
+        options.node ?? "",
+        random("experiment"),
+        () => this.#clock.usAt(this.#clock.ns) / 1000,
+      ),
       output: (bytes) => {
         this.#calls = MAX_CALLS;
         this.#refusals.wentOn();

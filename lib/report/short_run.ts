@@ -8,6 +8,7 @@ import { causeLines } from "./cause_lines.ts";
 import { preciseSeconds } from "./event_words.ts";
 import { firstMistakeLines } from "./first_mistakes.ts";
 import { MAX_LINE } from "./hints.ts";
+import { switchLines } from "./switch_lines.ts";
 import { causesOfTest, messagesPerRequest, problemsOf } from "./test_causes.ts";
 import { threadLines } from "./thread_lines.ts";
 import { type LogLine, timelineOf } from "./timeline.ts";
@@ -77,6 +78,7 @@ export function runLines(
       hasTimeline: true,
       usesLibrary: result.causes !== undefined,
     }),
+    ...result.threadSwitch ? switchLines(result.threadSwitch) : [],
     ...threadErrorLines(result),
     ...firstMistakeLines(result),
     ...threadLines(result),

@@ -60,6 +60,8 @@ export interface Summary {
   /** The reason why the test ended early. */
   failure: string | undefined;
   findings: readonly Finding[];
+  /** The thread switch that a failure of `gyre sim` needs. */
+  threadSwitch?: TestResult["threadSwitch"];
   /** The first outputs of nodes that Maelstrom doesn't accept. */
   rejectedOutput: readonly Fault[];
   /** The problems of a valid run that Maelstrom overlooks. */
@@ -115,6 +117,7 @@ export function summaryOf(
     passed: passesChecks && missed.length === 0,
     failure: result.failure,
     findings: result.findings,
+    threadSwitch: result.threadSwitch,
     rejectedOutput: result.faults.slice(0, MAX_REJECTED),
     hints: isValid
       ? [

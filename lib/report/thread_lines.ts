@@ -134,7 +134,7 @@ export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
   ];
 }
 
-function placeOf({ file, line }: Frame): string {
+export function placeOf({ file, line }: Pick<Frame, "file" | "line">): string {
   return file && line ? `${basename(file)}:${line}` : "?";
 }
 

@@ -24,6 +24,7 @@ import {
 } from "./event_words.ts";
 import { MAX_LINE } from "./hints.ts";
 import { type Silence, silencesOf } from "./silences.ts";
+import { waitText } from "./switch_lines.ts";
 import { causesOfTest, problemsOf } from "./test_causes.ts";
 
 /** A line of a node's log. */
@@ -79,6 +80,7 @@ export function timelineOf(
     ...result.faults.flatMap(rejectionStep),
     ...trafficSteps(result),
     ...silencesOf(result).map(silenceStep),
+    ...switchSteps(result),
     ...logged,
   ].sort((a, b) => a.atMs - b.atMs || a.order - b.order);
   let steps = folded(all, 0);
@@ -162,6 +164,19 @@ function silenceStep({ node, fromMs, untilMs }: Silence): Step {
   const keys = [text, text, text] as const;
   const order = Infinity;
   return { atMs: fromMs, order, text, keys, alike: 1, weight: RELATED };
+}
+
+function switchSteps({ threadSwitch }: TestResult): Step[] {
+  if (!threadSwitch?.place) return [];
+  const what = waitText(threadSwitch);
+  return threadSwitch.place.waits.map(({ fromMs, untilMs }) => ({
+    atMs: fromMs,
+    order: Infinity,
+    text: `until ${preciseSeconds(untilMs)}, ${what}`,
+    keys: [what, what, what],
+    alike: MAX_EVIDENCE,
+    weight: RELATED,
+  }));
 }
 
 function rejectionStep({ atUs, nodes, line }: Fault): Step[] {

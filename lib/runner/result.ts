@@ -10,6 +10,7 @@ import type { CausedFault } from "./nemesis.ts";
 import type { Fault, SentMessage } from "./network.ts";
 import type { Race } from "./threads/races.ts";
 import type { Stacks } from "./threads/stacks.ts";
+import type { ThreadSwitch } from "./threads/switch.ts";
 
 /** The result of a test. */
 export interface TestResult {
@@ -37,6 +38,8 @@ export interface TestResult {
   races?: readonly Race[];
   /** The stacks of the nodes that seemed to be stuck. */
   stacks?: readonly Stacks[];
+  /** The thread switch that the failure needs, if experiments have shown one. */
+  threadSwitch?: ThreadSwitch | undefined;
   /** The node whose endless loop ended the test. */
   looping?: string | undefined;
   /** For each node of a short run, the kinds of bugs that it could show. */

@@ -2,12 +2,10 @@
 import type { Frame, Runtime } from "./runtime.ts";
 import { atLocks } from "./shared/blind_spots.ts";
 import { mutexSites } from "./shared/machine_code.ts";
+import { LIBRARY, nativeFrame } from "./shared/native_frames.ts";
 
 const FRAME =
   /^\s+#\d+ (.+?) (?:(\/.+?|\S+?):(\d+)(?::\d+)?|\S+) \((.+?)\+0x\w+\)/;
-const LIBRARY =
-  /^\/usr\/(include|lib(64)?)\/|\/include\/c\+\+\/|^\/rustc\/|libsanitizer|compiler-rt|\.so(\.\d+)*$/;
-const STANDARD = /^(std::|__|<null>)/;
 
 export const c: Runtime = {
   name: "C and C++",
@@ -30,20 +28,7 @@ function framesOf(lines: readonly string[]): Frame[] {
   return lines.flatMap((text) => {
     const [, signature, file, line, module] = FRAME.exec(text) ?? [];
     if (signature === undefined) return [];
-    const name = withoutTypes(signature);
-    const isOwn = !STANDARD.test(name) && !LIBRARY.test(file ?? "") &&
-      !LIBRARY.test(module!);
-    return { name, file, line: line ? Number(line) : undefined, isOwn };
+    const frame = nativeFrame(signature, file, line);
+    return { ...frame, isOwn: frame.isOwn && !LIBRARY.test(module!) };
   });
-}
-
-/** Removes the types of the result, of templates and of parameters from a function of C++. */
-function withoutTypes(signature: string): string {
-  const shorter = signature.replace(
-    /\b(?<!operator)(<[^<>]*>|\([^()]*\))/g,
-    "",
-  );
-  if (shorter !== signature) return withoutTypes(shorter);
-  return signature.replace(/(?<=\(\))\(.*| const$/, "")
-    .replace(/^[\w:*& ]*(?<!operator) /, "");
 }

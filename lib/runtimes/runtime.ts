@@ -24,6 +24,8 @@ export interface Runtime {
   races?: RaceFormat;
   /** Returns the places at which a program takes the user's locks. Those of an interpreter aren't the user's. */
   lockSites?(elf: Elf): LockSites;
+  /** Whether each of its functions keeps a frame pointer, however it was built. */
+  hasFramePointers?: boolean;
   probe?: Probe;
   advice?: Advice;
 }
@@ -81,8 +83,17 @@ export interface Source {
 /** The kind of program to build. A compiler without a race detector builds "race" as "plain". */
 export type Target = "plain" | "debug" | "race" | "wasm" | "wasm-with-switches";
 
-/** The target "wasm-with-switches" calls this function before each lock. It returns the time to sleep, in ns. */
-export const HOLD_IMPORT = { module: "gyre", name: "hold" } as const;
+/**
+ * The target "wasm-with-switches" calls this function before each lock, with 0. It returns the
+ * time to sleep in ns, or one of two requests. After `askPlace`, the program calls it again with a
+ * hash of its stack. After `printStack`, it prints that stack.
+ */
+export const HOLD_IMPORT = {
+  module: "gyre",
+  name: "hold",
+  askPlace: -1,
+  printStack: -2,
+} as const;
 
 export interface Compiler {
   /** Matches the names of source files. */
@@ -93,6 +104,8 @@ export interface Compiler {
   manifests: readonly string[];
   /** The command for the target "wasm", if it has that. */
   wasmCommand?: string;
+  /** Whether only the target "debug" has the lines and the callers of a lock. */
+  needsDebugForLines?: boolean;
   /**
    * Writes a program to `output`.
    *
@@ -176,6 +189,8 @@ export interface StackFormat {
   signal: "SIGQUIT" | "SIGABRT";
   /** Whether it also prints them when it can't poll or read the clock. WebAssembly has no signals. */
   followsFailedCall?: boolean;
+  /** Whether it also prints them after a SIGTRAP, starting with the thread that has got it. */
+  followsTrap?: boolean;
   /** Its word for a thread. */
   unit: string;
   /** Matches the first line of each thread. */
@@ -201,6 +216,8 @@ export interface RaceFormat {
   heading: string;
   /** Returns the frames of one access, innermost first; `undefined` if the user can't avoid the race. */
   framesOf(lines: readonly string[]): Frame[] | undefined;
+  /** Matches the error with which the runtime itself ends a program that has a data race. */
+  crash?: RegExp;
   /** The way to get files and lines, if a report may lack them. */
   forLines?: string;
 }

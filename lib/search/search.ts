@@ -277,6 +277,9 @@ export class Search {
     const { small, isCutShort } = shrinks && await this.#shrink(found) ||
       { small: found, isCutShort: false };
     const again = small === found ? second : await this.#again(small);
+    const differences = again ? differenceLines(small.result, again) : [];
+    const isRepeatable = again !== undefined && differences.length === 0;
+    const shown = isRepeatable && await this.#findSwitch(small) || small;
     const { passed, onlyRaced } = this.#seeds;
     const { repeats } = small;
     const notes = [
@@ -289,7 +292,7 @@ export class Search {
       ...isCutShort
         ? ["A smaller run may exist: --shrink-seconds allows more time."]
         : [],
-      ...again ? differenceLines(small.result, again) : [],
+      ...differences,
       ...repeats
         ? [
           `This run failed again in ${repeats.failed} of ${repeats.of} attempts.`,
@@ -299,13 +302,13 @@ export class Search {
     const total = firstSeed === 1 && !small.demands.onlyRaces
       ? this.#ofTotal()
       : "";
-    this.#show(small, (steps) => [
-      `Seed ${small.seed}${total} fails: ${problemText(small.result)}.`,
+    this.#show(shown, (steps) => [
+      `Seed ${small.seed}${total} fails: ${problemText(shown.result)}.`,
       ...small.hangs ? [] : [
         `${small.cut === found.cut ? "The run" : "Smallest failing run"}: ${
-          sizeOfRun(small)
+          sizeOfRun(shown)
         }`,
-        ...runLines(this.#withAllRaces(small), steps),
+        ...runLines(this.#withAllRaces(shown), steps),
       ],
       ...notes,
     ]);
@@ -353,6 +356,16 @@ export class Search {
         progress(`Seed ${found.seed} fails. Shrinking: ${size}`),
     });
     return this.#unlessInterrupted(shrinking);
+  }
+
+  /** A data race has its lines already. */
+  async #findSwitch(run: Played): Promise<Played | undefined> {
+    const { engine, progress } = this.#context;
+    if (!engine.findSwitch || hasOnlyRaces(run.result)) return undefined;
+    progress(
+      `Seed ${run.seed} fails. Testing whether it needs a thread switch`,
+    );
+    return await this.#unlessInterrupted(engine.findSwitch(run));
   }
 
   async #beyondChallenge(run: Played): Promise<string[]> {

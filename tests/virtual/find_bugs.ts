@@ -2,14 +2,20 @@
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, dirname, join } from "node:path";
+import { basename, delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { HistoryEntry } from "../../lib/checkers/history.ts";
 import type { StoredResults } from "../../lib/report/store.ts";
 import { listOf, numberIn, oneOf } from "../../lib/util/command_line.ts";
 import { plural } from "../../lib/util/plural.ts";
 import { readTask } from "../../scripts/options.ts";
-import { type Bug, BUGS, folderOf, programOf } from "./bugs/bugs.ts";
+import {
+  type Bug,
+  BUGS,
+  folderOf,
+  programOf,
+  SWITCH_LINES,
+} from "./bugs/bugs.ts";
 
 const MAX_SECONDS = 60;
 const MAX_REQUESTS = 10;
@@ -51,6 +57,12 @@ const { values } = readTask({
         "instead, search N times in real time, with GYRE_NATIVE=off, for each bug that isn't at locks. Two thirds must find it, and its corrected version must pass",
       parse: numberIn({ min: 1 }),
     },
+    switches: {
+      value: "N",
+      help:
+        "instead, search the source of each bug in Go and Rust from N different seeds. A bug at locks must get the line of its thread switch, and no other may get one",
+      parse: numberIn({ min: 1 }),
+    },
     wasm: {
       help: "only the bugs in Go, which gyre sim builds with GYRE_NATIVE=off",
     },
@@ -83,7 +95,7 @@ async function gyre(
   flags: readonly string[] = [],
 ): Promise<Ended> {
   const { bin, args } = programOf(bug, version);
-  const program = values.wasm ? folderOf(bug.language) : bin;
+  const program = values.wasm || values.switches ? folderOf(bug.language) : bin;
   const isNativeOff = values.wasm || values.searches !== undefined;
   const all = [...bug.options, "--bin", program, ...flags, "--", ...args];
   const startMs = performance.now();
@@ -120,14 +132,32 @@ function report(bug: Bug, isOk: boolean, text: string, ended: Ended): boolean {
 async function isFound(bug: Bug): Promise<boolean> {
   const ended = await gyre("sim", bug, "buggy");
   if (ended.code !== 1) return report(bug, false, "not found", ended);
-  const { seed }: StoredResults = JSON.parse(readStored("results.json"));
+  const { seed, threadSwitch }: StoredResults = JSON.parse(
+    readStored("results.json"),
+  );
   const { length } = readStored("history.jsonl").split("\n")
     .flatMap((line): HistoryEntry[] => line === "" ? [] : [JSON.parse(line)])
     .filter(({ final, follows }) => !final && follows === undefined);
   const isOk = length <= MAX_REQUESTS && ended.seconds <= MAX_SECONDS &&
-    !ended.output.includes("not repeatable");
+    !ended.output.includes("not repeatable") &&
+    (bug.isAtLocks || threadSwitch === undefined);
   const text = `seed ${seed}, shrunk to ${plural(length, "request")}`;
   return report(bug, isOk, text, ended);
+}
+
+async function hasRightSwitch(bug: Bug, firstSeed: number): Promise<boolean> {
+  const flags = ["--seed", String(firstSeed), "--seeds", String(ALL_SEEDS)];
+  const ended = await gyre("sim", bug, "buggy", flags);
+  if (ended.code !== 1) return report(bug, false, "not found", ended);
+  const { seed, threadSwitch }: StoredResults = JSON.parse(
+    readStored("results.json"),
+  );
+  const { file = "", line = 0 } = threadSwitch?.place?.frames[0] ?? {};
+  const isOk = bug.isAtLocks
+    ? SWITCH_LINES[basename(file)]?.includes(line) ?? false
+    : threadSwitch === undefined;
+  const place = line ? `${basename(file)}:${line}` : "no line";
+  return report(bug, isOk, `seed ${seed}, ${place}`, ended);
 }
 
 async function passesWhenFixed(bug: Bug, seeds: number): Promise<boolean> {
@@ -179,6 +209,13 @@ try {
     if (values.wasm && bug.language !== "go") continue;
     if (values["real-time"] !== undefined) {
       await countInRealTime(bug, values["real-time"]);
+      continue;
+    }
+    if (values.switches !== undefined) {
+      if (bug.language !== "go" && bug.language !== "rust") continue;
+      for (let i = 0; i < values.switches; i++) {
+        results.push(await hasRightSwitch(bug, 1 + i * ALL_SEEDS));
+      }
       continue;
     }
     if (values.searches !== undefined) {

@@ -23,13 +23,13 @@ import { programSearchOf } from "./program_options.ts";
 /** The wait before the final requests of a run that only looks for data races, in ms. Timers fire in it. */
 const RACE_RECOVERY_MS = 1000;
 
-/** A search, ready to start. Its `signal` aborts when the user interrupts. */
+/** A search, ready to start. */
 export interface Prepared {
   plan: SearchPlan;
   workers: Pick<Workers<unknown>, "size" | "end">;
   /** Returns the engine, or the reason why the nodes can't be loaded. It adds a function for each thing to clean up. */
   start(
-    signal: AbortSignal,
+    context: RunContext,
     cleanUps: (() => void)[],
   ): Promise<Engine | { refusal: string }> | Engine;
   /** Returns an engine that detects data races, if the first can't. */
@@ -55,7 +55,7 @@ export async function forProgram(
   for (const line of warnings) workshop.warn(line);
   if (isRealTime) {
     const workers = { size: MAX_RUNS, end() {} };
-    return { plan, workers, start: (signal) => inRealTime(space, signal) };
+    return { plan, workers, start: ({ signal }) => inRealTime(space, signal) };
   }
   const stallSeconds = request.parsed.values["stall-seconds"];
   const workers = new Workers<Task>("search/programs/worker", stallSeconds);
@@ -72,7 +72,12 @@ export async function forProgram(
     );
     return inRealTime({ ...space, test: brief, faults }, context.signal);
   };
-  const start = () => new ProgramEngine(space, playIn(workers));
+  const start = ({ note }: RunContext) =>
+    new ProgramEngine(space, playIn(workers), async () => {
+      if (!source?.compiler.needsDebugForLines) return undefined;
+      // Without this build, the verdict names functions instead of lines.
+      return await build(source, "debugger", note).catch(() => undefined);
+    });
   return { plan, workers, start, forRaces };
 }
 

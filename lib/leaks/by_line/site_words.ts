@@ -1,6 +1,6 @@
 /** The growing sites in the text of a verdict. */
-import { readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { sourceLine } from "../../report/source_line.ts";
 import { table } from "../../report/thread_lines.ts";
 import type { Site } from "../../runtimes/runtime.ts";
 import { amount, counted, rounded } from "../amounts.ts";
@@ -8,7 +8,6 @@ import type { GrownSite } from "../verdict.ts";
 import { leakyLibraryOf } from "./probes.ts";
 
 export const MAX_SITES = 5;
-const MAX_SOURCE = 60;
 /** Larger objects are tables, whose number says little. */
 const MAX_OBJECT_BYTES = 1000;
 
@@ -78,15 +77,7 @@ function codeOf({ file, line, name, variable }: Site): string {
   if (variable !== undefined) return variable;
   if (file === undefined) return "";
   if (name !== undefined) return `in function ${name}`;
-  try {
-    const code = readFileSync(file, "utf8").split("\n")[line! - 1]!.trim()
-      .replace(/\p{Cc}/gu, " ");
-    return code.length > MAX_SOURCE
-      ? `${code.slice(0, MAX_SOURCE - 1)}…`
-      : code;
-  } catch {
-    return ""; // as for a program in a command line
-  }
+  return sourceLine(file, line) ?? "";
 }
 
 /** Says where to look for the cause of a leak, unless a leaky library is known to be it. */

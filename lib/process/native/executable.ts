@@ -9,6 +9,7 @@ import { Elf, longAt } from "../../runtimes/shared/elf.ts";
 import { readProc, readProcBytes } from "./libc.ts";
 
 export interface Executable {
+  path: string;
   runtime: Runtime | undefined;
   /** Whether it was built with ThreadSanitizer, or with a race detector that uses it. */
   detectsRaces: boolean;
@@ -38,10 +39,17 @@ export function loadedEntry(pid: number): number {
   return longAt(vector, at + 8);
 }
 
-function read(pid: number, path: string): Executable {
+function read(pid: number, mapping: string): Executable {
+  const path = mapping.slice(mapping.indexOf("/"));
   const file = programFile(path, () => readProcBytes(`${pid}/exe`));
   const runtime = runtimeOf(file);
-  const facts = { runtime, detectsRaces: false, entry: 0, lockSites: [] };
+  const facts: Executable = {
+    path,
+    runtime,
+    detectsRaces: false,
+    entry: 0,
+    lockSites: [],
+  };
   if (runtime?.lockSites === undefined) return facts;
   facts.detectsRaces = detectsRaces(file);
   try {

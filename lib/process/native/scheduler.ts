@@ -1,7 +1,11 @@
-/** Chooses the thread of a node that runs next. The seed decides, and nothing else does. */
+/** Chooses the thread of a node that runs next. Only the seed, or an experiment, decides. */
+import type { LockSites } from "../../runtimes/runtime.ts";
 import { HOLD_AT_LOCK_ONE_IN, Holds } from "../holds.ts";
+import type { NodeExperiment } from "../lock_experiment.ts";
 import type { Pace } from "../machine.ts";
-import { isInterrupted } from "./signals.ts";
+import { drawSites } from "./breakpoints.ts";
+import { SIGNAL } from "./linux.ts";
+import { accept, isInterrupted } from "./signals.ts";
 import type { Thread, TracedNode } from "./tasks.ts";
 
 /** At one of this many stops, another thread may be chosen although the present one could go on. */
@@ -13,9 +17,13 @@ export class Scheduler {
   readonly #node: TracedNode;
   readonly #pace: Pace;
   readonly #holds: Record<"call" | "lock", Holds>;
+  readonly #experiment: NodeExperiment | undefined;
+  /** In an experiment: the thread that runs until it blocks, even across the node's turns. */
+  #current: Thread | undefined;
   #turns = 0;
 
-  constructor(node: TracedNode, pace: Pace) {
+  constructor(node: TracedNode, pace: Pace, experiment?: NodeExperiment) {
+    this.#experiment = experiment;
     this.#node = node;
     this.#pace = pace;
     this.#holds = {
@@ -40,6 +48,11 @@ export class Scheduler {
    * @param last The thread that has just stopped.
    */
   next(last: Thread | undefined): Thread | undefined {
+    if (!this.#experiment) return this.#after(last);
+    return this.#current = this.#after(this.#current);
+  }
+
+  #after(last: Thread | undefined): Thread | undefined {
     const { tasks: { threads }, timers, clock: { ns } } = this.#node;
     if (timers.size > 0) timers.fireDue(ns);
     if (last !== undefined && this.#goesOn(last)) return last;
@@ -53,9 +66,28 @@ export class Scheduler {
     return ready[0] ?? threads.find(({ wait }) => wait?.isReadyWhenIdle?.());
   }
 
+  /** Returns the addresses of the locks at which the threads of a new program stop. */
+  chooseSites(lockSites: LockSites): number[] {
+    if (!this.#pace.interleaves) return [];
+    if (!this.#experiment) return drawSites(lockSites, this.#node.order);
+    const all = lockSites.flat();
+    this.#experiment.hasSites(all.length);
+    return this.#experiment.sites.flatMap((site) => all[site] ?? []);
+  }
+
   /** Decides on a thread that is about to take a lock. */
   atLock(thread: Thread): void {
-    this.#mayHold(thread, "lock");
+    if (!this.#experiment) return this.#mayHold(thread, "lock");
+    const { clock, tasks } = this.#node;
+    if (tasks.threads.length === 1) return;
+    const breakpoints = thread.process.breakpoints!;
+    const { action, ns = 0 } = this.#experiment.atLock(
+      breakpoints.placeOf(thread),
+      breakpoints.executable.runtime?.name,
+    ) ?? {};
+    if (action === "hold") thread.heldUntilNs = clock.ns + ns;
+    else if (action === "stall") clock.ns += ns;
+    else if (action === "print") accept(thread, SIGNAL.SIGTRAP);
   }
 
   /** Without interleaving, threads take turns: that is closest to a machine on which all run at once. */
@@ -69,6 +101,7 @@ export class Scheduler {
   #goesOn(thread: Thread): boolean {
     const { tasks, order, clock } = this.#node;
     if (thread.isGone || thread.wait || thread.hasYielded) return false;
+    if (this.#experiment) return thread.heldUntilNs <= clock.ns;
     if (this.#pace.interleaves && thread.isAtCall) {
       this.#mayHold(thread, "call");
     }

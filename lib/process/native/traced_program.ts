@@ -107,7 +107,7 @@ export class TracedProgram implements Guest {
     this.#host = host;
     this.#settings = settings;
     this.#filter = filter;
-    this.#scheduler = new Scheduler(node, pace);
+    this.#scheduler = new Scheduler(node, pace, host.experiment);
     this.#vdso = new Vdso(host.clock);
     this.#root = node.tasks.addProcess(pid, node).process;
   }
@@ -325,11 +325,12 @@ export class TracedProgram implements Guest {
 
   /** Fits the scheduling of a process to the program that it has just started. */
   #examine(process: Process): void {
-    const { env, pace } = this.#settings;
+    const { env } = this.#settings;
     const executable = executableOf(process.pid);
     process.goMonitor = GoMonitor.of(executable, env);
-    process.breakpoints = pace.interleaves
-      ? Breakpoints.atLocks(process.pid, executable, this.#node.order)
+    const sites = this.#scheduler.chooseSites(executable.lockSites);
+    process.breakpoints = sites.length > 0
+      ? new Breakpoints(process.pid, executable, sites)
       : undefined;
   }
 

@@ -38,6 +38,7 @@ export const REGISTERS = {
   arguments: [112, 104, 96, 56, 72, 64],
   instruction: 128,
   stack: 152,
+  frame: 32,
 } as const;
 /** The number of hardware breakpoints, and the offsets in `struct user` of their addresses and their switches. */
 export const DEBUG_REGISTERS = {

@@ -9,6 +9,8 @@ export interface Launch {
   /** The seed of its random bytes and its holds. */
   seed: number;
   pace: Pace | undefined;
+  /** Whether the test decides on each hold, for an experiment. */
+  asksAtLocks?: boolean;
 }
 
 /** The owner of the turn: the program, or else the test, for one of several reasons. */
@@ -24,6 +26,8 @@ export const Turn = {
   full: 4,
   /** No program runs. The previous one has left an `exitCode`, or a text in `unsupported`. */
   idle: 5,
+  /** The program is about to take the lock at `place`, and asks for `holdNs`. */
+  atLock: 6,
 } as const;
 export type Turn = typeof Turn[keyof typeof Turn];
 
@@ -51,6 +55,10 @@ export const Value = {
   wasHeld: 10,
   /** 1 if its next poll or reading of the clock must fail. */
   failsCall: 11,
+  /** A hash of its stack at a lock. */
+  place: 12,
+  /** The result of its call before that lock. */
+  holdNs: 13,
 } as const;
 
 /** The exit code of a program that has trapped. */

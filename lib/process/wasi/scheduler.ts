@@ -55,6 +55,13 @@ export class Scheduler {
     this.#block(Turn.waiting);
   }
 
+  /** Lets the test decide on a hold before a lock. */
+  askAtLock(place: number): number {
+    this.channel.values[Value.place] = place;
+    this.#block(Turn.atLock);
+    return this.channel.values[Value.holdNs]!;
+  }
+
   /** Writes all bytes to stdout or stderr. */
   write(pipe: Pipe, bytes: Uint8Array): void {
     while ((bytes = pipe.write(bytes)).length > 0) this.#block(Turn.full);

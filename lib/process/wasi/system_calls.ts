@@ -59,7 +59,13 @@ export function runProgram(
 }
 
 /** It doesn't count as a system call, so an endless loop around a lock is still noticed. */
-function holdCall({ seed, pace }: Launch, scheduler: Scheduler): () => number {
+function holdCall(
+  { seed, pace, asksAtLocks }: Launch,
+  scheduler: Scheduler,
+): (place: number) => number {
+  if (asksAtLocks) {
+    return (place) => place ? scheduler.askAtLock(place) : HOLD_IMPORT.askPlace;
+  }
   if (!pace?.interleaves) return () => 0;
   const random = new Random(seed, "holds");
   const holds = new Holds(random, pace.busyMs, HOLD_AT_LOCK_ONE_IN);

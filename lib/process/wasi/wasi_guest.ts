@@ -1,6 +1,10 @@
 /** A WebAssembly program, as its test sees it. */
 import process from "node:process";
-import type { Coverage, Runtime } from "../../runtimes/runtime.ts";
+import {
+  type Coverage,
+  HOLD_IMPORT,
+  type Runtime,
+} from "../../runtimes/runtime.ts";
 import { END_OF_STACKS } from "../../runtimes/shared/stacks.ts";
 import { type Guest, type GuestHost, Unsupported } from "../guest.ts";
 import type { ProcessExit, Usage } from "../machine.ts";
@@ -61,7 +65,22 @@ export class WasiGuest implements Guest {
     clock.ns = values[Value.nowNs]!;
     this.#wasHeld = values[Value.wasHeld] === 1;
     if (turn === Turn.idle) this.#reportEnd();
+    if (turn === Turn.atLock) return this.#decideAtLock();
     return turn === Turn.busy ? undefined : values[Value.untilNs];
+  }
+
+  /** Applies the experiment to a goroutine at a lock. Returns the time at which the program goes on. */
+  #decideAtLock(): number {
+    const { values } = this.#thread.channel;
+    const { experiment, clock } = this.#host;
+    const place = { file: "", site: 0, stack: [values[Value.place]!] };
+    experiment!.hasSites(1);
+    const { action, ns = 0 } = experiment!.atLock(place, this.#runtime?.name) ??
+      {};
+    const results = { hold: ns, stall: 0, print: HOLD_IMPORT.printStack };
+    values[Value.holdNs] = action ? results[action] : 0;
+    if (action === "stall") clock.ns += ns;
+    return clock.ns;
   }
 
   usage(): Usage {

@@ -30,7 +30,9 @@ export async function openWasiGuests(
       const thread = threads.get(key) ?? Thread.take();
       threads.set(key, thread);
       const seed = host.random("bytes").int(SEEDS);
-      return new WasiGuest(thread, { module, args, seed, pace }, host, runtime);
+      const asksAtLocks = host.experiment !== undefined;
+      const launch = { module, args, seed, pace, asksAtLocks };
+      return new WasiGuest(thread, launch, host, runtime);
     },
     close() {
       for (const thread of threads.values()) thread.release();

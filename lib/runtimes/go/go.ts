@@ -31,6 +31,7 @@ export const go: Runtime = {
   stacks,
   races,
   lockSites,
+  hasFramePointers: true,
   probe: { leakyLibrary },
   advice: {
     spinning:

@@ -53,6 +53,7 @@ export const errors: ErrorFormat = {
 export const stacks: StackFormat = {
   signal: "SIGQUIT",
   followsFailedCall: true,
+  followsTrap: true,
   unit: "goroutine",
   heading: GOROUTINE,
   framesOf,
@@ -66,6 +67,7 @@ export const stacks: StackFormat = {
 
 export const races: RaceFormat = {
   heading: "WARNING: DATA RACE",
+  crash: /^fatal error: concurrent map /,
   framesOf(lines) {
     const frames = framesOf(lines);
     // Maelstrom's library stores the ids from `init` without a lock, so any older goroutine races with that.

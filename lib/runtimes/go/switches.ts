@@ -12,9 +12,23 @@ import { ADDED_FILE, MAELSTROM } from "./stacks.ts";
 const HOLD = `
 //line ${ADDED_FILE}:1
 //go:wasmimport ${HOLD_IMPORT.module} ${HOLD_IMPORT.name}
-func _gyreHoldNs() int32
+func _gyreHoldNs(place int32) int32
 
-func _gyreHold() { _gyreTime.Sleep(_gyreTime.Duration(_gyreHoldNs())) }
+func _gyreHold() {
+	ns := _gyreHoldNs(0)
+	if ns == ${HOLD_IMPORT.askPlace} {
+		var stack [16]uintptr
+		var hash int32
+		for _, pc := range stack[:_gyreRuntime.Callers(2, stack[:])] {
+			hash = hash*16777619 + int32(pc)
+		}
+		ns = _gyreHoldNs(hash<<1 | 1)
+	}
+	if ns == ${HOLD_IMPORT.printStack} {
+		_gyreDebug.PrintStack()
+	}
+	_gyreTime.Sleep(_gyreTime.Duration(ns))
+}
 `;
 
 /**
@@ -59,7 +73,7 @@ func main() {
 		for _, file := range files {
 			added, place := insertions(file, info), set.File(file.Package)
 			if len(added) == 0 { continue }
-			if end != "" { added[file.Name.End()] = "; import _gyreTime \"time\"" }
+			if end != "" { added[file.Name.End()] = "; import (_gyreRuntime \"runtime\"; _gyreDebug \"runtime/debug\"; _gyreTime \"time\")" }
 			old, err := os.ReadFile(place.Name())
 			check(err)
 			var text []byte

@@ -11,6 +11,8 @@ const WITH_LINES = {
   CARGO_PROFILE_RELEASE_DEBUG: "1",
   CARGO_PROFILE_RELEASE_STRIP: "false",
 };
+/** With this flag, Gyre can read the callers of a lock. */
+const FRAME_POINTERS = "-Cforce-frame-pointers=yes";
 const KINDS = ["bin", "example"];
 
 /** The fields of `cargo metadata` that matter here. */
@@ -25,6 +27,7 @@ interface Metadata {
       crate_types: string[];
       name: string;
       src_path: string;
+      "required-features"?: string[];
     }[];
   }[];
 }
@@ -43,12 +46,15 @@ interface Program {
   file: string;
   manifest: string;
   isDefault: boolean;
+  /** The features without which Cargo refuses to build it. */
+  features: string[];
 }
 
 export const compiler: Compiler = {
   files: /\.rs$/,
   main: /^(#\[.*\] *)?(pub(\(.*?\))? +)?(async +)?fn +main\s*\(/m,
   manifests: ["Cargo.toml"],
+  needsDebugForLines: true,
   build,
 };
 
@@ -83,6 +89,7 @@ async function buildFile(
   await runTool(source, [
     "rustc",
     level,
+    ...target === "debug" ? [FRAME_POINTERS] : [],
     "--edition=2021",
     ...probe ? ["-Cdebuginfo=1", ...probe] : [],
     "-o",
@@ -108,12 +115,21 @@ async function buildProject(
   );
   const programs = namedBy(source, programsOf(metadata));
   onlyProgram(source, programs.map(({ file }) => file));
-  const [{ kind, name, packageName, manifest }] = programs as [Program];
-  const profile = target === "debug" ? [] : ["--release"];
+  const [{ kind, name, packageName, manifest, features }] = programs as [
+    Program,
+  ];
+  const options = [
+    ...target === "debug" ? [] : ["--release"],
+    ...features.length > 0 ? ["--features", features.join()] : [],
+  ];
   const messages = await runTool(source, [
     "cargo",
     probe ? "rustc" : "build",
-    ...profile,
+    ...options,
+    // Unlike RUSTFLAGS, this adds to the flags in the project's configuration.
+    ...target === "debug"
+      ? [`--config=build.rustflags=['${FRAME_POINTERS}']`]
+      : [],
     "--quiet",
     `--package=${packageName}`,
     `--${kind}=${name}`,
@@ -138,7 +154,7 @@ async function buildProject(
       dereference: true,
     });
   }
-  return ["cargo build", ...profile, `--${kind}`, name].join(" ");
+  return ["cargo build", ...options, `--${kind}`, name].join(" ");
 }
 
 function isInProject(folder: string): boolean {
@@ -156,6 +172,7 @@ function programsOf({ packages }: Metadata): Program[] {
       name: target.name,
       file: target.src_path,
       manifest: manifest_path,
+      features: target["required-features"] ?? [],
       isDefault: target.kind[0] === "bin" && target.name === default_run,
     }))
   );

@@ -1,5 +1,6 @@
 /** Draws a short run from a seed: its pace, clients, requests and faults. */
 import { WORKLOADS } from "../../maelstrom/workloads.ts";
+import type { ExperimentPlan } from "../../process/lock_experiment.ts";
 import { planFaults } from "../../sim/cluster/fault_plan.ts";
 import type { Fault } from "../../sim/trace/fault.ts";
 import { Random } from "../../util/random.ts";
@@ -31,6 +32,8 @@ export interface ScriptedRun extends TestOptions {
   script: Script;
   /** The longest stall, if its nodes may stall, in ms. */
   maxStallMs?: number;
+  /** It replaces the thread switches that the seed would choose. */
+  experiment?: ExperimentPlan;
 }
 
 /** A kind of run. The seed picks one value of each list. */

@@ -13,9 +13,11 @@ import {
   type WarmUp,
 } from "../engine.ts";
 import { failureKind } from "../judge.ts";
-import type { WorkerError } from "../watched_worker.ts";
+import { WorkerError } from "../watched_worker.ts";
 import { cutRun, partsOf } from "./cut_run.ts";
 import { drawRun, type RunSpace, type ScriptedRun } from "./draw_run.ts";
+import { Experiments, NoSwitch } from "./experiments.ts";
+import { type BuildWithLines, findSwitch } from "./find_switch.ts";
 import type { Play, PlayedRun } from "./play_run.ts";
 import { shrinkRun } from "./shrink_run.ts";
 import { warmUp } from "./warm_up.ts";
@@ -36,8 +38,10 @@ export class ProgramEngine implements Engine {
   readonly optional: readonly string[];
   readonly #space: RunSpace;
   readonly #play: Play;
+  readonly #buildWithLines: BuildWithLines | undefined;
 
-  constructor(space: RunSpace, play: Play) {
+  constructor(space: RunSpace, play: Play, buildWithLines?: BuildWithLines) {
+    this.#buildWithLines = buildWithLines;
     this.optional = optionalTypes(space);
     this.#space = space;
     this.#play = play;
@@ -100,6 +104,20 @@ export class ProgramEngine implements Engine {
       options,
     };
     return { small, isCutShort: isLate() };
+  }
+
+  findSwitch(failing: Played): Promise<Played | undefined> {
+    const whole = drawRun(this.#space, failing.seed);
+    const experiments = new Experiments(whole, failing, this.#play);
+    return findSwitch(failing, experiments, this.#buildWithLines).catch(
+      (error) => {
+        // An experiment that stalls is no reason to lose the failure.
+        if (error instanceof NoSwitch || error instanceof WorkerError) {
+          return undefined;
+        }
+        throw error;
+      },
+    );
   }
 
   flagsOf({ cut }: Trial): Record<string, string | undefined> {

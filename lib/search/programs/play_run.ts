@@ -1,4 +1,5 @@
 /** Plays one short run, and keeps what a search needs of it. */
+import type { ExperimentRecord } from "../../process/lock_experiment.ts";
 import type { Machine } from "../../process/machine.ts";
 import { countFrom } from "../../report/timed_logs.ts";
 import type { LogLine } from "../../report/timeline.ts";
@@ -23,6 +24,8 @@ export interface PlayedRun {
   logs: LogLine[];
   /** The requests that the first problem names, by their place in the script. */
   suspects: number[];
+  /** The observations at locks, if the run was an experiment. */
+  record?: ExperimentRecord | undefined;
 }
 
 /** Plays a run on some machine. */

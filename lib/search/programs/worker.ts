@@ -1,4 +1,5 @@
 /** The worker of `gyre sim --bin`: plays runs, one after the other. */
+import { LockExperiment } from "../../process/lock_experiment.ts";
 import { MachineError } from "../../process/machine.ts";
 import { openMachine } from "../../process/open_machine.ts";
 import { playRun } from "./play_run.ts";
@@ -14,9 +15,10 @@ let aliveAt = 0;
 const say = joinParent<Task, Answer>(async (task) => {
   const { run, demands, core, stallMs } = task;
   try {
-    const machine = await openMachine({ ...run, core });
+    const experiment = run.experiment && new LockExperiment(run.experiment);
+    const machine = await openMachine({ ...run, core, experiment });
     const played = await playRun(run, demands, machine, showLife, stallMs);
-    say({ done: packed(played) });
+    say({ done: packed({ ...played, record: experiment?.record }) });
   } catch (error) {
     const { message, stack = message } = error as Error;
     say({ error: error instanceof MachineError ? message : stack });

@@ -118,6 +118,17 @@ export const BUGS: readonly Bug[] = OF_ONE_LANGUAGE.concat(
     ),
 );
 
+/** By file: the locks at which one thread switch causes its bug. A deadlock of two handlers has one in each. */
+export const SWITCH_LINES: Readonly<Record<string, readonly number[]>> = {
+  "check_then_act.go": [20],
+  "check_then_act.rs": [10],
+  "lock_per_operation.rs": [24],
+  "locks_in_both_orders.go": [14, 27],
+  "locks_in_both_orders.rs": [12, 21],
+  "read_lock_twice.go": [14],
+  "read_lock_twice.rs": [7],
+};
+
 /** Returns the program of a bug, or of its corrected version. Builds it if its sources have changed. */
 export function programOf(
   { name, language }: Bug,

@@ -1,0 +1,96 @@
+/** Plays a failing run again, with other timings and with chosen thread switches. */
+import type {
+  ExperimentPlan,
+  ExperimentRecord,
+} from "../../process/lock_experiment.ts";
+import type { Played } from "../engine.ts";
+import { failureKind, hasOnlyRaces } from "../judge.ts";
+import { cutRun } from "./cut_run.ts";
+import type { ScriptedRun } from "./draw_run.ts";
+import type { Play } from "./play_run.ts";
+
+/** The timings take turns between these mean waits, in ms. A long wait lets a ticker overtake a thread. */
+const MEAN_WAITS_MS = [20, 5, 20, 100];
+/** The real time for the runs of all experiments, in ms. */
+const MAX_MS = 30_000;
+/** The number of runs that are started together. */
+const BATCH = 4;
+
+/** One experiment. */
+export interface Variant extends Omit<ExperimentPlan, "meanMs"> {
+  /** 0 is the timing of the failing run. */
+  timing: number;
+  /** Whether all requests are due at once. */
+  isCrowded?: boolean;
+  /** Whether stuck nodes are asked for their stacks. */
+  wantsStacks?: boolean;
+}
+
+export interface Outcome {
+  variant: Variant;
+  run: Played;
+  record: ExperimentRecord;
+  /** Whether it fails in the same way as the original run. */
+  fails: boolean;
+  /** Whether it has no failure at all, except for data races, which need no switch. */
+  passes: boolean;
+}
+
+/** The experiments can't show that the failure needs a thread switch. */
+export class NoSwitch extends Error {}
+
+export class Experiments {
+  /** The program. A build with lines may take its place. */
+  bin: string;
+  readonly #whole: ScriptedRun;
+  readonly #failing: Played;
+  readonly #play: Play;
+  #spentMs = 0;
+
+  /** @param whole The run of the seed, before it was cut. */
+  constructor(whole: ScriptedRun, failing: Played, play: Play) {
+    this.bin = whole.bin;
+    this.#whole = whole;
+    this.#failing = failing;
+    this.#play = play;
+  }
+
+  /** @throws {NoSwitch} The time is up, or a run has failed although no thread was held up. */
+  async playAll(variants: readonly Variant[]): Promise<Outcome[]> {
+    const outcomes: Outcome[] = [];
+    for (let i = 0; i < variants.length; i += BATCH) {
+      if (this.#spentMs > MAX_MS) throw new NoSwitch();
+      const startMs = performance.now();
+      const batch = variants.slice(i, i + BATCH);
+      outcomes.push(...await Promise.all(batch.map((one) => this.play(one))));
+      this.#spentMs += performance.now() - startMs;
+    }
+    return outcomes;
+  }
+
+  /** @throws {NoSwitch} The run has failed although no thread was held up. */
+  async play(variant: Variant): Promise<Outcome> {
+    const { timing, isCrowded, wantsStacks, ...plan } = variant;
+    const { cut, demands, result: original } = this.#failing;
+    const options = cutRun(this.#whole, {
+      ...cut,
+      timing: (cut.timing ?? 0) + timing,
+      ...isCrowded && { maxGapMs: 0 },
+    });
+    const meanMs = MEAN_WAITS_MS[timing % MEAN_WAITS_MS.length]!;
+    const { result, logs, record } = await this.#play({
+      ...options,
+      bin: this.bin,
+      pace: { ...options.pace!, interleaves: true },
+      skipsStacks: !wantsStacks,
+      experiment: { ...plan, meanMs },
+    }, demands);
+    if (record === undefined) throw new NoSwitch();
+    const fails = failureKind(result) === failureKind(original);
+    const wasHeld = plan.action === "hold" && record.waits.length > 0;
+    if (fails && !wasHeld && plan.action !== "print") throw new NoSwitch();
+    const passes = result.outcome === "valid" || hasOnlyRaces(result);
+    const run = { ...this.#failing, options, result, logs };
+    return { variant, run, record, fails, passes };
+  }
+}
