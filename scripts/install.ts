@@ -77,12 +77,14 @@ function scriptFor(deno: string): string {
       ...root.match(/[^ -~]/) ? ["chcp 65001 >nul"] : [], // this file is UTF-8
       "setlocal",
       `set ${MARK}=1`,
+      'if not defined GYRE_NAME set "GYRE_NAME=%~n0"',
       `if not exist ${forCmd(deno)} (echo ${gone} 1>&2 & exit /b 127)`,
       `${command.map(forCmd).join(" ")} %*`,
     ]
     : [
       "#!/bin/sh",
       `[ -x ${quoted(deno)} ] || { echo "${gone}" >&2; exit 127; }`,
+      'export GYRE_NAME="${GYRE_NAME:-${0##*/}}"',
       `${MARK}=1 exec ${command.map(quoted).join(" ")} "$@"`,
     ];
   return [...lines, ""].join(isWindows ? "\r\n" : "\n");

@@ -3,11 +3,11 @@ import process from "node:process";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { readScript } from "../inspect/node_script.ts";
+import { needsWatch, WATCH_MS } from "../inspect/recurrence.ts";
 import { Replay } from "../inspect/replay.ts";
 import { ReplayView } from "../inspect/replay_view.ts";
 import { checkNode, type OpenRun, openRun } from "../inspect/stored_run.ts";
 import { isWebAssembly } from "../process/program_file.ts";
-import { plainText } from "../report/event_words.ts";
 import type { NodeCommand } from "../runtimes/runtime.ts";
 import { ProgramError } from "../runtimes/shared/toolchain.ts";
 import { sourceAt } from "../runtimes/source.ts";
@@ -25,7 +25,7 @@ import { build, unlessInterrupted } from "./build.ts";
 import { withProgramFor } from "./challenges/programs.ts";
 import { COMMANDS } from "./commands.ts";
 import { onInterrupt } from "../process/system/interrupt.ts";
-import { programOf } from "./test_options.ts";
+import { programOf } from "./program.ts";
 
 /** The time that a node gets after its last input, in ms: to crash, or to send a reply that the stored run lacks. */
 const CRASH_MS = 100;
@@ -42,6 +42,7 @@ const FLAGS = {
     help:
       "build without optimization, print the process id, and wait for Enter, so that you can attach a debugger",
   },
+  all: { help: "print all lines, also those that are far from the failure" },
   timeout: {
     value: "SECONDS",
     help:
@@ -54,7 +55,7 @@ const REPLAY: CommandLine<typeof FLAGS> = {
   name: "gyre replay",
   does: COMMANDS.replay,
   about:
-    "Starts one process, and marks each reply to a client that differs from the stored one. Each input waits for the messages that the node had sent before it, so a breakpoint does no harm. The default RUN is store/latest.",
+    "Starts one process, and marks the failing operation, and each reply to a client that differs from the stored one. Each input waits for the messages that the node had sent before it, so a breakpoint does no harm. RUN is a directory, or a challenge such as 3c for its latest run. The default is store/latest.",
   usage: ["NODE [RUN] [options] [-- ARGUMENTS]", "n1 --wait"],
   flags: FLAGS,
   positionals: true,
@@ -88,33 +89,47 @@ async function replay(parsed: Arguments<typeof FLAGS>): Promise<number> {
     console.error("Only the start of this long run is stored.");
   }
   const print = (line: string) => void process.stdout.write(`${line}\n`);
-  const view = new ReplayView(script, print);
+  const view = new ReplayView(script, print, values.all);
   const input = values.wait ? createInterface(process.stdin) : undefined;
   const lines = input?.[Symbol.asyncIterator]();
   const prompt = async (text: string) => {
-    print(text);
+    view.note(text);
     await lines!.next();
   };
-  const replay = new Replay(script, program, view, {
+  let wasWatched = false;
+  const replay: Replay = new Replay(script, program, view, {
     timeoutMs: (values.timeout ?? Infinity) * 1000,
     async started(pid) {
-      print(plainText(`Started ${node}: ${command}`));
+      view.note(`Started ${node}: ${command}`);
       if (!values.wait) return;
       await prompt(
         `Its process id is ${pid}. Attach a debugger, then press Enter.`,
       );
     },
-    finished: () =>
-      values.wait
-        ? prompt(`${node} has got all its input. Press Enter to end it.`)
-        : sleep(view.unanswered.size > 0 ? REPLY_MS : CRASH_MS),
+    async finished() {
+      if (values.wait) {
+        return await prompt(
+          `${node} has got all its input. Press Enter to end it.`,
+        );
+      }
+      if (!needsWatch(script)) {
+        return await sleep(view.unanswered.size > 0 ? REPLY_MS : CRASH_MS);
+      }
+      await sleep(CRASH_MS);
+      if (replay.isOver) return;
+      view.note(
+        `${node} has got all its input. Watching it for ${WATCH_MS / 1000} s …`,
+      );
+      await sleep(WATCH_MS);
+      wasWatched = !replay.isOver;
+    },
   });
   const interrupt = () => replay.cancel();
   const stopListening = onInterrupt(interrupt);
   process.stdout.on("error", interrupt); // a reader such as head has gone
   try {
     const end = await replay.run();
-    const isSame = view.conclude(end);
+    const isSame = view.conclude(end, wasWatched);
     return end.isCancelled ? 130 : isSame ? 0 : 1;
   } finally {
     stopListening();

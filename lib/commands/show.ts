@@ -37,8 +37,15 @@ const FLAGS = {
   },
   operation: {
     value: "N",
-    help: "only an operation, with all events of its node until the reply",
-    parse: numberIn({ min: 0 }),
+    help:
+      "only an operation, with all events of its node until the reply; separate several by commas",
+    parse: listOf(numberIn({ min: 0 })),
+  },
+  type: {
+    value: "TYPE",
+    help: "only the messages of a type; separate several by commas",
+    parse: listOf(nonEmpty),
+    repeat: "all",
   },
   value: {
     value: "VALUE",
@@ -63,7 +70,7 @@ const SHOW: CommandLine<typeof FLAGS> = {
   name: "gyre show",
   does: COMMANDS.show,
   about:
-    "RUN is the directory of a run of gyre test or gyre sim, or a copy of its messages.jsonl. The default is store/latest.",
+    "RUN is the directory of a run of gyre test or gyre sim, a copy of its messages.jsonl, or a challenge such as 3d for its latest run. The default is store/latest.",
   usage: ["[RUN] [options]", "--node n1 --from 2.5 --to 3"],
   flags: FLAGS,
   positionals: true,
@@ -85,7 +92,8 @@ async function show(
   if (/^n\d+$/.test(path ?? "")) {
     throw new UsageError(`did you mean --node ${path}?`);
   }
-  const { operation, value, key, from = -Infinity, to = Infinity } = values;
+  const { operation: operations, value, key, from = -Infinity, to = Infinity } =
+    values;
   if (from > to) throw new UsageError("--from must not be later than --to");
   const run = await openRun(path);
   const ends = values.node.flat();
@@ -93,8 +101,17 @@ async function show(
     if (!isClient(id) && !SERVICES.has(id)) checkNode(run, id);
   }
   if (run.title) console.error(run.title);
-  const [fromMs, toMs] = [from * 1000, to * 1000];
-  const filter = new Filter({ ends, operation, value, key, fromMs, toMs });
+  const [fromMs, toMs] = [from, to].map((s) => Math.round(s * 1e6) / 1000);
+  const types = values.type.flat();
+  const filter = new Filter({
+    ends,
+    operations,
+    types,
+    value,
+    key,
+    fromMs,
+    toMs,
+  });
   const output = new Output();
   const listing = new Listing(filter, (line) => output.add(line));
   let nowMs = -Infinity;

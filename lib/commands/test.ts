@@ -1,6 +1,7 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
-import { join } from "node:path";
+import { join, parse } from "node:path";
 import process from "node:process";
+import { leadOf } from "../inspect/lead.ts";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { staysFree } from "../process/capacity.ts";
 import type { Machine } from "../process/machine.ts";
@@ -8,7 +9,7 @@ import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
 import { system } from "../process/system/system.ts";
 import { withStore } from "../report/command_result.ts";
-import { leadOf } from "../report/focus.ts";
+import { maelstromLines } from "../report/maelstrom_lines.ts";
 import { progressText } from "../report/progress.ts";
 import { saveTest } from "../report/save.ts";
 import { createStore, isDiskFull, lastRun } from "../report/store.ts";
@@ -44,6 +45,7 @@ import {
   type TestCommand,
   testCommandOf,
 } from "./test_options.ts";
+import { canShrink, simArguments } from "./test_to_sim.ts";
 import { typedCommand } from "./typed.ts";
 
 /** The interval between two descriptions of a test's progress, in ms. */
@@ -55,6 +57,8 @@ const MANY_MESSAGES = 50_000;
 interface GradedTest {
   test: TestCommand["options"];
   grading: Grading;
+  /** The arguments of `gyre sim` for the same test. */
+  sim: readonly string[];
 }
 
 export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
@@ -76,7 +80,14 @@ export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
 /** Runs `gyre test`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
   const gyre = typedCommand(self.typed);
-  return eachChallenge({ ...TEST_COMMAND, gyre }, args);
+  const closingLines = isNamedMaelstrom() ? maelstromLines : undefined;
+  return eachChallenge({ ...TEST_COMMAND, gyre, closingLines }, args);
+}
+
+/** The name is in a variable for a script, in `argv0` for the binary, and in `argv` for the npm package. */
+function isNamedMaelstrom(): boolean {
+  return [process.env["GYRE_NAME"], process.argv0, process.argv[1]]
+    .some((path = "") => parse(path).name.toLowerCase() === "maelstrom");
 }
 
 async function prepare(
@@ -101,7 +112,11 @@ async function prepare(
   }
   const hasLimits = limitsOf(challenge, test) !== undefined;
   return {
-    options: { test, grading: { args, challenge, strict } },
+    options: {
+      test,
+      grading: { args, challenge, strict },
+      sim: simArguments(request, test),
+    },
     needs: test.pace ? "core" : hasLimits ? "machine" : "cpu-time",
     processes: test.nodeIds.length,
     count: command.testCount,
@@ -137,7 +152,7 @@ function defaultWorkloadText(
 }
 
 async function run(
-  { test, grading }: GradedTest,
+  { test, grading, sim }: GradedTest,
   context: RunContext,
 ): Promise<TaskResult<GradedTest>> {
   const start = performance.now();
@@ -165,9 +180,10 @@ async function run(
     json: stored,
     repeat: `add --seed ${options.seed}${date}`,
     nodeError: summary.passed ? undefined : nodeErrorOf(result),
-    lead: summary.passed || grade === "interrupted"
-      ? undefined
-      : leadOf(result, options, summary),
+    lead: summary.passed || grade === "interrupted" ? undefined : {
+      ...leadOf(result, options, summary, logs),
+      sim: canShrink(result, options) ? sim : undefined,
+    },
   }, () => {
     saveTest(directory, stored, result, options, logs);
     return context.isRow ? directory : shown();
@@ -176,7 +192,10 @@ async function run(
     (summary.passed
       ? result.history.some(({ unanswered }) => unanswered)
       : mayBeDelay(result, options));
-  return { ...verdict, ...isDoubtful && { retry: { test: options, grading } } };
+  return {
+    ...verdict,
+    ...isDoubtful && { retry: { test: options, grading, sim } },
+  };
 }
 
 /** Plays a test and shows its progress. A signal ends it. */

@@ -1,11 +1,7 @@
 /** The command line of `gyre test`: Maelstrom's options, with the same defaults. */
-import { existsSync, readFileSync, realpathSync } from "node:fs";
-import { resolve } from "node:path";
+import { readFileSync } from "node:fs";
 import type { Pace } from "../process/machine.ts";
 import { firstOfMonth } from "../process/node_clock.ts";
-import { findProgram, withExtension } from "../process/find_program.ts";
-import { interpreted } from "../process/interpreters.ts";
-import { commandOf, problemWithProgram } from "../process/program_file.ts";
 import { MODEL_NAMES, modelsNamed } from "../maelstrom/consistency_names.ts";
 import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
 import { DISTRIBUTIONS } from "../maelstrom/latency.ts";
@@ -29,9 +25,9 @@ import type { ChosenChallenge } from "../report/summary.ts";
 import type { Request } from "./challenges/command.ts";
 import { requestOf, unknownChallenge } from "./challenges/words.ts";
 import { COMMANDS } from "./commands.ts";
+import { type Program, programOf } from "./program.ts";
 import type { Source } from "../runtimes/runtime.ts";
 import { compiledLanguages } from "../runtimes/runtimes.ts";
-import { ProgramError } from "../runtimes/shared/toolchain.ts";
 import { sourceAt } from "../runtimes/source.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
 import { WORKLOAD_NAMES, WORKLOADS } from "../maelstrom/workloads.ts";
@@ -64,7 +60,7 @@ const FLAGS = {
   bin: {
     value: "PROGRAM",
     help:
-      `the program that runs a node, its source in ${compiledLanguages()}, or a folder with a program for each challenge; it gets ARGUMENTS`,
+      `the program that runs a node, its source in ${compiledLanguages()}, or the folder of a project or of several solutions; it gets ARGUMENTS`,
     traits: ["neutral"],
   },
   "node-count": {
@@ -465,59 +461,6 @@ function isOneOf(word: string | undefined, words: readonly string[]): boolean {
 
 export function hasNoEffect(flag: string): string {
   return `--${flag} has no effect`;
-}
-
-/** The command of a node, and a line if Maelstrom couldn't start it. */
-type Program = Pick<TestOptions, "bin" | "args"> & { warning?: string };
-
-/** @throws {UsageError} The file can't be started. */
-export function programOf(
-  bin: string | undefined,
-  args: readonly string[],
-): Program {
-  if (bin === undefined || bin === "") {
-    throw new UsageError(
-      "--bin is missing: name the program that runs a node, or its source, such as --bin .",
-    );
-  }
-  // Maelstrom resolves links, so a wrapper finds the files beside it.
-  const named = withExtension(resolve(bin));
-  const path = existsSync(named) ? realpathSync(named) : named;
-  const [problem, script] = [problemWithProgram(path), interpreted(path)];
-  if (!problem && !script) return commandOf(path, args);
-  if (isNodeModule(bin)) {
-    throw new ProgramError(
-      `${bin} only exports a node: name the script that runs it, such as main.ts, or use gyre sim --node`,
-    );
-  }
-  if (script) {
-    const { interpreter, forMaelstrom } = script;
-    if (script.bin === undefined) {
-      throw new ProgramError(
-        `${bin} needs ${interpreter}, which is not in the PATH`,
-      );
-    }
-    return {
-      bin: script.bin,
-      args: [...script.args, ...args],
-      warning:
-        `starting ${bin} with ${interpreter}. Maelstrom needs more: ${forMaelstrom}`,
-    };
-  }
-  const [, program, file = "SCRIPT"] = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/
-    .exec(bin) ?? [];
-  if (program !== undefined && findProgram(program) !== undefined) {
-    throw new ProgramError(
-      `${problem}. To test a script, name it instead of ${program}: --bin ./${file}`,
-    );
-  }
-  throw new ProgramError(problem!);
-}
-
-/** Whether a file is a module with `setUp`, as `gyre new` writes it. */
-function isNodeModule(path: string): boolean {
-  return /\.m?[jt]s$/.test(path) && existsSync(path) &&
-    /^export .*\bsetUp\b/m.test(readFileSync(path, "utf8"));
 }
 
 function nodeIdsOf(values: Values): string[] {

@@ -11,7 +11,7 @@ const SPREADING_MS = 5000;
 
 /** Returns the addition of the first value that a set lacks. */
 export function missingAddition(
-  { problem, history }: Subject,
+  { problem, history }: Pick<Subject, "problem" | "history">,
 ): HistoryEntry | undefined {
   const { check, kind = "", values = [] } = problem;
   if (

@@ -1,5 +1,6 @@
 /** Selects the events that `gyre show` prints. */
 import { contains, isCollection } from "../explain/relevance.ts";
+import { labelOf } from "../explain/traffic.ts";
 import { logText } from "../report/event_words.ts";
 import type { StoredEvent, StoredMessage } from "../report/messages_file.ts";
 import { canonical } from "../util/canonical.ts";
@@ -8,18 +9,21 @@ import { bigintOf } from "../util/exact_json.ts";
 /** An event must meet all conditions that are given. */
 export interface Conditions {
   /** Nodes, clients or services. An event needs one of them. */
-  ends: readonly string[];
-  operation: number | undefined;
-  value: string | undefined;
-  key: string | undefined;
-  fromMs: number;
-  toMs: number;
+  ends?: readonly string[] | undefined;
+  operations?: readonly number[] | undefined;
+  types?: readonly string[] | undefined;
+  value?: string | undefined;
+  key?: string | undefined;
+  fromMs?: number | undefined;
+  toMs?: number | undefined;
 }
 
 /** Looks at the events of a run, in their order. */
 export class Filter {
-  /** The request of the chosen operation, once it has come. */
-  #request: StoredMessage | undefined;
+  /** The requests of the chosen operations that have come, and have no reply yet. */
+  readonly #requests = new Set<StoredMessage>();
+  /** The chosen operations without a reply. */
+  readonly #unanswered: Set<number>;
   readonly #conditions: Conditions;
   readonly #value: RegExp | undefined;
   /** The value as text, and as a number. */
@@ -27,12 +31,12 @@ export class Filter {
   readonly #key: RegExp | undefined;
   /** The requests with the chosen key that have no reply yet. Replies rarely repeat a key. */
   readonly #open = new Set<string>();
-  #isAnswered = false;
   #toMs: number;
 
   constructor(conditions: Conditions) {
     const { value, key } = this.#conditions = conditions;
-    this.#toMs = conditions.toMs;
+    this.#toMs = conditions.toMs ?? Infinity;
+    this.#unanswered = new Set(conditions.operations);
     this.#value = value === undefined ? undefined : wordPattern(value);
     this.#forms = value && /^-?\d+$/.test(value)
       ? [bigintOf(value) ?? Number(value), value]
@@ -42,12 +46,14 @@ export class Filter {
 
   /** Whether the lines are about a node, client or service. Its messages are then shown at their arrival. */
   follows(id: string): boolean {
-    return this.#conditions.ends.includes(id) || this.#request?.dest === id;
+    return this.#conditions.ends?.includes(id) ||
+      [...this.#requests].some(({ dest }) => dest === id);
   }
 
-  /** Whether a period overlaps the chosen time. An operation ends that time with its reply. */
+  /** Whether a period overlaps the chosen time. The reply to the last chosen operation ends that time. */
   overlaps(fromMs: number, toMs: number): boolean {
-    return this.#conditions.fromMs <= toMs && fromMs <= this.#toMs;
+    return (this.#conditions.fromMs ?? -Infinity) <= toMs &&
+      fromMs <= this.#toMs;
   }
 
   /** Whether no event from this time on can match. */
@@ -57,24 +63,38 @@ export class Filter {
 
   /** Checks all conditions except the time, as a message has several. */
   matches(event: StoredEvent): boolean {
-    const { ends } = this.#conditions;
+    const { ends = [] } = this.#conditions;
     // The first two also keep track of requests, so they must see every event.
     const [isPart, hasKey] = [this.#isOfOperation(event), this.#hasKey(event)];
-    return isPart && hasKey && this.#hasValue(event) &&
+    return isPart && hasKey && this.#hasType(event) && this.#hasValue(event) &&
       (ends.length === 0 || ends.some((id) => concerns(event, id)));
   }
 
   /** An operation has its request, its reply, and all events of its node between them. */
   #isOfOperation(event: StoredEvent): boolean {
-    const { operation } = this.#conditions;
-    if (operation === undefined) return true;
-    if (event.e === "send" && event.op === operation) this.#request = event;
-    if (this.#request === undefined || this.#isAnswered) return false;
-    const { src, dest, body } = this.#request;
-    this.#isAnswered = event.e === "send" && event.dest === src &&
-      event.body.in_reply_to === body.msg_id;
-    if (this.#isAnswered) this.#toMs = Math.min(this.#toMs, event.t);
-    return concerns(event, dest);
+    if (!this.#conditions.operations?.length) return true;
+    if (event.e === "send" && this.#unanswered.has(event.op!)) {
+      this.#requests.add(event);
+    }
+    const requests = [...this.#requests];
+    const answered = requests.find(({ src, body }) =>
+      event.e === "send" && event.dest === src &&
+      event.body.in_reply_to === body.msg_id
+    );
+    if (answered) {
+      this.#requests.delete(answered);
+      this.#unanswered.delete(answered.op!);
+      if (this.#unanswered.size === 0) {
+        this.#toMs = Math.min(this.#toMs, event.t);
+      }
+    }
+    return requests.some(({ dest }) => concerns(event, dest));
+  }
+
+  #hasType(event: StoredEvent): boolean {
+    const { types = [] } = this.#conditions;
+    return types.length === 0 || event.e === "fault" ||
+      event.e === "send" && types.includes(labelOf(event.body));
   }
 
   #hasValue(event: StoredEvent): boolean {

@@ -40,12 +40,13 @@ export class OperationLabels {
 /** Prints the events that pass a filter, on one clock. */
 export class Listing {
   readonly #filter: Filter;
-  readonly #print: (line: string) => void;
+  readonly #print: (line: string, t?: number) => void;
   readonly #labels = new OperationLabels();
   /** The arrivals that are still to come. The file has each message at the time of its sending. */
   readonly #arrivals = new DeadlineHeap<HeapEntry & { text: string }>();
 
-  constructor(filter: Filter, print: (line: string) => void) {
+  /** @param print Gets each line, and its time unless it is about a fault. */
+  constructor(filter: Filter, print: (line: string, t?: number) => void) {
     this.#filter = filter;
     this.#print = print;
   }
@@ -97,6 +98,6 @@ export class Listing {
   }
 
   #line(t: number, text: string): void {
-    if (this.#filter.overlaps(t, t)) this.#print(timedLine(t, text));
+    if (this.#filter.overlaps(t, t)) this.#print(timedLine(t, text), t);
   }
 }

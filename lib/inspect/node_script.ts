@@ -1,5 +1,6 @@
 /** The part of a stored run that one node took part in. */
 import { isClient } from "../explain/traffic.ts";
+import type { Blame } from "../report/blame.ts";
 import type { Envelope } from "../report/event_words.ts";
 import type { StoredMessage } from "../report/messages_file.ts";
 import { canonical } from "../util/canonical.ts";
@@ -24,6 +25,13 @@ export interface NodeScript {
   inputs: Input[];
   /** The messages that the node must send again, in their order. */
   awaited: TimedMessage[];
+  /** All messages that the node had sent. */
+  outputs: TimedMessage[];
+  /** The line after which its output was ignored. */
+  rejected: string | undefined;
+  blame: Blame | undefined;
+  /** The node's part in the failure: the requests and replies of its operations, and the messages of its cause. */
+  marked: ReadonlySet<TimedMessage>;
 }
 
 /** Returns a text that is the same for two messages if one can take the other's place. */
@@ -41,7 +49,9 @@ export async function readScript(
   const outputs: TimedMessage[] = [];
   const requests = new Map<string, TimedMessage>();
   const crashesMs: number[] = [];
+  let rejected: { t: number; text: string } | undefined;
   await eachEvent(run, (event) => {
+    if (event.e === "rejected" && event.node === node) rejected ??= event;
     if (event.e === "fault" && event.kind === "crash" && event.node === node) {
       crashesMs.push(event.t);
     }
@@ -59,14 +69,43 @@ export async function readScript(
     outputs.push(event);
     if (body.in_reply_to == null) requests.set(`${dest} ${body.msg_id}`, event);
   });
+  // The run lacks the node's output from a rejected line on, so later input has nothing to compare with.
+  const endMs = rejected?.t ?? Number.MAX_VALUE;
   for (const ms of [-Infinity, ...crashesMs]) holdBack(inputs, outputs, ms);
+  const { blame } = run;
+  const marked = markedBy(blame, inputs, outputs);
   return {
     node,
-    inputs: inputs.filter(({ atMs }) => atMs < Infinity).sort((a, b) =>
+    inputs: inputs.filter(({ atMs }) => atMs <= endMs).sort((a, b) =>
       a.atMs - b.atMs || a.message.turn! - b.message.turn!
     ),
-    awaited: awaitedOf(outputs, inputs),
+    awaited: awaitedOf(outputs, inputs, marked),
+    outputs,
+    rejected: rejected?.text,
+    blame,
+    marked,
   };
+}
+
+/** Returns the role of the reply to a request. */
+export function replyRoleOf({ src, body }: Envelope): string {
+  return canonical([src, body.msg_id ?? 0]);
+}
+
+function markedBy(
+  blame: Blame | undefined,
+  inputs: readonly Input[],
+  outputs: readonly TimedMessage[],
+): Set<TimedMessage> {
+  const { operations = [], messages = [] } = blame ?? {};
+  const got = inputs.map(({ message }) => message)
+    .filter(({ m, op }) => messages.includes(m) || operations.includes(op!));
+  const replies = got.filter(({ src }) => isClient(src)).map(replyRoleOf);
+  const sent = outputs.filter((one) =>
+    messages.includes(one.m) ||
+    isClient(one.dest) && replies.includes(roleOf(one))
+  );
+  return new Set([...got, ...sent]);
 }
 
 /** A node that starts gets its peers' messages only once it has printed a line. */
@@ -85,12 +124,13 @@ function holdBack(
 }
 
 /**
- * Returns the replies, the requests that got a reply, and the earlier attempts of those.
+ * Returns the marked messages, the replies, the requests that got a reply, and the earlier attempts of those.
  * A node with a ticker sends more or fewer other messages each time, and no input depends on them.
  */
 function awaitedOf(
   outputs: readonly TimedMessage[],
   inputs: readonly Input[],
+  marked: ReadonlySet<TimedMessage>,
 ): TimedMessage[] {
   const lastAnswered = new Map<string, number>();
   for (const { request } of inputs) {
@@ -99,7 +139,7 @@ function awaitedOf(
     lastAnswered.set(role, Math.max(request.m, lastAnswered.get(role) ?? 0));
   }
   return outputs.filter((one) =>
-    one.body.in_reply_to != null ||
+    marked.has(one) || one.body.in_reply_to != null ||
     one.m <= (lastAnswered.get(roleOf(one)) ?? -1)
   );
 }

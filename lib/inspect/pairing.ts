@@ -22,9 +22,12 @@ interface Candidate {
   identity: string;
 }
 
-function identityOf(message: Envelope): string {
+export function identityOf(message: Envelope): string {
   return roleOf(message) + contentOf(message.body);
 }
+
+/** Whether a message with another content may take the place of a stored one. */
+type MayReplace = (stored: TimedMessage, body: TracedBody) => boolean;
 
 export class Pairing {
   /** The new body of each stored message that the node has sent again. */
@@ -34,8 +37,13 @@ export class Pairing {
   readonly #candidates = new Map<string, Candidate[]>();
   /** By identity: the number of stored messages without a partner. */
   readonly #unpaired = new Map<string, number>();
+  readonly #mayReplace: MayReplace;
 
-  constructor(awaited: readonly TimedMessage[]) {
+  constructor(
+    awaited: readonly TimedMessage[],
+    mayReplace: MayReplace = () => true,
+  ) {
+    this.#mayReplace = mayReplace;
     for (const message of awaited) {
       this.#candidates.set(roleOf(message), []);
       this.#count(identityOf(message), 1);
@@ -58,7 +66,9 @@ export class Pairing {
     const equal = candidates.findIndex((one) => one.identity === identity);
     const at = equal >= 0
       ? equal
-      : candidates.findIndex((one) => !this.#unpaired.get(one.identity));
+      : candidates.findIndex((one) =>
+        !this.#unpaired.get(one.identity) && this.#mayReplace(stored, one.body)
+      );
     if (at < 0) return undefined;
     const { body } = candidates.splice(at, 1)[0]!;
     this.bodies.set(stored, body);

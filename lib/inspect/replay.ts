@@ -11,6 +11,7 @@ import { deferred } from "../util/deferred.ts";
 import { stringifyExact } from "../util/exact_json.ts";
 import type { Input, NodeScript, TimedMessage } from "./node_script.ts";
 import { Pairing } from "./pairing.ts";
+import { mayReplace } from "./recurrence.ts";
 
 /** A message is late if it takes this much longer than in the stored run, in ms. */
 const LATE_MS = 1000;
@@ -20,7 +21,7 @@ const SETTLE_MS = 10;
 /** The things that happen in a replay. */
 export interface ReplayListener {
   gave(input: Input): void;
-  sent(message: Envelope): void;
+  sent(message: Envelope, line: string): void;
   /** The node has printed a line that is no message. */
   misprinted(line: string, problem: string): void;
   logged(line: string): void;
@@ -80,7 +81,10 @@ export class Replay {
     this.#program = program;
     this.#listener = listener;
     this.#waits = waits;
-    this.#pairing = new Pairing(script.awaited);
+    this.#pairing = new Pairing(
+      script.awaited,
+      (stored, body) => mayReplace(script, stored, body),
+    );
   }
 
   cancel(): void {
@@ -88,7 +92,8 @@ export class Replay {
     this.#end.resolve();
   }
 
-  get #isOver(): boolean {
+  /** Whether the user has interrupted, or the process has ended. */
+  get isOver(): boolean {
     return this.#isCancelled || this.#exit !== undefined;
   }
 
@@ -111,28 +116,27 @@ export class Replay {
   async #play(): Promise<TimedMessage | undefined> {
     for (const input of this.#script.inputs) {
       const { src, body } = input.message;
-      const due = this.#takeDue(input.atMs, input.request);
+      const due = this.#takeDue(input.atMs, input.message.m);
       const missing = await this.#await(due);
-      if (missing || this.#isOver) return missing;
+      if (missing || this.isOver) return missing;
       if (isClient(src) && body.type === "init") await this.#start();
       else if (isClient(src) && due.length === 0) {
         await this.#within(Math.min(SETTLE_MS, input.atMs - this.#nowMs));
       }
-      if (this.#isOver) return undefined;
+      if (this.isOver) return undefined;
       this.#give(input);
     }
     const missing = await this.#await(this.#takeDue(Infinity));
-    if (missing || this.#isOver) return missing;
+    if (missing || this.isOver) return missing;
     await Promise.race([this.#waits.finished(), this.#end.promise]);
     return undefined;
   }
 
-  /** Returns the further messages that the node had sent before a time, and a request of the same time. */
-  #takeDue(beforeMs: number, request?: TimedMessage): TimedMessage[] {
+  /** Returns the further messages that the node had sent before a time, or before the message with a number. Several may have the same time. */
+  #takeDue(beforeMs: number, beforeNumber = 0): TimedMessage[] {
     const { awaited } = this.#script;
     const first = this.#due;
-    const isDue = ({ t, m }: TimedMessage) =>
-      t < beforeMs || m <= (request?.m ?? -1);
+    const isDue = ({ t, m }: TimedMessage) => t < beforeMs || m < beforeNumber;
     while (this.#due < awaited.length && isDue(awaited[this.#due]!)) {
       this.#due++;
     }
@@ -147,7 +151,7 @@ export class Replay {
     for (const stored of messages) {
       const lateMs = startMs + stored.t - this.#nowMs + LATE_MS;
       if (await this.#pairsBy(stored, lateMs)) continue;
-      if (!this.#isOver) {
+      if (!this.isOver) {
         this.#listener.late(stored, this.#surplus(this.#earlier).at(-1));
       }
       if (!await this.#pairsBy(stored, lateMs + this.#waits.timeoutMs)) {
@@ -172,7 +176,7 @@ export class Replay {
       }
       if (match !== undefined) return true;
       const leftMs = untilMs - performance.now();
-      if (this.#isOver || leftMs <= 0) return false;
+      if (this.isOver || leftMs <= 0) return false;
       this.#change = deferred();
       await this.#within(Math.min(leftMs, LATE_MS), this.#change.promise);
     }
@@ -228,7 +232,7 @@ export class Replay {
     if ("problem" in parsed) {
       return this.#listener.misprinted(line, parsed.problem);
     }
-    this.#listener.sent(parsed.message);
+    this.#listener.sent(parsed.message, line);
     if (isRequest(parsed.message)) this.#requests.push(parsed.message);
     this.#pairing.offer(parsed.message);
     this.#change.resolve();

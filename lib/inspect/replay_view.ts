@@ -1,5 +1,7 @@
 /** Prints a replay, and compares the node's replies to clients with the stored ones. */
 import { isClient } from "../explain/traffic.ts";
+import { SERVICES } from "../node/reply_limits.ts";
+import type { Symptom } from "../report/blame.ts";
 import { shown } from "../report/cause_words.ts";
 import {
   contentText,
@@ -13,17 +15,21 @@ import {
 } from "../report/event_words.ts";
 import { MAX_LINE } from "../report/hints.ts";
 import { coloured } from "../report/terminal.ts";
+import { parseLine } from "../runner/envelope.ts";
 import type { TracedBody } from "../sim/trace/event.ts";
 import { canonical } from "../util/canonical.ts";
 import { plural } from "../util/plural.ts";
+import { Folding } from "./folding.ts";
 import { OperationLabels, timedLine } from "./listing.ts";
 import {
   type Input,
   type NodeScript,
+  replyRoleOf,
   roleOf,
   type TimedMessage,
 } from "./node_script.ts";
 import { contentOf } from "./pairing.ts";
+import { isRepeatOf, Recurrence, WATCH_MS } from "./recurrence.ts";
 import type { ReplayEnd, ReplayListener } from "./replay.ts";
 
 /** Inputs have their time in the stored run. The node's own lines have none. */
@@ -31,58 +37,119 @@ const NO_TIME = " ".repeat(11);
 
 export class ReplayView implements ReplayListener {
   readonly #node: string;
-  readonly #print: (line: string) => void;
+  readonly #script: NodeScript;
+  readonly #lines: Folding;
+  readonly #recurrence: Recurrence;
+  /** The marked messages that the node has not sent again yet. */
+  readonly #expected: Set<TimedMessage>;
   readonly #labels = new OperationLabels();
   /** By role: the first stored message that the node must send again. */
-  readonly #stored = new Map<string, TimedMessage>();
+  readonly #stored = new Map<string, Envelope>();
   /** By the role of their replies: the clients' requests that have none yet. */
   readonly unanswered: Map<string, TimedMessage> = new Map();
   readonly #counts = { replies: 0, different: 0, misprinted: 0 };
   #firstReplaced: TimedMessage | undefined;
-  #lastInput: TimedMessage | undefined;
+  /** The number of inputs so far. */
+  #given = 0;
   #firstDifferent: TimedMessage | undefined;
 
-  constructor({ node, awaited }: NodeScript, print: (line: string) => void) {
+  /** @param showsAll Whether to print the lines that are far from the failure, too. */
+  constructor(
+    script: NodeScript,
+    print: (line: string) => void,
+    showsAll = false,
+  ) {
+    const { node, awaited, marked, rejected = "" } = this.#script = script;
     this.#node = node;
-    this.#print = print;
-    for (const message of awaited.toReversed()) {
+    this.#lines = new Folding(script, print, showsAll);
+    this.#recurrence = new Recurrence(script);
+    this.#expected = new Set(awaited.filter((one) => marked.has(one)));
+    // A reply is rejected if its client has gone.
+    const parsed = parseLine(rejected);
+    const overdue = "message" in parsed ? [parsed.message] : [];
+    for (const message of [...overdue, ...awaited.toReversed()]) {
       this.#stored.set(roleOf(message), message);
     }
   }
 
-  gave({ message, atMs }: Input): void {
-    const { src, dest, body: { type, msg_id: in_reply_to = 0 } } = message;
-    const reply = { src: dest, dest: src, body: { type, in_reply_to } };
-    if (isClient(src)) this.unanswered.set(roleOf(reply), message);
-    this.#lastInput = message;
-    this.#print(timedLine(atMs, this.#labels.of(message) + gotText(message)));
+  /** Prints a line of the command. */
+  note(text: string): void {
+    this.#lines.show(plainText(text));
   }
 
-  sent(message: Envelope): void {
-    this.#own(this.#labels.of(message) + sentText(message));
+  gave(input: Input): void {
+    const { message, atMs } = input;
+    if (isClient(message.src)) {
+      this.unanswered.set(replyRoleOf(message), message);
+    }
+    this.#given++;
+    this.#lines.moveTo(input);
+    const line = timedLine(atMs, this.#labels.of(message) + gotText(message));
+    this.#lines.add(
+      line + (this.#script.marked.has(message) ? this.#markOf(message.op) : ""),
+    );
+  }
+
+  sent(message: Envelope, printed: string): void {
+    this.#recurrence.printed(printed, message);
+    const line = NO_TIME +
+      plainText(this.#labels.of(message) + sentText(message));
     const role = roleOf(message);
     const request = this.unanswered.get(role);
-    if (!this.unanswered.delete(role)) return;
+    const expected = [...this.#expected].find((one) =>
+      this.#isDue(one) && isRepeatOf(this.#script, one, message)
+    );
+    if (expected) {
+      this.#expected.delete(expected);
+      this.#lines.show(line + this.#markOf(request?.op, expected.lost));
+    } else if (printed === this.#script.rejected) {
+      this.#lines.show(line + this.#markOf(request?.op));
+    } else this.#lines.add(line, !request);
+    if (!request) return;
+    this.unanswered.delete(role);
     this.#counts.replies++;
     const stored = this.#stored.get(role)?.body;
     if (stored && contentOf(stored) === contentOf(message.body)) return;
-    this.#counts.different++;
-    this.#firstDifferent ??= request;
     const text = stored
       ? `the stored reply is ${contentText(stored)}${
         setChanges(stored, message.body)
       }`
       : "the stored run has no reply";
-    this.#print(NO_TIME + coloured(plainText(`DIFFERS: ${text}`), "invalid"));
+    const differs = NO_TIME +
+      coloured(plainText(`DIFFERS: ${text}`), "invalid");
+    if (this.#counts.different++ > 0) return this.#lines.add(differs);
+    this.#firstDifferent = request;
+    this.#lines.reveal();
+    this.#lines.show(differs);
+  }
+
+  /** A node sends many equal requests to a service, so the marked one counts only after the input that preceded it. */
+  #isDue({ t, dest }: TimedMessage): boolean {
+    const next = this.#script.inputs[this.#given];
+    return !SERVICES.has(dest) || next === undefined || t <= next.atMs;
+  }
+
+  /** Returns the words after a line that is part of the failure. */
+  #markOf(operation: number | undefined, lost?: string): string {
+    const isFailing = operation !== undefined &&
+      operation === this.#script.blame?.operations[0];
+    const text = isFailing
+      ? "the failing operation"
+      : lost
+      ? "the lost message"
+      : "part of the failure";
+    return `  ${coloured(`<- ${text}`, "invalid")}`;
   }
 
   misprinted(line: string, problem: string): void {
     this.#counts.misprinted++;
-    this.#own(`${this.#node} printed ${line.slice(0, MAX_LINE)}`);
-    this.#own(`That is ${problem}.`);
+    this.#recurrence.printed(line);
+    this.note(`${NO_TIME}${this.#node} printed ${line.slice(0, MAX_LINE)}`);
+    this.note(`${NO_TIME}That is ${problem}.`);
   }
 
   logged(line: string): void {
+    this.#recurrence.errors.add(line);
     if (repeatsMessage(line)) return;
     this.#own(`${this.#node} logged: ${logText(line)}`);
   }
@@ -96,18 +163,27 @@ export class ReplayView implements ReplayListener {
     const reason = surplus
       ? `${sentText(surplus)}, and the stored run has no reply to that here`
       : `${this.#node} is at a breakpoint, is slow, or has left the stored run`;
-    this.#print(plainText(`Waiting for ${describe(stored)}.`));
-    this.#print(plainText(`This time, ${reason}. Ctrl-C ends the replay.`));
+    this.#lines.reveal();
+    this.note(`Waiting for ${describe(stored)}.`);
+    this.note(`This time, ${reason}. Ctrl-C ends the replay.`);
   }
 
-  /** Prints the result. Returns whether the node did the same as in the stored run. */
-  conclude({ missing, exit, surplus, isCancelled }: ReplayEnd): boolean {
+  /**
+   * Prints the result. Returns whether the node did the same as in the stored run.
+   *
+   * @param wasWatched Whether the node has run for {@linkcode WATCH_MS} after its last input.
+   */
+  conclude(
+    { missing, exit, surplus, isCancelled }: ReplayEnd,
+    wasWatched = false,
+  ): boolean {
     const node = this.#node;
     const { replies, different, misprinted } = this.#counts;
     const how = exit?.signal
       ? `got ${exit.signal}`
       : `exited with code ${exit?.code}`;
-    const last = this.#lastInput ? ` after message ${this.#lastInput.m}` : "";
+    const lastInput = this.#script.inputs[this.#given - 1];
+    const last = lastInput ? ` after message ${lastInput.message.m}` : "";
     const silent = [...this.unanswered].filter(([role]) =>
       !this.#stored.has(role)
     );
@@ -118,8 +194,16 @@ export class ReplayView implements ReplayListener {
     const first = this.#firstDifferent
       ? ` The first of these is for ${nameOf(this.#firstDifferent)}.`
       : "";
+    const wasMisled = this.#firstReplaced !== undefined;
+    const hasRecurred = isCancelled ? undefined : this.#recurrence.hasRecurred({
+      hasExited: exit !== undefined,
+      wasWatched,
+      wasMisled,
+    });
+    const error = exit && this.#recurrence.errors.ofCrash();
     const lines = [
       exit && `${node} ${how}${last}.`,
+      error && `Its log says: ${error.slice(0, 2 * MAX_LINE)}`,
       missing &&
       `${node} has left the stored run at ${
         describe(missing)
@@ -137,19 +221,71 @@ export class ReplayView implements ReplayListener {
       `Replies to clients: ${
         replies - different
       } as in the stored run, ${different} different.${first}`,
-      isSame && !this.#firstReplaced &&
-      "The replay has repeated the run, with any wrong replies.",
+      !isCancelled &&
+      failureText(this.#script, hasRecurred, !hasLeft && !wasMisled),
       hasLeft && !surplus &&
       "Differences come from changes to the program, or from its clock, threads and random numbers.",
-      (hasLeft || this.#firstReplaced) && "Only a new run can check a fix.",
+      (hasLeft || wasMisled || hasRecurred === false) &&
+      "Only a new run can check a fix.",
       isCancelled && "The replay was interrupted.",
     ];
-    for (const line of lines) if (line) this.#print(plainText(line));
+    if (exit) this.#lines.reveal();
+    for (const line of lines) if (line) this.note(line);
     return isSame;
   }
 
   #own(text: string): void {
-    this.#print(NO_TIME + plainText(text));
+    this.#lines.add(NO_TIME + plainText(text));
+  }
+}
+
+/**
+ * Says whether the failure of the stored run has shown again, if it had one.
+ *
+ * @param isFaithful Whether the node's other messages were those of the stored run.
+ */
+function failureText(
+  { node, blame }: NodeScript,
+  hasRecurred: boolean | undefined,
+  isFaithful: boolean,
+): string | undefined {
+  if (blame === undefined) return undefined;
+  if (hasRecurred) {
+    const claim = isFaithful
+      ? "The replay has repeated the run, and its failure"
+      : "The failure has shown again";
+    return `${claim}: ${node} ${symptomText(blame.symptom!)}.`;
+  }
+  if (blame.isRace) {
+    return "The run has a race between threads, and a replay doesn't control their order. See the run's verdict.";
+  }
+  if (blame.node !== node) {
+    return `The failure points to ${blame.node}: replay that node.`;
+  }
+  // A replay runs no checks, so other values may be just as wrong.
+  const how = blame.symptom?.kind === "messages"
+    ? " with the same messages"
+    : "";
+  return hasRecurred === false
+    ? `The failure has not shown again${how}.`
+    : "This replay can't tell whether the failure would happen again.";
+}
+
+function symptomText(symptom: Symptom): string {
+  const within = `within ${WATCH_MS / 1000} s`;
+  switch (symptom.kind) {
+    case "crash":
+      return "crashed in the same way";
+    case "misprint":
+      return "printed the same wrong line";
+    case "messages":
+      return "sent the marked messages again";
+    case "silence":
+      return `did not answer the marked request ${within}`;
+    case "withheld":
+      return `sent no further message with ${
+        shown(symptom.value)
+      } to ${symptom.dest} ${within}`;
   }
 }
 

@@ -1,6 +1,7 @@
 /** Finds a stored run, and reads its `messages.jsonl` as a stream. */
 import { createReadStream, existsSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
+import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
 import { plainText } from "../report/event_words.ts";
 import {
   FORMAT,
@@ -36,11 +37,16 @@ export interface OpenRun extends RunHeader {
 }
 
 /**
- * Opens a run by its directory, one of its files, or a copy of its messages; by default the latest one.
+ * Opens a run by its directory, one of its files, a copy of its messages, or its challenge; by default the latest one.
  *
  * @throws {UnreadableRun}
  */
-export async function openRun(path: string = latestRun()): Promise<OpenRun> {
+export async function openRun(name: string = latestRun()): Promise<OpenRun> {
+  // Solutions are often in folders such as 3d, so only a run's own directory comes before a challenge.
+  const id = name.toLowerCase();
+  const isChallenge = CHALLENGES.has(id) &&
+    !existsSync(join(name, MESSAGES_FILE));
+  const path = isChallenge ? latestRunOf(id) : name;
   if (!existsSync(path)) throw new UnreadableRun(`${path} does not exist`);
   const shown = statSync(path).isDirectory() ? path : dirname(path);
   const isCopy = shown !== path && basename(path) !== MESSAGES_FILE &&
@@ -57,6 +63,8 @@ export async function openRun(path: string = latestRun()): Promise<OpenRun> {
       throw new UnreadableRun(`${file} is from a later version: update Gyre`);
     }
     if (!Array.isArray(header.nodes) || !header.leftOut) break;
+    const { operations = [], messages = [] } = header.blame ?? {};
+    if (!Array.isArray(operations) || !Array.isArray(messages)) break;
     return {
       ...header,
       file,
@@ -78,6 +86,17 @@ function latestRun(): string {
   if (run) return join(STORE, run.workload, run.time);
   throw new UnreadableRun(
     "there are no runs in this directory: run gyre test or gyre sim first, or name a run",
+  );
+}
+
+function latestRunOf(id: string): string {
+  const run = storedRuns(STORE).find((one) => {
+    const results = one.workload === workloadOf(id) && readResults(STORE, one);
+    return results && !isLeaks(results) && results.challenge?.id === id;
+  });
+  if (run) return join(STORE, run.workload, run.time);
+  throw new UnreadableRun(
+    `there is no run of challenge ${id} in this directory: run gyre test ${id} first`,
   );
 }
 

@@ -7,8 +7,10 @@ import type { Scripts } from "../runtimes/runtime.ts";
 import { all } from "../runtimes/runtimes.ts";
 import { quoted } from "../util/shell.ts";
 import { findProgram } from "./find_program.ts";
-import { firstLine } from "./program_file.ts";
+import { firstLine, problemWithProgram } from "./program_file.ts";
 import { isWindows, system } from "./system/system.ts";
+
+const ON_WINDOWS = "a .cmd file that starts it";
 
 /** A script that Gyre starts with its interpreter. */
 export interface InterpretedScript {
@@ -27,7 +29,47 @@ export function interpreted(path: string): InterpretedScript | undefined {
   const scripts = all("scripts").find(({ files }) => files.test(path));
   const line = firstLine(path);
   const named = line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
+  if (scripts?.launch) return asProject(path, scripts.launch, named);
   return (isWindows ? onWindows : onPosix)(path, scripts, named);
+}
+
+/** Lets the script's language choose the interpreter. */
+function asProject(
+  path: string,
+  launch: NonNullable<Scripts["launch"]>,
+  words: readonly string[],
+): InterpretedScript | undefined {
+  const named = withoutEnv(words);
+  // Unlike macOS, Linux passes all words after `env` as one, unless the first is -S.
+  const isOneWord = process.platform === "linux" && named.length > 1 &&
+    named.length === words.length - 1;
+  const isStartable = named.length > 0 && !isOneWord && !isWindows &&
+    !problemWithProgram(path);
+  const launched = launch({ path, named, isStartable, locate });
+  if (launched === undefined) return undefined;
+  const [name] = launched.firstLine;
+  const line = lineFor(launched.firstLine);
+  const steps = [
+    ...line === firstLine(path) ? [] : [`the first line ${line}`],
+    ...statSync(path).mode & 0o111 ? [] : [`chmod +x ${quoted(path)}`],
+    ...findProgram(name!) ? [] : [`${name} in the PATH`],
+  ];
+  return {
+    ...launched,
+    forMaelstrom: isWindows ? ON_WINDOWS : steps.join(", and "),
+  };
+}
+
+/** Removes `env` with its options and variables from the words after `#!`. */
+function withoutEnv(words: readonly string[]): readonly string[] {
+  const at = words.findIndex((word) => !/(^|\/)env$|^-|=/.test(word));
+  return at === -1 ? [] : words.slice(at);
+}
+
+function lineFor(command: readonly string[]): string {
+  return `#!/usr/bin/env ${command.length > 1 ? "-S " : ""}${
+    command.join(" ")
+  }`;
 }
 
 /** @param named The words after `#!`. */
@@ -51,8 +93,7 @@ function onPosix(
       forMaelstrom: chmod,
     };
   }
-  const env = args.length > 0 ? "env -S" : "env";
-  const line = `#!/usr/bin/${env} ${scripts.interpreter.join(" ")}`;
+  const line = lineFor(scripts.interpreter);
   return {
     interpreter,
     bin: locate(interpreter),
@@ -69,24 +110,22 @@ function onWindows(
   scripts: Scripts | undefined,
   named: readonly string[],
 ): InterpretedScript | undefined {
-  const at = named.findIndex((word) => !/(^|\/)env$|^-|=/.test(word));
-  const [program, ...args] = at === -1
-    ? scripts?.interpreter ?? []
-    : named.slice(at);
+  const own = withoutEnv(named);
+  const [program, ...args] = own.length > 0 ? own : scripts?.interpreter ?? [];
   if (program === undefined) return undefined;
   const name = posix.basename(program);
   // Python has other names there.
   const { aliases = [name] } = scriptsOf(name) ?? {};
   const script = {
     args: [...args, path],
-    forMaelstrom: "a .cmd file that starts it",
+    forMaelstrom: ON_WINDOWS,
   };
   for (const interpreter of aliases) {
     const bin = locate(interpreter);
     if (bin !== undefined) return { ...script, interpreter, bin };
   }
   // The line may name a version, such as python3.11, which Windows doesn't have by that name.
-  if (scripts && at !== -1) return onWindows(path, scripts, []);
+  if (scripts && own.length > 0) return onWindows(path, scripts, []);
   return { ...script, interpreter: aliases.join(" or "), bin: undefined };
 }
 

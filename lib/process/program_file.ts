@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
 import { basename } from "node:path";
-import { compiledLanguages, wasmExample } from "../runtimes/runtimes.ts";
+import { wasmExample } from "../runtimes/runtimes.ts";
 import { quoted } from "../util/shell.ts";
 import { problemWithFormat } from "./executable_format.ts";
 import { findProgram, hasProgramName } from "./find_program.ts";
@@ -29,7 +29,7 @@ export function problemWithProgram(path: string): string | undefined {
   }
   if (stat === undefined) return `${path} does not exist`;
   if (stat.isDirectory()) {
-    return `${path} is a directory without source code in ${compiledLanguages()}: name the program in it`;
+    return `${path} is a directory in which Gyre finds no program: name the program itself`;
   }
   if (isWebAssembly(path)) return undefined;
   if (path.endsWith(".wasm")) {

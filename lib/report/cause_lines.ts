@@ -65,6 +65,10 @@ const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
   "rounded-id": "return the id as a string",
 };
 
+export function isRisk({ kind }: AnyCause): boolean {
+  return RISKS.includes(kind);
+}
+
 /** Formats a time in seconds, such as "3.37 s". */
 export function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
@@ -80,7 +84,7 @@ export function causeLines(
   const rank = ({ kind }: AnyCause) => kind === "operations" ? 0 : 1;
   return causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) => {
     const { kind } = cause;
-    if (RISKS.includes(kind)) return `Hint: ${hintOf(cause, timeOf)}`;
+    if (isRisk(cause)) return `Hint: ${hintOf(cause, timeOf)}`;
     const sentence = sentenceOf(cause, timeOf);
     const fix = fixOf(cause, usesLibrary);
     const isFact = FACTS.includes(kind) || cause.isUnrelated;

@@ -35,18 +35,18 @@ export interface NodeError {
   isCrash: boolean;
 }
 
-/** A value that was too slow, or else a node that may be to blame. */
+/** The arguments of the commands that lead from a failure to its bug. */
 export interface Lead {
-  value?: number | undefined;
-  /** The time at which the value had reached all nodes. Every later read has it. */
-  untilMs?: number;
-  node?: string | undefined;
-  /** Whether the nodes were programs, which can run again as processes. */
-  canReplay?: boolean;
+  /** The arguments with which `gyre sim` looks for a smaller run, if it can. */
+  sim?: readonly string[] | undefined;
+  /** The filters of `gyre show`. */
+  show: readonly string[];
+  /** The node to replay, if that can help. */
+  replay?: string | undefined;
 }
 
 /**
- * Returns the line with the commands that look into a failed run.
+ * Returns the lines with the commands that look into a failed run.
  *
  * @param gyre The command that starts Gyre, for a shell.
  */
@@ -55,15 +55,21 @@ export function leadLines(
   gyre: string | undefined,
 ): string[] {
   if (!lead || !directory || !gyre) return [];
-  const { value, untilMs = 0, node, canReplay } = lead;
-  const run = basename(directory) === "latest" ? "" : ` ${quoted(directory)}`;
-  const filter = value === undefined
-    ? ""
-    : ` --value ${value} --to ${Math.ceil(untilMs) / 1000}`;
-  const replay = node && canReplay
-    ? `    Debug: ${gyre} replay ${quoted(node)}${run}`
-    : "";
-  return [`Messages and logs: ${gyre} show${run}${filter}${replay}`];
+  const { sim, show, replay } = lead;
+  const run = basename(directory) === "latest" ? [] : [directory];
+  const command = (...words: string[]) =>
+    [gyre, ...words.map(quoted)].join(" ");
+  const debug = replay ? `    Debug: ${command("replay", replay, ...run)}` : "";
+  return [
+    ...sim
+      ? [
+        `Look for a short run, which is easier to debug: ${
+          command("sim", ...sim)
+        }`,
+      ]
+      : [],
+    `Messages and logs: ${command("show", ...run, ...show)}${debug}`,
+  ];
 }
 
 /** Returns the line that names the report and the way to repeat the run, if there is a run. */

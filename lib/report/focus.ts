@@ -1,10 +1,7 @@
 /** The part of a test that its report shows first. */
 import type { CausedFault } from "../runner/nemesis.ts";
 import type { SentMessage } from "../runner/network.ts";
-import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
-import type { Lead } from "./command_result.ts";
-import type { Summary } from "./summary.ts";
 import { causesOfTest, problemsOf } from "./test_causes.ts";
 
 /** The largest number of lanes that fit on the page with their labels. */
@@ -55,29 +52,6 @@ export function focusOf(result: TestResult): Focus {
       .filter(({ untilUs }) => untilUs >= (messages[0]?.sentUs ?? Infinity))
       .flatMap((fault) => within(fault, lanes)),
   };
-}
-
-/** Returns the place at which to look into a run that has not passed. */
-export function leadOf(
-  result: TestResult,
-  { nodeIds, named }: TestOptions,
-  { limits, traffic }: Summary,
-): Lead {
-  const isSlow = limits.some(({ figure, met }) =>
-    !met && figure !== "messagesPerOperation"
-  );
-  if (isSlow) {
-    const { value, startMs = 0, totalMs = 0 } = traffic?.slowest ?? {};
-    return { value, untilMs: startMs + totalMs };
-  }
-  const node = [
-    result.pipeEvents.find(({ e }) => e === "exit")?.node,
-    ...result.faults[0]?.nodes ?? [],
-    result.threadError?.node,
-    ...focusOf(result).lanes,
-    ...problemsOf(result)[0]?.nodes ?? [],
-  ].find((id) => nodeIds.includes(id!));
-  return { node, canReplay: named !== undefined };
 }
 
 /** Chooses the nodes, then the ends of the first node's messages, then those of the others. */

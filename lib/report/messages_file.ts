@@ -7,6 +7,8 @@ import type { TestResult } from "../runner/result.ts";
 import { plainFaults } from "../runner/trace.ts";
 import type { NodeCommand } from "../runtimes/runtime.ts";
 import type { Fault } from "../sim/trace/fault.ts";
+import { parseExact, stringifyExact } from "../util/exact_json.ts";
+import { type Blame, blameOf } from "./blame.ts";
 import type { Envelope } from "./event_words.ts";
 import type { TimedLogs } from "./timed_logs.ts";
 import { operationsOf } from "./timeline.ts";
@@ -26,6 +28,8 @@ export interface RunHeader {
   challenge?: string | undefined;
   /** The value of `--bin` and its arguments. Nodes in the simulator have none. */
   program?: NodeCommand | undefined;
+  /** The node that the failure points to. Runs of earlier versions lack it. */
+  blame?: Blame | undefined;
   /** The numbers of messages and log lines beyond the limits, and of log lines that only repeat a message. */
   leftOut: { messages: number; logs: number; echoes: number };
 }
@@ -63,6 +67,7 @@ export function writeMessages(
   logs: TimedLogs,
   { nodeIds, named }: TestOptions,
   challenge: string | undefined,
+  isStrict = false,
 ): void {
   const messages = (result.setUp ?? []).concat(result.messages);
   const others = eventsBetween(result, logs);
@@ -73,6 +78,7 @@ export function writeMessages(
     nodes: nodeIds,
     challenge,
     program: named,
+    blame: blameOf(result, isStrict),
     leftOut: {
       messages: result.messageCount - result.messages.length,
       logs: logs.dropped,
@@ -81,7 +87,7 @@ export function writeMessages(
   };
   const file = openSync(join(directory, MESSAGES_FILE), "w");
   try {
-    let batch = `${JSON.stringify(header)}\n`;
+    let batch = `${stringifyExact(header)}\n`;
     for (const line of linesOf(result.history, messages, others)) {
       batch += `${line}\n`;
       if (batch.length < BATCH) continue;
@@ -94,10 +100,24 @@ export function writeMessages(
   }
 }
 
+/** Yields the events as a reader of the file gets them, without the messages before a time. */
+export function* storedEvents(
+  result: TestResult,
+  logs: TimedLogs,
+  fromMs: number,
+): Generator<StoredEvent> {
+  const messages = (result.setUp ?? []).concat(result.messages);
+  const others = eventsBetween(result, logs);
+  for (const line of linesOf(result.history, messages, others, fromMs)) {
+    yield parseExact(line) as StoredEvent;
+  }
+}
+
 function* linesOf(
   history: TestResult["history"],
   messages: readonly SentMessage[],
   others: readonly Between[],
+  fromMs = -Infinity,
 ): Generator<string> {
   const operations = operationsOf(history, messages);
   let next = 0;
@@ -108,7 +128,7 @@ function* linesOf(
       if (event.t > t || event.t === t && sent > m) break;
       yield JSON.stringify(event);
     }
-    yield messageLine(message, m, operations.get(m)?.index);
+    if (t >= fromMs) yield messageLine(message, m, operations.get(m)?.index);
   }
   for (const [event] of others.slice(next)) yield JSON.stringify(event);
 }

@@ -22,7 +22,14 @@ export function saveTest(
   verdict: readonly string[] = stored.text,
 ): void {
   writeResults(directory, stored, result.history);
-  writeMessages(directory, result, timed, options, stored.challenge?.id);
+  writeMessages(
+    directory,
+    result,
+    timed,
+    options,
+    stored.challenge?.id,
+    stored.strict,
+  );
   writeFileSync(
     join(directory, "index.html"),
     reportPage(result, {

@@ -74,7 +74,7 @@ export interface Store {
 }
 
 /**
- * Creates the directory `store/WORKLOAD/TIME`. The links `store/latest` and
+ * Creates the directory `store/WORKLOAD/TIME`. The links `store/latest`, `store/current` and
  * `store/WORKLOAD/latest` lead there. Git ignores a new `store`.
  *
  * @param parent The directory that contains `store`; by default the working directory.
@@ -101,6 +101,7 @@ export function createStore(workload: string, parent = ""): Store {
   link(join(store, workload, "latest"), time);
   const latest = join(store, "latest");
   link(latest, join(workload, time));
+  link(join(store, "current"), join(workload, time));
   const isLatest = () =>
     existsSync(latest) && realpathSync(latest) === realpathSync(directory);
   return { directory, shown: () => isLatest() ? latest : directory };

@@ -1,7 +1,8 @@
 /** Finds the programs in a repository. It needs no compiler, so it also finds those that don't build. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { join, parse, relative, sep } from "node:path";
+import { basename, dirname, join, parse, relative, sep } from "node:path";
 import process from "node:process";
+import type { Projects } from "./runtime.ts";
 import { all } from "./runtimes.ts";
 
 /** Folders with other people's code, or with output. `demo` has Maelstrom's own nodes. */
@@ -13,13 +14,13 @@ const MAX_BYTES = 1_000_000;
 const INTERPRETED = /^#!(?!.*[ /](ba|z|da|fi)?sh\b)/;
 /** Source in languages that Gyre can neither build nor start. */
 const FOREIGN =
-  /\.(c|cc|cpp|cs|fs|java|kt|scala|clj|ts|rb|exs?|erl|gleam|hs|ml|zig|nim|swift|dart|php|lua|pl|cr|jl|roc|odin|rkt|scm|lisp)$/;
+  /\.(c|cc|cpp|cs|fs|java|kt|scala|clj|rb|exs?|erl|gleam|hs|ml|zig|nim|swift|dart|php|lua|pl|cr|jl|roc|odin|rkt|scm|lisp)$/;
 const AT_TOP = /^(src[/\\]main\.\w+|[^/\\]+)$/;
 /** A statement that imports modules, in Python or JavaScript. */
 const IMPORT = /^\s*(?:import|from) .*|\b(?:require\(|from )["'].*/gm;
 
 /** The ways in which a script reads stdin, and the names of libraries that do so for it. */
-const INPUT = /stdin|\binput\(|fileinput|\b(open|read\w*)\(0\b/i;
+const INPUT = /stdin|\binput\(|fileinput|\b(open|read\w*)\(0\b| of console\)/i;
 const NODE_LIBRARY = /^node$|maelstrom|gyre/i;
 
 /** A file or package that could be a node. */
@@ -36,6 +37,8 @@ export interface Found {
   kind: "program" | "script" | "module" | "foreign" | "other";
   /** Whether it is compiled source at the top of the folder, so that the folder may be its package. */
   isAtTop?: boolean;
+  /** Whether the manifest of a project names it as a program. */
+  isDeclared?: boolean;
   /** Whether it is Python or JavaScript that doesn't seem to read stdin, not even through its imports. */
   ignoresInput?: boolean;
 }
@@ -47,7 +50,17 @@ interface SourceFile extends Found {
 
 /** Returns the possible nodes below a folder, sorted by their paths. */
 export function programsIn(folder: string): Found[] {
-  const files = filesIn(folder, MAX_DEPTH).flatMap((path) => read(path) ?? []);
+  const paths = filesIn(folder, MAX_DEPTH);
+  const projects = projectsAmong(paths);
+  const declared = new Set(
+    projects.flatMap((one) => one.programsOf(one.folder)),
+  );
+  const isPart = (path: string) =>
+    projects.some(({ folder, parts }) => {
+      const inner = relative(folder, path);
+      return !inner.startsWith("..") && parts?.test(inner);
+    });
+  const files = paths.flatMap((path) => !isPart(path) && read(path) || []);
   const mains = files.filter(({ kind }) => kind === "program");
   const shortened = (file: string) => {
     const parent = file.replace(/([/\\]src)?[/\\]main\.\w+$/, "");
@@ -65,12 +78,38 @@ export function programsIn(folder: string): Found[] {
       other.path !== path && other.imports.has(parse(path).name)
     );
   const readers = readersAmong(files);
-  return files.map(({ path, kind, ignoresInput }): Found => ({
-    path: kind === "program" ? shortened(path) : path,
-    kind: kind === "script" && isImported(path) ? "module" : kind,
-    ignoresInput: Boolean(ignoresInput) && !readers.has(path),
-    isAtTop: isCompiled(path) && AT_TOP.test(relative(folder, path)),
-  })).sort((a, b) => a.path < b.path ? -1 : 1);
+  const found = files.map(({ path, kind, ignoresInput }): Found => {
+    // A manifest may also name a library, or a tool.
+    const isDeclared = declared.has(path) && readers.has(path);
+    const isModule = kind === "script" && isImported(path);
+    const starts = !isModule &&
+      (isDeclared || readers.has(path) && isEntry(path));
+    return {
+      path: kind === "program" ? shortened(path) : path,
+      kind: starts ? "program" : isModule ? "module" : kind,
+      ignoresInput: Boolean(ignoresInput) && !readers.has(path),
+      isAtTop: isCompiled(path) && AT_TOP.test(relative(folder, path)),
+      isDeclared,
+    };
+  });
+  const built = [...declared].filter((path) => !isScript(path))
+    .map((path): Found => ({ path, kind: "program", isDeclared: true }));
+  return [...found, ...built].sort((a, b) => a.path < b.path ? -1 : 1);
+}
+
+function projectsAmong(
+  paths: readonly string[],
+): (Projects & { folder: string })[] {
+  return all("projects").flatMap((kind) =>
+    paths.filter((path) => kind.manifests.includes(basename(path)))
+      .map((path) => ({ ...kind, folder: dirname(path) }))
+  );
+}
+
+function isEntry(path: string): boolean {
+  return all("scripts").some(({ files, entry }) =>
+    files.test(path) && entry?.test(basename(path))
+  );
 }
 
 /** Returns the paths of the scripts that read stdin, or import one that does. */
@@ -81,9 +120,11 @@ function readersAmong(files: readonly SourceFile[]): Set<string> {
   );
   // The loop also visits the paths that it adds.
   for (const reader of readers) {
-    const { name } = parse(reader);
+    const { name, dir } = parse(reader);
+    // A folder's index is imported by the folder's name.
+    const names = name === "index" ? [name, basename(dir)] : [name];
     for (const { path, imports } of files) {
-      if (imports.has(name)) readers.add(path);
+      if (names.some((one) => imports.has(one))) readers.add(path);
     }
   }
   return readers;

@@ -12,7 +12,9 @@ export interface Runtime {
   /** Builds programs from source. */
   compiler?: Compiler;
   /** Starts scripts that the system can't start. */
-  scripts?: Scripts | readonly Scripts[];
+  scripts?: Scripts;
+  /** Finds the programs of projects that Gyre doesn't build. */
+  projects?: Projects;
   /**
    * Adds variables to the environment. Each node gets those of all runtimes, as it may be a wrapper.
    *
@@ -126,6 +128,15 @@ export interface Scripts {
   files: RegExp;
   /** Matches the text of one that starts a node, unlike a library. */
   main?: RegExp;
+  /** Matches the usual names of a project's first file, which starts a node if it reads stdin. */
+  entry?: RegExp;
+  /**
+   * Chooses the interpreter as the script's project would, and checks its imports.
+   *
+   * @returns `undefined` if the system can start the script itself.
+   * @throws {ProgramError}
+   */
+  launch?(script: ScriptFile): Launch | undefined;
   /** The usual interpreter, and its arguments before the script. */
   interpreter: readonly [string, ...string[]];
   /** The change with which Maelstrom can start such a file. By default, that is a first line with `#!`. */
@@ -134,6 +145,39 @@ export interface Scripts {
   aliases?: readonly string[];
   /** A program on stdin with which the interpreter prints its own path in UTF-8. Its name may stand for a shim or a launcher. */
   printsPath?: string;
+}
+
+export interface ScriptFile {
+  path: string;
+  /** The program after `#!` and its arguments, without `env`. */
+  named: readonly string[];
+  /** Whether the system can start it. */
+  isStartable: boolean;
+  /** Returns the path of an installed interpreter. */
+  locate(name: string): string | undefined;
+}
+
+/** The command for a script. Its arguments end with the script's path. */
+export interface Launch extends NodeCommand {
+  /** The interpreter's name, for people. */
+  interpreter: string;
+  /** The words for a line with `#!` that would do the same. */
+  firstLine: readonly string[];
+}
+
+export interface Projects {
+  /** The names of the files that define a project. */
+  manifests: readonly string[];
+  /** Returns the paths with which `--bin` names a project's programs. That may be its folder. */
+  programsOf(folder: string): string[];
+  /** Matches the paths in a project that are only parts of its programs, such as classes. */
+  parts?: RegExp;
+  /**
+   * Returns the command for a program that is named by its folder, and a line for the user.
+   *
+   * @throws {ProgramError}
+   */
+  commandOf?(folder: string): NodeCommand & { warning: string };
 }
 
 /** A run in virtual time. */

@@ -54,16 +54,11 @@ export function detectsRaces(file: ProgramFile): boolean {
   return file.has("__tsan_init") || file.has("ThreadSanitizer: ");
 }
 
-type Member<Key extends keyof Runtime> = Exclude<
-  Runtime[Key],
-  undefined | readonly unknown[]
->;
-
-/** Returns one member of each runtime that has it. A member that is a list counts as several. */
-export function all<Key extends keyof Runtime>(key: Key): Member<Key>[] {
-  return RUNTIMES.flatMap<unknown>((runtime) => runtime[key] ?? []) as Member<
-    Key
-  >[];
+/** Returns one member of each runtime that has it. */
+export function all<Key extends keyof Runtime>(
+  key: Key,
+): NonNullable<Runtime[Key]>[] {
+  return RUNTIMES.map((runtime) => runtime[key]).filter((one) => one != null);
 }
 
 /** Returns one kind of advice of all runtimes, for a program whose language is not known. */

@@ -88,7 +88,10 @@ export interface Engine {
   warmUp?(): Promise<WarmUp>;
   shrink(found: Played, limits: ShrinkLimits): Promise<Smallest>;
   /** Returns the run to show, with its `threadSwitch`, if experiments prove that a failure needs one. */
-  findSwitch?(failing: Played): Promise<Played | undefined>;
+  findSwitch?(
+    failing: Played,
+    signal: AbortSignal,
+  ): Promise<Played | undefined>;
   /** Returns the flags that repeat a trial, besides its seed and demands. `undefined` removes a flag. */
   flagsOf(trial: Trial): Record<string, string | undefined>;
   /** Returns an engine whose runs have only the clients and faults of the challenge. */

@@ -1,6 +1,7 @@
 /** The steps of `gyre sim`: search, repeat, shrink, explain and store. */
 import { writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { leadOf } from "../inspect/lead.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { blindSpotLine } from "../report/blind_spots.ts";
 import {
@@ -11,7 +12,6 @@ import {
   type Lead,
   type NodeError,
 } from "../report/command_result.ts";
-import { leadOf } from "../report/focus.ts";
 import { NOTHING_CUT, replicationHints } from "../report/hints.ts";
 import { saveTest } from "../report/save.ts";
 import {
@@ -360,12 +360,12 @@ export class Search {
 
   /** A data race has its lines already. */
   async #findSwitch(run: Played): Promise<Played | undefined> {
-    const { engine, progress } = this.#context;
+    const { engine, signal, progress } = this.#context;
     if (!engine.findSwitch || hasOnlyRaces(run.result)) return undefined;
     progress(
       `Seed ${run.seed} fails. Testing whether it needs a thread switch`,
     );
-    return await this.#unlessInterrupted(engine.findSwitch(run));
+    return await this.#unlessInterrupted(engine.findSwitch(run, signal));
   }
 
   async #beyondChallenge(run: Played): Promise<string[]> {
@@ -400,15 +400,15 @@ export class Search {
     const challenge = chosen && { id: chosen.id, changed: chosen.changed };
     const stored = { ...summary, command, seed, challenge, text };
     this.#repeat = command;
+    const logs = new TimedLogs(run.logs);
     if (!summary.passed) {
-      this.#lead = leadOf(result, options, summary);
+      this.#lead = leadOf(result, options, summary, logs);
       this.#nodeError = nodeErrorOf(result);
     }
     this.#save = () => {
       const store = createStore(options.workload, parent);
       const report = linesOf(REPORT_STEPS);
       writeLogs(store.directory, run);
-      const logs = new TimedLogs(run.logs);
       saveTest(store.directory, stored, result, options, logs, report);
       return { ...stored, ...store };
     };

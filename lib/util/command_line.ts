@@ -85,7 +85,9 @@ export async function runCommand<T extends Flags>(
     if (!(error instanceof UsageError)) throw error;
     if (error.output !== undefined) console.error(error.output);
     const hint = line.hint?.(error, args) ?? "";
-    console.error(`${line.name}: ${error.message}${hint} (try --help)`);
+    // A second line is a command to copy.
+    const help = error.message.includes("\n") ? "" : " (try --help)";
+    console.error(`${line.name}: ${error.message}${hint}${help}`);
     return line.usageExitCode ?? 2;
   }
 }

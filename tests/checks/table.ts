@@ -176,6 +176,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     short: tests(
       "virtual/native/calls.system",
       "virtual/native/isolation.system",
+      "virtual/overtaken.system",
       "virtual/runtimes.system",
       "virtual/wasi.system",
       "virtual/leaks/python_probe.system",

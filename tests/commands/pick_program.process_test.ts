@@ -198,3 +198,63 @@ test("a script with further words in its name runs only if it reads stdin", asyn
     "1=fast_echo.py 3c=broadcast.py 3d=broadcast.py 5a?kafka-timings.js 6a?txn_checker.py",
   );
 });
+
+const READS = "for await (const line of Deno.stdin.readable) handle(line);";
+const EVERY = (path: string) =>
+  ["1", "2", "3a", "4", "5a", "6a"].map((id) => `${id}=${path}`).join(" ");
+
+test("TypeScript is picked like JavaScript, and gives way to an equal rival", async () => {
+  const files = {
+    "echo.ts": READS,
+    "echo.d.ts": "",
+    "echo.test.ts": 'import "./echo";',
+    "kafka.ts": `${READS}\nmain();`,
+    "kafka/main.go": GO,
+  };
+  assertEquals(await choices("1 5a", files), "1=echo.ts 5a=kafka");
+  const one = { "main.ts": `import "./echo.ts";\n${READS}`, "echo.ts": "" };
+  assertEquals(await choices("1", one), "main.ts");
+  assertEquals(await choices("all", one), "1?main.ts");
+});
+
+test("all starts a script of any name only if a manifest names it, and it reads stdin", async () => {
+  const files = { "src/app.ts": READS, "deploy.ts": "" };
+  for (
+    const manifest of [
+      {
+        "deno.jsonc":
+          '{ // mine\n"tasks": { "start": "deno run src/app.ts", }, }',
+      },
+      {
+        "package.json":
+          '\ufeff{ "main": "index.js", "bin": { "x": "./dist/app.js" } }',
+      },
+    ] as Record<string, string>[]
+  ) {
+    assertEquals(
+      await choices("all", { ...files, ...manifest }),
+      EVERY("src/app.ts"),
+    );
+  }
+  for (const text of ['{ "main": "deploy.ts" }', "null", "{"]) {
+    const other = { ...files, "main.ts": READS, "package.json": text };
+    match(await choices("all", other), /^--bin: no program .*main\.ts/);
+  }
+});
+
+test("the programs of Maven and Gradle are modules, not classes", async () => {
+  const main = "class A { public static void main(String[] a) {} }";
+  const single = {
+    "pom.xml": "",
+    "src/main/java/Main.java": main,
+    "src/main/java/Echo.java": "",
+  };
+  assertEquals(await choices("all", single), EVERY("."));
+  const modules = {
+    "echo/build.gradle.kts": "",
+    "echo/src/main/kotlin/App.kt": "fun main() {}",
+    "common/build.gradle.kts": "",
+    "common/src/main/kotlin/Broadcast.kt": "",
+  };
+  assertEquals(await choices("all", modules), "1=echo");
+});

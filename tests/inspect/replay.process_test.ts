@@ -58,7 +58,6 @@ test("replay repeats a node's replies, with this time's ids and without the cloc
       '3600.000 s  n0 got read_ok {"value":5} from lin-kv',
       '           operation 0: n0 replied add_ok {"sum":2} to c1',
       "Replies to clients: 2 as in the stored run, 0 different.",
-      "The replay has repeated the run, with any wrong replies.",
       "",
     ],
   );

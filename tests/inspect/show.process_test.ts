@@ -45,10 +45,7 @@ const EVENTS = [
 /** Returns the lines for a run's directory, without their indentation. */
 async function listed(run: string, conditions: Partial<Conditions> = {}) {
   const lines: string[] = [];
-  const filter = new Filter({
-    ...{ ends: [], operation: undefined, value: undefined, key: undefined },
-    ...{ fromMs: -Infinity, toMs: Infinity, ...conditions },
-  });
+  const filter = new Filter(conditions);
   const listing = new Listing(filter, (line) => lines.push(line.trim()));
   await eachEvent(await openRun(run), (event) => listing.add(event));
   listing.flush(Infinity);
@@ -96,7 +93,38 @@ test("show names the run, as it may be older than the last search", () => {
   });
 });
 
-test("show filters by node, operation, value, key and time", () =>
+test("show takes the latest run of a challenge, even beside a folder of that name", () => {
+  const files: Record<string, string> = { "3d/main.go": "" };
+  ["3d", "3d", "3e"].forEach((id, i) => {
+    const run = `store/broadcast/20261201T00000${i}.000Z`;
+    const events = ["gossip", "other"].map((type) =>
+      message(1001, "n0", "n1", { type, i })
+    );
+    files[`${run}/messages.jsonl`] = Object.values(storeOf(events))[0]!;
+    files[`${run}/results.json`] = JSON.stringify({
+      challenge: { id },
+      figures: { messagesPerOperation: 1 },
+      limits: [],
+      text: [],
+    });
+  });
+  return inFolder(files, async (folder) => {
+    const { stdout } = await gyre(folder, [
+      "show",
+      "3d",
+      "--type",
+      "gossip",
+      "--to",
+      "1.001",
+    ]);
+    assertEquals(stdout, '  1.001 s  n0 sent gossip {"i":1} to n1\n');
+    const { code, stderr } = await gyre(folder, ["show", "3c"]);
+    assertStringIncludes(stderr, "no run of challenge 3c");
+    assertEquals(code, 2);
+  });
+});
+
+test("show filters by node, operation, type, value, key and time", () =>
   inFolder(storeOf(EVENTS), async (folder) => {
     const run = `${folder}/${RUN}`;
     const times = async (conditions: Partial<Conditions>) =>
@@ -110,8 +138,18 @@ test("show filters by node, operation, value, key and time", () =>
       '0.102 s  n1 got copy {"values":[41]} from n0',
       '0.200 s  operation 1: n1 got poll {"offsets":{"7":0}} from c2',
     ]);
-    assertEquals(await times({ operation: 0 }), [0, 1, 2, 11, 12, 13]);
-    // Faults always pass these two.
+    assertEquals(await times({ operations: [0] }), [0, 1, 2, 11, 12, 13]);
+    assertEquals(await times({ operations: [0, 1] }), [
+      0,
+      1,
+      2,
+      11,
+      12,
+      13,
+      200,
+    ]);
+    // Faults always pass these three.
+    assertEquals(await times({ types: ["copy", "poll"] }), [0, 2, 70, 200]);
     assertEquals(await times({ value: "41" }), [0, 0, 2, 12]);
     assertEquals(
       await times({ value: "12" }),
@@ -269,7 +307,7 @@ test("a test stores its set-up, its faults, and its log lines between the messag
       lines.some((one) => /^0.000 s {2}until .*, partition: n\d/.test(one)),
     );
     const shape = (line: string) => line.replace(/ \{.*\}|\b[nc]\d+/g, "");
-    assertEquals((await listed(folder, { operation: 0 })).map(shape), [
+    assertEquals((await listed(folder, { operations: [0] })).map(shape), [
       "0.000 s  operation 0:  got echo from ",
       "0.001 s   logged: thinking",
       "0.006 s  operation 0:  replied echo_ok to ",

@@ -207,8 +207,18 @@ for (const [name, gyre] of Object.entries({ checkout: CHECKOUT, ...BUILT })) {
     );
     assertStringIncludes(
       await succeed([...gyre, "replay", "n0"], project.dir),
-      "has repeated the run",
+      "as in the stored run, 0 different",
     );
+
+    if (gyre !== CHECKOUT && Deno.build.os !== "windows") {
+      const link = join(project.dir, "maelstrom");
+      Deno.symlinkSync(Deno.realPathSync(gyre.at(-1)!), link);
+      const renamed: Program = gyre === NPM ? [node, link] : [link];
+      assertStringIncludes(
+        await succeed([...renamed, "test", "-w", "echo", ...echo], project.dir),
+        "Everything looks good!",
+      );
+    }
 
     // The rows of a table run in threads.
     const table = await outcome([...gyre, "test", "1", "2", ...echo], {

@@ -70,7 +70,13 @@ test("a program of which macOS gives only the name is found in the PATH", () =>
 test("a .ts file starts with Gyre's own Deno if the PATH has none", () =>
   withPath({ "node.ts": "" }, (dir) => {
     const script = join(dir, "node.ts");
-    assertEquals(commandFor(script), [Deno.execPath(), "run", "-A", script]);
+    assertEquals(commandFor(script), [
+      Deno.execPath(),
+      "run",
+      "-A",
+      "--unstable-sloppy-imports",
+      script,
+    ]);
   }));
 
 test({

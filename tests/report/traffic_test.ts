@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import { leadLines } from "../../lib/report/command_result.ts";
-import { leadOf } from "../../lib/report/focus.ts";
+import { leadOf } from "../../lib/inspect/lead.ts";
 import { reportPage } from "../../lib/report/report.ts";
 import { trafficOf } from "../../lib/report/traffic_figures.ts";
 import { serviceLines } from "../../lib/report/traffic_lines.ts";
@@ -112,20 +112,6 @@ Deno.test("the last line after a missed latency shows the slowest value until al
   );
   assertEquals(Number(value), summary.traffic!.slowest!.value);
   assertEquals(Number(to), Math.ceil(holders.at(-1)!.arrivedUs! / 1000) / 1000);
-});
-
-Deno.test("the last line after a wrong result names a node to replay", async () => {
-  const { result, options, ...summary } = await testProgram(SMALL, (node) => {
-    const handle = star(PLAIN)(node);
-    return (body, src) =>
-      node.id === "n2" && body.type === "read"
-        ? { messages: [] }
-        : handle(body, src);
-  });
-  const lead = leadOf(result, options, summary);
-  assertEquals(leadLines({ lead, directory: "store/a/1" }, "gyre"), [
-    "Messages and logs: gyre show store/a/1    Debug: gyre replay n2 store/a/1",
-  ]);
 });
 
 Deno.test("too many messages are shown by type, with the share that brought nothing new", async () => {

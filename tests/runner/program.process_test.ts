@@ -158,7 +158,7 @@ test("invalid arguments cause one error line and exit code 254", async () => {
   const cases: [args: string[], text: string][] = [
     [[], "--bin is missing"],
     [["--bin", join(directory, "none")], "does not exist"],
-    [["--bin", directory], "is a directory"],
+    [["--bin", directory], "is unclear: name one of"],
     [["--bin", shell, "node.sh"], `instead of ${shell}: --bin ./SCRIPT`],
     [["--bin", `${shell} ./node.sh`], `instead of ${shell}: --bin ./node.sh`],
     [["g-counter", "--bin", "sh"], "did you mean -w g-counter?"],

@@ -8,7 +8,7 @@ import { test } from "../support/permissions.ts";
 
 test({
   name:
-    "install: gyre runs from the PATH under its own name, and replaces no other program",
+    "install: gyre runs from the PATH under its own name or as maelstrom, and replaces no other program",
   ignore: Deno.build.os === "windows",
   async fn() {
     const home = Deno.makeTempDirSync({ prefix: "gyre's home " });
@@ -27,6 +27,23 @@ test({
       { cwd: home },
     );
     match(stdout, /^Seeds from \d+: gyre sim -w echo/);
+
+    Deno.symlinkSync(script, `${home}/maelstrom`);
+    const echo = ["test", "1", "--time-limit", "0.2", "--rate", "100", "--bin"];
+    const [own, valid, crashed] = [
+      await outcome([script, ...echo, script], { cwd: home }),
+      await outcome([`${home}/maelstrom`, ...echo, script], { cwd: home }),
+      await outcome([`${home}/maelstrom`, ...echo, "/usr/bin/false"], {
+        cwd: home,
+      }),
+    ];
+    match(own.stdout, /--seed \d+\n$/);
+    match(valid.stdout, /\n\nEverything looks good! \S+\n$/);
+    const results = Deno.realPathSync(`${home}/store/current/results.edn`);
+    assertStringIncludes(
+      crashed.stdout,
+      ` jepsen results - jepsen.store Wrote ${results}\n\nAnalysis invalid!`,
+    );
 
     match((await install("")).stdout, /export PATH=.*\.local\/bin/);
 

@@ -7,7 +7,9 @@ export function latestRun(parent: string): string {
   const store = join(parent, "store");
   const names = (folder: string) =>
     existsSync(folder)
-      ? readdirSync(folder).filter((name) => !/^(latest$|\.)/.test(name))
+      ? readdirSync(folder).filter((name) =>
+        !/^(latest$|current$|\.)/.test(name)
+      )
       : [];
   const runs = names(store).flatMap((workload) =>
     names(join(store, workload)).map((time) => [time, workload] as const)

@@ -156,3 +156,24 @@ Deno.test("runtimes: a script or a jar that the system can't start gets its inte
     match(stderr, more);
   }
 });
+
+Deno.test("projects: Maven's jar with a main class runs, and one that is out of date says so", async () => {
+  const source = "src/main/java/A.java";
+  using project = new Project({
+    "pom.xml": "",
+    [source]:
+      `class A { public static void main(String[] a) { System.err.println("I am A"); } }`,
+  });
+  await logOf(
+    project,
+    `javac -d target ${source} && cd target && jar cfe a-1.0.jar A A.class && jar cf library.jar A.class`,
+  );
+  const { stdout, stderr } = await project.gyre(`${ECHO} --bin .`);
+  match(stdout, /I am A/);
+  assertEquals(stderr, "gyre test: starting target/a-1.0.jar\n");
+  Deno.utimeSync(`${project.folder}/target/a-1.0.jar`, 0, 0);
+  match(
+    (await project.gyre(`${ECHO} --bin .`)).stderr,
+    /older than its source.*mvn package/,
+  );
+});

@@ -295,3 +295,27 @@ def answer(line):
   assertEquals(pids.length, 4);
   assertEquals(pids.filter((pid) => existsSync(`/proc/${pid}`)), []);
 });
+
+Deno.test("source: a Cargo program gets its required features", async () => {
+  using project = new Project({
+    "Cargo.toml": `${
+      crate("a")
+    }[features]\nx = []\ny = []\n[[bin]]\nname = "a"\nrequired-features = ["x", "y"]\n`,
+    "src/main.rs": rustExit("a"),
+  });
+  await assertBuilds(project, ".", "a");
+});
+
+for (const runner of ["tsx@4.20.6", "ts-node@10.9.2"]) {
+  Deno.test(`source: TypeScript that needs CommonJS runs with ${runner}, also in virtual time`, async () => {
+    using project = new Project({
+      "package.json": "{}",
+      "tsconfig.json": '{ "compilerOptions": { "module": "commonjs" } }',
+      "echo.ts":
+        'import { name } from "./name";\nif (require.main === module) console.error("I am", name);',
+      "name.ts": 'export const name: string = "a";',
+    });
+    await project.run(["npm", "add", "-D", runner, "typescript@5.9.3"]);
+    await assertBuilds(project, ".", "a");
+  });
+}

@@ -71,6 +71,8 @@ export interface ChallengeCommand<T extends Flags, Options> {
   line: CommandLine<T>;
   /** The command that starts Gyre, for a shell. A project's task `sim` has none. */
   gyre?: string | undefined;
+  /** Returns further lines after the verdict of a single test. */
+  closingLines?: ((result: CommandResult) => string[]) | undefined;
   exitCodes: Readonly<Record<Grade, number>>;
   /** The challenges that it can run, if not all. */
   ids?: readonly string[];

@@ -65,6 +65,7 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
   const best = [
     isExact,
     ({ kind }: Found) => kind === "program",
+    winsTies,
   ].reduce(preferring, sure);
   // Beside kafka-5b, kafka is the earlier part or the later one, but not both.
   const [taken] = files.flatMap(({ ids, isDoubtful }) => isDoubtful ? [] : ids)
@@ -76,8 +77,13 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
   };
 }
 
+/** TypeScript and projects for the JVM give way to an equal rival, such as the JavaScript that was compiled from them. */
+export function winsTies({ path, isDeclared }: Found): boolean {
+  return isDeclared ? /\.[cm]?js$/.test(path) : !/\.[cm]?ts$/.test(path);
+}
+
 /** Returns the files that pass a test, or all if none does. */
-function preferring(
+export function preferring(
   files: NamedFile[],
   test: (file: NamedFile) => boolean,
 ): NamedFile[] {

@@ -12,6 +12,8 @@ import {
   type NamedFile,
   type Picked,
   pickProgram,
+  preferring,
+  winsTies,
   withNames,
 } from "./pick_program.ts";
 
@@ -30,8 +32,12 @@ export async function withProgramFor<Task>(
   prepare: (program: string) => Promise<Task>,
   warn: (text: string) => void,
 ): Promise<Task> {
-  const files = CHALLENGES.has(id ?? "") ? withNames(programsIn(bin), bin) : [];
-  if (id === undefined || files.length === 0) return await prepare(bin);
+  const isChallenge = id !== undefined && CHALLENGES.has(id);
+  const files = isChallenge || !sourceAt(bin)
+    ? withNames(programsIn(bin), bin)
+    : [];
+  if (files.length === 0) return await prepare(bin);
+  if (!isChallenge) return await prepare(withoutChallenge(bin, files, warn));
   const picked = pickNamed(id, files);
   const { program, candidates } = picked;
   // A compiler overlooks the files of other languages.
@@ -59,8 +65,23 @@ export async function withProgramFor<Task>(
       `the program for challenge ${id} ${problem}: ${adviceOn(picked)}`,
     );
   }
-  warn(`the program for challenge ${id} is ${program}`);
+  if (program !== bin) warn(`the program for challenge ${id} is ${program}`);
   return await prepare(program);
+}
+
+/** Without a challenge, no name can decide, so the folder must have a main program. */
+function withoutChallenge(
+  bin: string,
+  files: readonly NamedFile[],
+  warn: (text: string) => void,
+): string {
+  const { path } = mainProgramOf(files) ?? {};
+  if (path !== undefined && path !== bin) warn(`the program is ${path}`);
+  const candidates = files.filter(isRunnable).map(({ path }) => path);
+  if (path !== undefined || candidates.length === 0) return path ?? bin;
+  throw new ProgramError(
+    `the program in ${bin} is unclear: ${adviceOn({ candidates })}`,
+  );
 }
 
 /** The programs of a table. */
@@ -75,25 +96,35 @@ export interface Programs {
  * Chooses the programs for several challenges.
  *
  * @param named The challenges as the user has typed them, possibly with "all".
+ * @param command The command as the user types it, for an example in an error.
  * @throws {UsageError} No challenge has a program.
  */
 export function programsFor(
   ids: readonly string[],
   named: readonly string[],
   bin: string,
+  command?: string,
 ): Programs {
   const files = withNames(programsIn(bin), bin);
   const hasNames = ids.some((id) => pickProgram(id, files).candidates[0]);
   // The user has named the program, or a folder whose compiler knows the one for these challenges.
   const isBin = !hasNames && (files.length === 0 || isProgram(files) ||
     sourceAt(bin) && !named.includes("all"));
-  const picks = ids.map((id): Picked =>
-    isBin
-      ? { program: bin, candidates: [bin] }
-      : (named.includes(id) ? pickNamed : pickProgram)(id, files)
-  );
+  const main = mainProgramOf(files);
+  const isForAll = main?.isDeclared &&
+    !ids.some((id) => pickProgram(id, files).program);
+  const picks = ids.map((id): Picked => {
+    if (isBin) return { program: bin, candidates: [bin] };
+    if (named.includes(id) || isForAll) return pickNamed(id, files);
+    const picked = pickProgram(id, files);
+    // Naming a module would not help: the main program imports it.
+    const isModule = files.some(({ path, kind }) =>
+      kind === "module" && path === picked.candidates[0]
+    );
+    return isModule ? { ...pickNamed(id, files), program: undefined } : picked;
+  });
   const offered = picks.flatMap(({ candidates }) => candidates);
-  if (offered.length === 0) throw noneNamed(bin, ids, files);
+  if (offered.length === 0) throw noneNamed(bin, ids, files, command);
   if (picks.every((one) => one.isForeign || one.candidates.length === 0)) {
     const candidates = [...new Set(offered)];
     throw new ProgramError(
@@ -111,17 +142,28 @@ export function programsFor(
   return { picks, others: others.map(({ path }) => path) };
 }
 
-/** Picks the program for a challenge that the user has named. That may be a folder's only one, whatever its name. */
+/** Picks the program for a challenge that the user has named. That may be a folder's main program, whatever its name. */
 function pickNamed(id: string, files: readonly NamedFile[]): Picked {
   const picked = pickProgram(id, files);
-  const [only, second] = programsOf(files);
-  if (picked.program || picked.isForeign || !only || second || only.isTool) {
-    return picked;
-  }
+  const only = mainProgramOf(files);
+  if (picked.program || picked.isForeign || !only) return picked;
   // A program without a challenge of its own may import the files that have one.
   const hasRival = only.numbers.length > 0 &&
     files.some((other) => other !== only && fits(other, id));
   return hasRival ? picked : { program: only.path, candidates: [only.path] };
+}
+
+/** Returns a folder's only program, or the one that its manifest names. The others must not be named after challenges. */
+function mainProgramOf(files: readonly NamedFile[]): NamedFile | undefined {
+  const programs = programsOf(files);
+  const [main, second] = [
+    (one: NamedFile) => one.isDeclared === true,
+    winsTies,
+  ].reduce(preferring, programs);
+  const hasRival = programs.some((one) =>
+    one !== main && one.numbers.length > 0 && !one.isTool
+  );
+  return main && !second && !main.isTool && !hasRival ? main : undefined;
 }
 
 function programsOf(files: readonly NamedFile[]): NamedFile[] {
@@ -142,6 +184,7 @@ function noneNamed(
   bin: string,
   ids: readonly string[],
   files: readonly NamedFile[],
+  command?: string,
 ): ProgramError {
   const which = ids.length === 1 ? `challenge ${ids[0]}` : "these challenges";
   const candidates = files.filter((file) =>
@@ -150,8 +193,14 @@ function noneNamed(
   const advice = candidates.length > 0
     ? adviceOn({ candidates })
     : "name the program itself";
+  const likely = programsOf(files).find((one) =>
+    !one.isTool && !one.ignoresInput && one.numbers.length === 0
+  );
+  const example = command && likely
+    ? `. For example:\n  ${command} ${ids[0]} --bin ${quoted(likely.path)}`
+    : "";
   return new ProgramError(
-    `no program in ${bin} is named after ${which}: ${advice}`,
+    `no program in ${bin} is named after ${which}: ${advice}${example}`,
   );
 }
 

@@ -54,11 +54,8 @@ function prepare<T extends Flags, Options>(
   );
 }
 
-function print(
-  { line: { name }, gyre }: {
-    line: { name: string };
-    gyre?: string | undefined;
-  },
+function print<T extends Flags, Options>(
+  { line: { name }, gyre, closingLines }: ChallengeCommand<T, Options>,
   result: CommandResult,
   isJson: boolean,
 ): void {
@@ -69,7 +66,8 @@ function print(
     for (const line of details) console.error(line);
   } else if (lines.length > 0) {
     const verdict = lines.with(headline, coloured(lines[headline]!, grade));
-    console.log([...verdict, ...details].join("\n"));
+    const closing = closingLines?.(result) ?? [];
+    console.log([...verdict, ...details, ...closing].join("\n"));
   }
   if (error !== undefined) console.error(`${name}: ${error}`);
 }

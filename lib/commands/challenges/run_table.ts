@@ -4,6 +4,7 @@ import type { CommandResult, Grade } from "../../report/command_result.ts";
 import {
   ProgramError,
   UnbuiltProgram,
+  UnreadyProgram,
 } from "../../runtimes/shared/toolchain.ts";
 import type { Arguments, Flags } from "../../util/command_line.ts";
 import { builder } from "../build.ts";
@@ -45,7 +46,7 @@ export async function runTable<T extends Flags, Options>(
   const { values } = parsed;
   const named = leadingChallenges(parsed, args);
   const bin = String(values["bin"] ?? values["node"] ?? "");
-  const { picks, others } = programsFor(ids, named, bin);
+  const { picks, others } = programsFor(ids, named, bin, command.line.name);
   const rows = ids.map((id, i) => rowOf(id, picks[i]!, named.includes(id)));
   const requestOf = ({ id, program }: Row) =>
     withProgram(requestFor(id, parsed, args), program!);
@@ -142,10 +143,15 @@ async function prepareRows<T extends Flags, Options>(
       if (!(error instanceof ProgramError && (isUnbuilt || isPicked))) {
         throw error;
       }
+      const lack = error instanceof UnreadyProgram && error.lack;
       row.verdict = "not-started";
       row.result = {
-        grade: "failed",
-        summary: isUnbuilt ? "doesn't build" : "can't start",
+        grade: lack ? "unknown" : "failed",
+        summary: lack
+          ? `needs ${lack}`
+          : isUnbuilt
+          ? "doesn't build"
+          : "can't start",
         lines: [error.message, ...isUnbuilt ? error.output.split("\n") : []],
       };
       console.error(`${row.id}: ${row.result.summary}`);

@@ -4,7 +4,9 @@ import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Crash, Runtime, Variables } from "../runtime.ts";
 import { findExceptions, isException } from "../shared/stacks.ts";
+import { launch } from "./launch.ts";
 import { probe } from "./probe.ts";
+import { projects } from "./project.ts";
 
 /** The place that Node.js prints above an error. */
 const PLACE_ABOVE = /^((?:file:\/\/|[A-Z]:\\|\/).*\.[cm]?[jt]sx?:\d+)$/;
@@ -20,18 +22,20 @@ export const javascript: Runtime = {
   recognizes: ({ has }) => has("NODE_EXTRA_CA_CERTS") || has("libnode.so"),
   // The user's code has one thread, and the search varies the order of its callbacks.
   blindSpots: () => [],
-  scripts: [{
-    files: /\.[cm]?js$/,
-    main: /^(await |new )?([\w.()]+\.)?(main|run|serve|start|listen|on)\(/m,
+  scripts: {
+    files: /(?<!\.d)\.[cm]?[jt]s$/,
+    main:
+      /^((Deno|process)\.exit\()?(await |new |void )?([\w.()]+\.)?(main|run|serve|start|listen|on)\(|^if \((import\.meta|require)\.main\b/m,
+    entry: /^(main|index)\./,
     interpreter: ["node"],
-  }, {
-    // As in Node.js, a script that doesn't name its permissions after #! gets all.
-    files: /\.m?ts$/,
-    interpreter: ["deno", "run", "-A"],
-  }],
+    launch,
+  },
+  projects,
   variables: (env, virtual) =>
     virtual === undefined ? env : {
       DENO_NO_UPDATE_CHECK: "1",
+      // The first run would differ from those that find its cache.
+      TSX_DISABLE_CACHE: "1",
       ...env,
       DENO_DIR: newDenoCache(join(virtual.directory, "deno"), env),
       ...virtual.collectsEarly && {

@@ -95,6 +95,7 @@ try {
 const FILE = "gyre_probe.cjs";
 
 export const probe: Probe = {
+  condition: "in Node.js or Deno",
   wrap(folder, { bin, args, source }) {
     if (source) return undefined;
     if (/\\deno\.(exe|cmd)$/i.test(bin)) {

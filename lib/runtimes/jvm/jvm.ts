@@ -4,12 +4,15 @@ import type { Frame, ProbeLine, Runtime, Wait } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
 import { borderOf, findExceptions, placesOf } from "../shared/stacks.ts";
 import { AGENT_HEADING, agentFor } from "./agent.ts";
+import { projects } from "./project.ts";
 
 const isWindows = process.platform === "win32";
 const STATE = /^\s+java\.lang\.Thread\.State: (\w+)/;
 const FRAME =
   /^\tat (?:[\w.@-]*\/)*?([^/\s]+|\S+\$\$Lambda\S+)\((?:.*\/)?([^:]*)(?::(\d+))?\)$/;
 const LIBRARY = /^(javax?|jdk|sun|com\.sun|kotlinx?|scala|clojure\.lang)\./;
+/** The launcher prints this without a stack, below a line that gives no reason. */
+const WRONG_VERSION = /^\tjava\.lang\.UnsupportedClassVersionError: /;
 const LOCK = /^java\.util\.concurrent\.locks\.(.*\.(lock\w*|\w+Lock))$/;
 
 /** With these, SIGQUIT also collects garbage and counts the objects of each class. After `-Xrs`, it would end the node. */
@@ -42,6 +45,7 @@ export const jvm: Runtime = {
     interpreter: ["java", "-jar"],
     forMaelstrom: "a script that runs java -jar",
   },
+  projects,
   variables(env, virtual) {
     if (virtual === undefined) return env;
     // It would read the machine's load, and name a file after its process id.
@@ -52,12 +56,16 @@ export const jvm: Runtime = {
   },
   errors: {
     // A message may have several lines, and other threads may log before the stack.
-    find: (log) =>
-      findExceptions(
+    find: (log) => [
+      ...findExceptions(
         log,
         (_, below) =>
           placesOf(framesOf(below.filter((line) => FRAME.test(line)))),
       ),
+      ...log.flatMap((line, at) =>
+        WRONG_VERSION.test(line) ? { at, text: line.trim(), places: [] } : []
+      ),
+    ],
     stackLine: /^Caused by: /,
     inThread: /^Exception in thread "/,
   },

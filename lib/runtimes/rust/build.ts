@@ -1,7 +1,8 @@
 /** Builds a program of a Cargo project, or a single file of Rust. */
-import { copyFileSync, cpSync, existsSync } from "node:fs";
+import { copyFileSync, cpSync } from "node:fs";
 import { basename, dirname, join, sep } from "node:path";
 import { workFolder } from "../shared/cache.ts";
+import { ancestorsOf, hasAny } from "../shared/folders.ts";
 import type { Compiler, Source, Target } from "../runtime.ts";
 import { BuildFailure, onlyProgram, runTool } from "../shared/toolchain.ts";
 import { probeFlags } from "./allocator.ts";
@@ -158,8 +159,7 @@ async function buildProject(
 }
 
 function isInProject(folder: string): boolean {
-  return existsSync(join(folder, "Cargo.toml")) ||
-    dirname(folder) !== folder && isInProject(dirname(folder));
+  return ancestorsOf(folder).some((one) => hasAny(one, compiler.manifests));
 }
 
 function programsOf({ packages }: Metadata): Program[] {

@@ -34,6 +34,24 @@ export class ProgramError extends UsageError {
 /** A source has no program, or several. */
 export class NotOneProgram extends ProgramError {}
 
+/** A program can start only after the user has run a command. */
+export class UnreadyProgram extends ProgramError {
+  /** For example "a build". */
+  readonly lack: string;
+
+  /** @param folder The folder in which the command must run. */
+  constructor(path: string, lack: string, command: string, folder = ".") {
+    const place = shownPath(folder) === "." ? "" : ` in ${shownPath(folder)}`;
+    super(`${shownPath(path)} needs ${lack}. Run this${place}:\n  ${command}`);
+    this.lack = lack;
+  }
+}
+
+/** Returns a path as the user would type it. */
+export function shownPath(path: string): string {
+  return quoted(relative(".", path) || ".");
+}
+
 /** A source has errors. */
 export class UnbuiltProgram extends ProgramError {
   /** The compiler's own words. */
@@ -97,7 +115,7 @@ export function onlyProgram(
   paths: readonly string[],
 ): string {
   if (paths.length === 1) return paths[0]!;
-  const names = paths.map((path) => quoted(relative(".", path) || ".")).sort();
+  const names = paths.map(shownPath).sort();
   throw new NotOneProgram(
     paths.length === 0
       ? `${typed} has no program: name the folder or the file with the function main`

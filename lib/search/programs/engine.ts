@@ -106,9 +106,15 @@ export class ProgramEngine implements Engine {
     return { small, isCutShort: isLate() };
   }
 
-  findSwitch(failing: Played): Promise<Played | undefined> {
+  findSwitch(
+    failing: Played,
+    signal: AbortSignal,
+  ): Promise<Played | undefined> {
     const whole = drawRun(this.#space, failing.seed);
-    const experiments = new Experiments(whole, failing, this.#play);
+    const experiments = new Experiments(whole, failing, (run, demands) => {
+      signal.throwIfAborted();
+      return this.#play(run, demands);
+    });
     return findSwitch(failing, experiments, this.#buildWithLines).catch(
       (error) => {
         // An experiment that stalls is no reason to lose the failure.

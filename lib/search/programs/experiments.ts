@@ -11,6 +11,8 @@ import type { Play } from "./play_run.ts";
 
 /** The timings take turns between these mean waits, in ms. A long wait lets a ticker overtake a thread. */
 const MEAN_WAITS_MS = [20, 5, 20, 100];
+/** Waits at all locks are short, or a thread that waits once would never catch up. */
+const EVERYWHERE_MS = 2;
 /** The real time for the runs of all experiments, in ms. */
 const MAX_MS = 30_000;
 /** The number of runs that are started together. */
@@ -22,6 +24,8 @@ export interface Variant extends Omit<ExperimentPlan, "meanMs"> {
   timing: number;
   /** Whether all requests are due at once. */
   isCrowded?: boolean;
+  /** Whether messages take as long as a wait, which widens a race across an RPC. */
+  hasSlowNetwork?: boolean;
   /** Whether stuck nodes are asked for their stacks. */
   wantsStacks?: boolean;
 }
@@ -61,8 +65,9 @@ export class Experiments {
     for (let i = 0; i < variants.length; i += BATCH) {
       if (this.#spentMs > MAX_MS) throw new NoSwitch();
       const startMs = performance.now();
-      const batch = variants.slice(i, i + BATCH);
-      outcomes.push(...await Promise.all(batch.map((one) => this.play(one))));
+      const batch = variants.slice(i, i + BATCH).map((one) => this.play(one));
+      await Promise.allSettled(batch); // no run may outlive the search
+      outcomes.push(...await Promise.all(batch));
       this.#spentMs += performance.now() - startMs;
     }
     return outcomes;
@@ -70,16 +75,20 @@ export class Experiments {
 
   /** @throws {NoSwitch} The run has failed although no thread was held up. */
   async play(variant: Variant): Promise<Outcome> {
-    const { timing, isCrowded, wantsStacks, ...plan } = variant;
+    const { timing, isCrowded, hasSlowNetwork, wantsStacks, ...plan } = variant;
     const { cut, demands, result: original } = this.#failing;
     const options = cutRun(this.#whole, {
       ...cut,
       timing: (cut.timing ?? 0) + timing,
       ...isCrowded && { maxGapMs: 0 },
     });
-    const meanMs = MEAN_WAITS_MS[timing % MEAN_WAITS_MS.length]!;
+    const isEverywhere = plan.action !== undefined && !plan.place;
+    const meanMs = isEverywhere
+      ? EVERYWHERE_MS
+      : MEAN_WAITS_MS[timing % MEAN_WAITS_MS.length]!;
     const { result, logs, record } = await this.#play({
       ...options,
+      ...hasSlowNetwork && { latency: { distribution: "exponential", meanMs } },
       bin: this.bin,
       pace: { ...options.pace!, interleaves: true },
       skipsStacks: !wantsStacks,

@@ -1,14 +1,14 @@
 /**
  * Finds the thread switch that a failure needs. Holding a thread up also delays its
  * messages, which can cause a failure by itself, or by chance. So a switch counts only if
- * many timings fail with it, and none fails if the whole node waits there instead.
+ * many timings fail with it, and none fails if the whole node or the network is slow instead.
  */
 import { keyOfPlace, type LockPlace } from "../../process/lock_experiment.ts";
 import { DEBUG_REGISTERS } from "../../process/native/x86_64.ts";
 import { sourceLine } from "../../report/source_line.ts";
 import { stacksIn } from "../../runner/threads/stacks.ts";
 import type { ThreadSwitch } from "../../runner/threads/switch.ts";
-import type { Frame, StackFormat } from "../../runtimes/runtime.ts";
+import type { Coverage, Frame, StackFormat } from "../../runtimes/runtime.ts";
 import { RUNTIMES } from "../../runtimes/runtimes.ts";
 import { framesAt } from "../../runtimes/shared/native_frames.ts";
 import { groupBy } from "../../util/group_by.ts";
@@ -23,12 +23,13 @@ import {
 
 /** The number of timings that must not fail without any switch. */
 const CONTROLS = 12;
-/** The number of timings with which each place is tried. */
-const ROUNDS = 10;
+/** Each place is tried with this many timings, or with more if all places together need fewer runs than the second number. */
+const MIN_ROUNDS = 10;
+const MIN_TRIALS = 150;
 /** This many further timings must fail with the switch. If it made no difference, a control would fail first in 127 of 128 cases. */
 const CONFIRMATIONS = 7;
 /** The confirmation gives up after this many timings in a row that don't fail. */
-const MAX_MISSES = 40;
+const MAX_MISSES = 60;
 const MAX_FRAMES = 3;
 
 /** Builds the program again if the present build has no lines, and returns its path. */
@@ -52,6 +53,7 @@ export async function findSwitch(
   experiments: Experiments,
   buildWithLines?: BuildWithLines,
 ): Promise<Played> {
+  if (failing.result.coverage?.every(cannotSwitch)) throw new NoSwitch();
   const { record } = await experiments.play({ sites: [], timing: 0 });
   if (record.siteCount === 0) throw new NoSwitch();
   await experiments.playAll(
@@ -59,6 +61,7 @@ export async function findSwitch(
       sites: [],
       timing: i + 1,
       isCrowded: i % 2 === 0,
+      hasSlowNetwork: i % 4 >= 2,
     })),
   );
   experiments.bin = await buildWithLines?.() ?? experiments.bin;
@@ -73,6 +76,7 @@ export async function findSwitch(
       sites: chosen.slice(0, DEBUG_REGISTERS.count),
       action: "hold",
       timing,
+      isCrowded: timing % 2 === 0,
     };
   });
   const shown = place && await inOneNode(experiments, confirmed);
@@ -80,6 +84,11 @@ export async function findSwitch(
   const frames = survey.frames.get(place) ??
     await printedFrames(experiments, shown.variant);
   return withSwitch(shown.run, { unit, place: describe(shown, frames) });
+}
+
+function cannotSwitch(coverage: Coverage | undefined): boolean {
+  return coverage?.machine === "traced" &&
+    (!coverage.hasThreads || coverage.locks === "none-found");
 }
 
 /** Lists the places that the user's code reaches. Each run can watch only a few sites. */
@@ -128,7 +137,8 @@ async function sufficientPlace(
   experiments: Experiments,
   places: readonly LockPlace[],
 ): Promise<LockPlace | undefined> {
-  for (const timing of range(ROUNDS)) {
+  const rounds = Math.max(MIN_ROUNDS, Math.floor(MIN_TRIALS / places.length));
+  for (const timing of range(rounds)) {
     const outcomes = await experiments.playAll(
       places.map((place) => holdAt(place, timing)),
     );
@@ -149,20 +159,21 @@ async function sufficientPlace(
   return undefined;
 }
 
-/** Plays new timings, each with holds and with stalls. Returns those that have failed only with the holds. */
+/** Plays new timings, each with holds, with stalls and with a slow network. Returns those that have failed only with the holds. */
 async function confirm(
   experiments: Experiments,
   variantOf: (timing: number) => Variant,
 ): Promise<Outcome[]> {
   const confirmed: Outcome[] = [];
-  for (let timing = ROUNDS; confirmed.length < CONFIRMATIONS; timing++) {
-    const lastHit = confirmed.at(-1)?.variant.timing ?? ROUNDS;
+  for (let timing = MIN_TRIALS; confirmed.length < CONFIRMATIONS; timing++) {
+    const lastHit = confirmed.at(-1)?.variant.timing ?? MIN_TRIALS;
     if (timing > lastHit + MAX_MISSES) throw new NoSwitch();
     const variant = variantOf(timing);
-    const [held, stalled] = await experiments.playAll([variant, {
-      ...variant,
-      action: "stall",
-    }]);
+    const [held, stalled] = await experiments.playAll([
+      variant,
+      { ...variant, action: "stall" },
+      { ...variant, action: undefined, hasSlowNetwork: true },
+    ]);
     if (held!.fails && stalled!.passes) confirmed.push(held!);
   }
   return confirmed;
@@ -212,13 +223,15 @@ function describe(
 ): NonNullable<ThreadSwitch["place"]> {
   const sinceStart = (ms: number) =>
     Math.round((ms - startMsOf(run)) * 1000) / 1000;
-  // A closure often has the same line as its caller.
-  const distinct = frames.filter(({ file, line }, i) =>
-    !line || file !== frames[i - 1]?.file || line !== frames[i - 1]?.line
+  // A closure may be called from its own line, through other functions that add nothing.
+  const first = frames.findLastIndex(({ file, line }, i) =>
+    i === 0 || line && file === frames[0]!.file && line === frames[0]!.line
   );
   return {
     node: variant.node!,
-    frames: distinct.slice(0, MAX_FRAMES).map(({ name, file, line }) => (
+    frames: frames.slice(first, first + MAX_FRAMES).map((
+      { name, file, line },
+    ) => (
       { name, file, line, code: sourceLine(file, line) }
     )),
     waits: record.waits.map(({ fromMs, untilMs }) => (

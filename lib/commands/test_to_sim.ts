@@ -1,0 +1,51 @@
+/** The search that can find a short run for the failure of a long test. */
+import { problemsOf } from "../report/test_causes.ts";
+import type { TestOptions } from "../runner/options.ts";
+import type { TestResult } from "../runner/result.ts";
+import { failureKind, judged } from "../search/judge.ts";
+import { givenValues, withTrait } from "../util/command_line.ts";
+import type { Request } from "./challenges/command.ts";
+import { TEST } from "./test_options.ts";
+
+/** A test that fails within this many requests is short enough. */
+const FEW_REQUESTS = 3;
+/** The flags that `gyre sim` refuses, ignores, or reads differently. */
+const NOT_COPIED: readonly string[] = [
+  "workload",
+  ...withTrait(TEST.flags, "neutral"),
+  ...withTrait(TEST.flags, "names-nodes"),
+  ...withTrait(TEST.flags, "ignored-by-sim"),
+];
+
+/** Returns the arguments of `gyre sim` for the same program, nodes and faults. */
+export function simArguments(
+  { challenge, parsed }: Request<typeof TEST.flags>,
+  { workload, nodeIds, named }: Omit<TestOptions, "seed">,
+): string[] {
+  const { bin, args } = named!;
+  const [nodesFlag] = withTrait(TEST.flags, "names-nodes", parsed.given);
+  const nodes = parsed.given.includes("node-count") ? nodeIds.length : nodeIds;
+  return [
+    ...challenge ? [challenge] : ["-w", workload],
+    ...["--bin", bin],
+    ...nodesFlag ? ["--nodes", String(nodes)] : [],
+    ...Object.entries(givenValues(parsed))
+      .filter(([name]) => !NOT_COPIED.includes(name))
+      .flatMap(([name, value]) => [`--${name}`, String(value)]),
+    ...args.length > 0 ? ["--", ...args] : [],
+  ];
+}
+
+/** Whether a long test has failed in a way that also fails a short run. Limits and shares of requests need a long one. */
+export function canShrink(
+  result: TestResult,
+  { availability }: TestOptions,
+): boolean {
+  const [{ kind, type } = {}] = problemsOf(result);
+  if (result.outcome === "valid" || result.history.length <= FEW_REQUESTS) {
+    return false;
+  }
+  if (kind === "unavailable" && availability !== 1) return false;
+  return failureKind(judged(result, { strict: false, mustSucceed: type })) !==
+    undefined;
+}

@@ -1,0 +1,57 @@
+/** Finds out which runtime and packages a script needs, from its text and that of its own modules. */
+import { dirname, resolve } from "node:path";
+import { isFile, textOf } from "../shared/folders.ts";
+
+const COMMENT = /^\s*\/\*[^]*?\*\/|(^|\s)\/\/.*/gm;
+/** An import or a `require` at the top level. An indented one may be optional. */
+const IMPORT =
+  /^(?:(?:import|export)(?!\s+type\s)[\w\s{},*$]*?\bfrom\s*|import\s*|(?:(?:const|let|var|import)\b[\w\s{},:$]*=\s*)?require\()["']([^"'\n]+)["']/gm;
+const COMMON_JS =
+  /(?<![\w.])(require\(["']|require\.main\b|module\.exports\b|__(dir|file)name\b)/;
+const ENDINGS = ["", ".ts", ".js", "/index.ts", "/index.js"];
+
+export interface Needs {
+  /** The names of the imported packages. */
+  packages: string[];
+  deno: boolean;
+  bun: boolean;
+  commonJs: boolean;
+}
+
+export function needsOf(script: string): Needs {
+  const files = new Set([script]);
+  const texts: string[] = [];
+  const names = new Set<string>();
+  // The loop also visits the files that it adds.
+  for (const file of files) {
+    const text = textOf(file).replace(COMMENT, "");
+    texts.push(text);
+    for (const [, name = ""] of text.matchAll(IMPORT)) {
+      const own = name.startsWith(".") &&
+        moduleAt(resolve(dirname(file), name));
+      if (own) files.add(own);
+      else names.add(name);
+    }
+  }
+  const imports = (pattern: RegExp) =>
+    [...names].some((name) => pattern.test(name));
+  // Portable code checks for a runtime before it uses it, and an ES module may define `require` itself.
+  const uses = (use: RegExp, unless: RegExp) =>
+    texts.some((text) => use.test(text)) &&
+    !texts.some((text) => unless.test(text));
+  return {
+    packages: [
+      ...new Set([...names].map((name) => /^(@[^/]*\/)?[^/]*/.exec(name)![0])),
+    ],
+    deno: imports(/^(jsr|npm|https?):/) ||
+      uses(/\bDeno\.\w/, /(typeof |globalThis\.|["'])Deno\b/),
+    bun: imports(/^bun(:|$)/) ||
+      uses(/\bBun\.\w| of console\)/, /(typeof |globalThis\.|["'])Bun\b/),
+    commonJs: uses(COMMON_JS, /\bimport\.meta\b/),
+  };
+}
+
+function moduleAt(path: string): string | undefined {
+  return [...ENDINGS.map((ending) => path + ending), path.replace(/js$/, "ts")]
+    .find(isFile);
+}

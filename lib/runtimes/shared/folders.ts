@@ -1,0 +1,37 @@
+/** Looks around in the user's project. Missing and unreadable files count as empty. */
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+
+/** Returns a folder and those that contain it, the nearest first. */
+export function ancestorsOf(folder: string): string[] {
+  const path = resolve(folder);
+  return dirname(path) === path
+    ? [path]
+    : [path, ...ancestorsOf(dirname(path))];
+}
+
+export function hasAny(folder: string, names: readonly string[]): boolean {
+  return names.some((name) => existsSync(join(folder, name)));
+}
+
+/** Returns the text of a file, without a byte order mark. */
+export function textOf(path: string): string {
+  return orElse(() => new TextDecoder().decode(readFileSync(path)), "");
+}
+
+export function isFile(path: string): boolean {
+  return orElse(() => statSync(path).isFile(), false);
+}
+
+export function pathsIn(folder: string, recursive = false): string[] {
+  return orElse(() => readdirSync(folder, { recursive, encoding: "utf8" }), [])
+    .sort().map((name) => join(folder, name));
+}
+
+function orElse<T>(read: () => T, fallback: T): T {
+  try {
+    return read();
+  } catch {
+    return fallback;
+  }
+}
