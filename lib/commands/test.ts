@@ -182,7 +182,8 @@ async function run(
     nodeError: summary.passed ? undefined : nodeErrorOf(result),
     lead: summary.passed || grade === "interrupted" ? undefined : {
       ...leadOf(result, options, summary, logs),
-      sim: canShrink(result, options) ? sim : undefined,
+      // The search would become the latest run.
+      ...canShrink(result, options) && { sim, run: directory },
     },
   }, () => {
     saveTest(directory, stored, result, options, logs);

@@ -265,6 +265,10 @@ function failureText(
   // A replay runs no checks, so other values may be just as wrong.
   const how = blame.symptom?.kind === "messages"
     ? " with the same messages"
+    : blame.symptom?.kind === "withheld"
+    ? `: ${node} sent ${
+      shown(blame.symptom.value)
+    } to ${blame.symptom.dest} more often than in the run`
     : "";
   return hasRecurred === false
     ? `The failure has not shown again${how}.`

@@ -29,7 +29,11 @@ export function interpreted(path: string): InterpretedScript | undefined {
   const scripts = all("scripts").find(({ files }) => files.test(path));
   const line = firstLine(path);
   const named = line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
-  if (scripts?.launch) return asProject(path, scripts.launch, named);
+  // Only `env` itself can apply the variables of a first line.
+  const setsVariables = !isWindows && named.some((word) => /^\w+=/.test(word));
+  if (scripts?.launch && !setsVariables) {
+    return asProject(path, scripts.launch, named);
+  }
   return (isWindows ? onWindows : onPosix)(path, scripts, named);
 }
 

@@ -39,6 +39,8 @@ export interface NodeError {
 export interface Lead {
   /** The arguments with which `gyre sim` looks for a smaller run, if it can. */
   sim?: readonly string[] | undefined;
+  /** The run's own directory, if the commands must not rely on `store/latest`. */
+  run?: string;
   /** The filters of `gyre show`. */
   show: readonly string[];
   /** The node to replay, if that can help. */
@@ -55,8 +57,8 @@ export function leadLines(
   gyre: string | undefined,
 ): string[] {
   if (!lead || !directory || !gyre) return [];
-  const { sim, show, replay } = lead;
-  const run = basename(directory) === "latest" ? [] : [directory];
+  const { sim, show, replay, run: path = directory } = lead;
+  const run = basename(path) === "latest" ? [] : [path];
   const command = (...words: string[]) =>
     [gyre, ...words.map(quoted)].join(" ");
   const debug = replay ? `    Debug: ${command("replay", replay, ...run)}` : "";

@@ -4,6 +4,7 @@ import { basename, dirname, join, parse, relative, sep } from "node:path";
 import process from "node:process";
 import type { Projects } from "./runtime.ts";
 import { all } from "./runtimes.ts";
+import { textOf } from "./shared/folders.ts";
 
 /** Folders with other people's code, or with output. `demo` has Maelstrom's own nodes. */
 const SKIPPED =
@@ -143,13 +144,21 @@ function filesIn(folder: string, depth: number): string[] {
     return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
       const path = join(folder, entry.name);
       if (!entry.isDirectory()) return path;
-      return depth > 0 && !SKIPPED.test(entry.name)
+      return depth > 0 && !SKIPPED.test(entry.name) && !isCopyOfGyre(path)
         ? filesIn(path, depth - 1)
         : [];
     });
   } catch {
     return []; // it is no folder, or can't be read
   }
+}
+
+/** `gyre new` copies the package into a project, with its templates. */
+function isCopyOfGyre(folder: string): boolean {
+  return basename(folder) === "gyre" &&
+    ["package.json", "deno.json"].some((name) =>
+      textOf(join(folder, name)).includes('"name": "@gyre/node"')
+    );
 }
 
 function read(path: string): SourceFile | undefined {

@@ -218,7 +218,12 @@ test("TypeScript is picked like JavaScript, and gives way to an equal rival", as
 });
 
 test("all starts a script of any name only if a manifest names it, and it reads stdin", async () => {
-  const files = { "src/app.ts": READS, "deploy.ts": "" };
+  const files = {
+    "src/app.ts": READS,
+    "deploy.ts": "",
+    "gyre/package.json": '{ "name": "@gyre/node" }',
+    "gyre/echo.ts": READS,
+  };
   for (
     const manifest of [
       {

@@ -177,3 +177,18 @@ Deno.test("projects: Maven's jar with a main class runs, and one that is out of 
     /older than its source.*mvn package/,
   );
 });
+
+Deno.test("projects: a jar without its dependencies gets a fix, and a complete one takes its place", async () => {
+  using project = new Project({
+    "pom.xml": "",
+    "A.java": `class A { public static void main(String[] a) { new B(); } }
+class B { B() { System.err.println("I am B"); } }`,
+  });
+  await logOf(project, "javac A.java && jar cfe a-1.0.jar A A.class");
+  match(
+    (await project.gyre(`${ECHO} --bin .`)).stdout,
+    /Fix: .* a jar with its dependencies/,
+  );
+  await logOf(project, "jar cfe a-1.0-all.jar A A.class B.class");
+  match((await project.gyre(`${ECHO} --bin .`)).stdout, /I am B/);
+});

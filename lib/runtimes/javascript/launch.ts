@@ -59,7 +59,8 @@ function followsFirstLine(
   args: readonly string[],
 ): boolean {
   // A node starts outside its project, where npx would not find the project's tools.
-  if (name === "" || name === "npx") return false;
+  const usesNpx = name === "npx" && args.some((arg) => arg in RUNNERS);
+  if (name === "" || usesNpx) return false;
   if (name === "node" && isTypeScript && args.length === 0) {
     // The line is often meant for the compiler's output.
     const asks = ["-p", "process.features.typescript"];

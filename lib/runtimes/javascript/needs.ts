@@ -5,7 +5,7 @@ import { isFile, textOf } from "../shared/folders.ts";
 const COMMENT = /^\s*\/\*[^]*?\*\/|(^|\s)\/\/.*/gm;
 /** An import or a `require` at the top level. An indented one may be optional. */
 const IMPORT =
-  /^(?:(?:import|export)(?!\s+type\s)[\w\s{},*$]*?\bfrom\s*|import\s*|(?:(?:const|let|var|import)\b[\w\s{},:$]*=\s*)?require\()["']([^"'\n]+)["']/gm;
+  /(?:^|(?<=["']; ?))(?:(?:import|export)(?!\s+type\s)[\w\s{},*$]*?\bfrom\s*|import\s*|(?:(?:const|let|var|import)\b[\w\s{},:$]*=\s*)?require\()["']([^"'\n]+)["']/gm;
 const COMMON_JS =
   /(?<![\w.])(require\(["']|require\.main\b|module\.exports\b|__(dir|file)name\b)/;
 const ENDINGS = ["", ".ts", ".js", "/index.ts", "/index.js"];

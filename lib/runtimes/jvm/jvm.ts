@@ -69,6 +69,12 @@ export const jvm: Runtime = {
     stackLine: /^Caused by: /,
     inThread: /^Exception in thread "/,
   },
+  advice: {
+    fixFor: (crash) =>
+      /NoClassDefFoundError: .*ClassNotFoundException/.test(crash)
+        ? "that class is not on the class path. Build a jar with its dependencies, with Maven's shade plugin or Gradle's shadow plugin"
+        : undefined,
+  },
   stacks: {
     signal: "SIGQUIT",
     unit: "thread",
