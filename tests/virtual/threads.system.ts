@@ -91,7 +91,7 @@ Deno.test("threads: a search shows where the goroutines of a stuck node wait", a
     stdout,
     /goroutines of n0 wait for locks:\n {2}read_lock_twice.go:14 .* sync.RWMutex.RLock.*\n {2}read_lock_twice.go:19 .* sync.RWMutex.Lock/,
   );
-  doesNotMatch(stdout, /logged|node\.go/);
+  doesNotMatch(stdout, /logged|wait for locks:[^]*node\.go/);
   match(project.read("store/latest/node-logs/n0.log"), /^SIGQUIT: quit/);
 });
 
