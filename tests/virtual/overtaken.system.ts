@@ -111,3 +111,16 @@ Deno.test(
     );
   },
 );
+
+Deno.test("overtaken: two writes that the network could swap get no line", {
+  ignore,
+}, async () => {
+  using project = new Project({ "README": "" });
+  await Deno.symlink(folderOf("go"), `${project.folder}/bugs`);
+  const { stdout } = await project.gyre(
+    "sim 4 --concurrency 2n --bin bugs --seed 501 --seeds 500 -- lock-released-across-rpc",
+    { GYRE_NATIVE: "off" },
+  );
+  match(stdout, /fails: .* the sum of all additions/);
+  doesNotMatch(stdout, /overtaken|order of goroutines/);
+});

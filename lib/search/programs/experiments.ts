@@ -13,6 +13,8 @@ import type { Play } from "./play_run.ts";
 const MEAN_WAITS_MS = [20, 5, 20, 100];
 /** Waits at all locks are short, or a thread that waits once would never catch up. */
 const EVERYWHERE_MS = 2;
+/** A slow network reorders messages for this long after the last request, in ms. */
+const REORDERING_MS = 1000;
 /** The real time for the runs of all experiments, in ms. */
 const MAX_MS = 30_000;
 /** The number of runs that are started together. */
@@ -24,7 +26,7 @@ export interface Variant extends Omit<ExperimentPlan, "meanMs"> {
   timing: number;
   /** Whether all requests are due at once. */
   isCrowded?: boolean;
-  /** Whether messages take as long as a wait, which widens a race across an RPC. */
+  /** Whether messages take as long as a wait and overtake each other, which widens a race across an RPC. */
   hasSlowNetwork?: boolean;
   /** Whether stuck nodes are asked for their stacks. */
   wantsStacks?: boolean;
@@ -87,8 +89,7 @@ export class Experiments {
       ? EVERYWHERE_MS
       : MEAN_WAITS_MS[timing % MEAN_WAITS_MS.length]!;
     const { result, logs, record } = await this.#play({
-      ...options,
-      ...hasSlowNetwork && { latency: { distribution: "exponential", meanMs } },
+      ...hasSlowNetwork ? withSlowNetwork(options, meanMs) : options,
       bin: this.bin,
       pace: { ...options.pace!, interleaves: true },
       skipsStacks: !wantsStacks,
@@ -102,4 +103,21 @@ export class Experiments {
     const run = { ...this.#failing, options, result, logs };
     return { variant, run, record, fails, passes };
   }
+}
+
+/** Latency alone rarely swaps two messages to one receiver, so the run also gets a fault. */
+function withSlowNetwork(run: ScriptedRun, meanMs: number): ScriptedRun {
+  const until = run.timeLimitMs + REORDERING_MS;
+  const reordering = {
+    kind: "reordering",
+    probability: 0.5,
+    at: 0,
+    until,
+  } as const;
+  return {
+    ...run,
+    timeLimitMs: until,
+    latency: { distribution: "exponential", meanMs },
+    script: { ...run.script, faults: [reordering, ...run.script.faults] },
+  };
 }
