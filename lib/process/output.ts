@@ -1,6 +1,7 @@
 /** The stdout and stderr of a program, however it runs. */
-import { closeSync, openSync, writeSync } from "node:fs";
+import { Latest } from "../util/latest.ts";
 import { LineSplitter } from "./lines.ts";
+import { LogFile } from "./log_file.ts";
 import type { ProcessOptions } from "./machine.ts";
 
 /** The maximum length of a line of stdout, in UTF-16 code units. */
@@ -12,24 +13,21 @@ const KEPT_LINES = 100;
 
 /** Passes on the lines of stdout, and writes stderr to the log file. */
 export class ProcessOutput {
-  /** The latest lines of stderr. */
-  readonly log: string[] = [];
+  readonly #log = new Latest<string>(KEPT_LINES);
   readonly #stdout: LineSplitter;
   readonly #stderr: LineSplitter;
-  readonly #onLogError: ProcessOptions["onLogError"];
-  #file: number | undefined;
+  readonly #file: LogFile | undefined;
   #isDiverted = false;
 
-  constructor(options: ProcessOptions) {
-    const { logFile, onLine, onLongLine = () => {} } = options;
+  /** With `batchesLog`, the log file may lag behind for a moment. */
+  constructor(options: ProcessOptions, { batchesLog = false } = {}) {
+    const { logFile, onLogError, onLine, onLongLine = () => {} } = options;
     const onLog = (line: string) => {
       if (line === "" || options.probe?.takes(line)) return;
-      this.log.push(line);
-      if (this.log.length > KEPT_LINES) this.log.shift();
+      this.#log.add(line);
       options.onLog?.(line);
     };
-    this.#onLogError = options.onLogError;
-    if (logFile) this.#withFile(() => this.#file = openSync(logFile, "a"));
+    if (logFile) this.#file = new LogFile(logFile, batchesLog, onLogError);
     this.#stdout = new LineSplitter({
       maxLength: MAX_LINE,
       onLine,
@@ -40,6 +38,11 @@ export class ProcessOutput {
       onLine: onLog,
       onLongLine: onLog,
     });
+  }
+
+  /** The latest lines of stderr. */
+  get log(): readonly string[] {
+    return this.#log.items;
   }
 
   /** The text in stdout since the last line break. */
@@ -58,8 +61,7 @@ export class ProcessOutput {
   }
 
   stderr(bytes: Uint8Array): void {
-    const file = this.#file;
-    if (file !== undefined) this.#withFile(() => writeSync(file, bytes));
+    this.#file?.write(bytes);
     this.#stderr.write(bytes);
   }
 
@@ -72,21 +74,6 @@ export class ProcessOutput {
   close(): void {
     this.endStdout();
     this.#stderr.end();
-    this.#closeFile();
-  }
-
-  /** A log file that can't be written is no fault of the program, which goes on without it. */
-  #withFile(use: () => void): void {
-    try {
-      use();
-    } catch (error) {
-      this.#closeFile();
-      this.#onLogError?.(error as Error);
-    }
-  }
-
-  #closeFile(): void {
-    if (this.#file !== undefined) closeSync(this.#file);
-    this.#file = undefined;
+    this.#file?.close();
   }
 }

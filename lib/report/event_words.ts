@@ -16,6 +16,9 @@ const FILLER =
   /\b(received?|receiving|recv|got|sent|send(ing)?|in|out|from|to|message|msg|request|reply|info|debug|trace|root|__main__|line|input|output|[nc]\d+|\w+-kv)\b|[\W\d]/gi;
 /** A message as JSON, or as a language prints its own types. */
 const MESSAGE = /^\{\S+ \S+ \{|\b(msg_id|in_reply_to|body)\b/i;
+/** Maelstrom's Go library logs each message in this form, so most lines need no other test. */
+const LIBRARY_ECHO =
+  /^[\d/]+ [\d:]+ (Received \{\S+ \S+ \{|Sent \{"src":"[^"]*","dest":"[^"]*","body":)/;
 /** A structured log line has a level. */
 const LEVEL = /\blevel\b/i;
 
@@ -86,6 +89,7 @@ export function logText(line: string): string {
 
 /** Whether a log line only says that a message was sent or received. */
 export function repeatsMessage(line: string): boolean {
+  if (LIBRARY_ECHO.test(line) && line.endsWith("}")) return true;
   const [start, end] = [line.indexOf("{"), line.lastIndexOf("}")];
   const message = line.slice(start, end < start ? undefined : end);
   const around = line.slice(0, start) + (end < start ? "" : line.slice(end));

@@ -1,6 +1,7 @@
 /** Finds the exceptions and panics in a node's log, however long their stacks are. */
 import type { Crash } from "../runtimes/runtime.ts";
 import { all } from "../runtimes/runtimes.ts";
+import { Latest } from "../util/latest.ts";
 
 /** The number of entries that are kept. An entry is a line and the stack below it. */
 const KEPT_ENTRIES = 100;
@@ -38,13 +39,13 @@ interface Entry {
 export class LogErrors {
   /** The time of the process's latest message, in ms. */
   sentMs = -Infinity;
-  readonly #entries: Entry[] = [];
+  readonly #entries = new Latest<Entry>(KEPT_ENTRIES);
   /** The entries from the first uncaught error of a thread on. */
   #ofThread: Entry[] | undefined;
 
   /** Takes a line. Returns whether it announces the first uncaught error of a thread. */
   add(line: string, atMs = 0): boolean {
-    const last = this.#entries.at(-1);
+    const { last } = this.#entries;
     if (last && STACK_LINE.test(line)) {
       last.atMs = atMs;
       if (last.lines.push(line) > 3 * KEPT_STACK_LINES) {
@@ -53,7 +54,7 @@ export class LogErrors {
       return false;
     }
     const entry = { lines: [line], atMs };
-    if (this.#entries.push(entry) > KEPT_ENTRIES) this.#entries.shift();
+    this.#entries.add(entry);
     const isFirst = this.#ofThread === undefined && IN_THREAD.test(line);
     if (isFirst) this.#ofThread = [];
     if (this.#ofThread && this.#ofThread.length < THREAD_ENTRIES) {
@@ -70,7 +71,7 @@ export class LogErrors {
   /** Returns the error that has ended the process, or else its last line, unless it has survived that. */
   ofCrash(): string | undefined {
     // An error's heading stays with its message, whose stack may take long to print.
-    const entries = this.#entries.filter(({ lines }, i, all) =>
+    const entries = this.#entries.items.filter(({ lines }, i, all) =>
       all[IN_THREAD.test(lines[0]!) && all[i + 1] ? i + 1 : i]!.atMs +
           SURVIVED_MS > this.sentMs
     );
@@ -86,8 +87,8 @@ export class LogErrors {
 
   /** Returns a recent error, or else the last warning. */
   warning(): string | undefined {
-    return errorsIn(linesOf(this.#entries))[0]?.text ??
-      this.#entries.map(({ lines }) => lines[0]!)
+    return errorsIn(linesOf(this.#entries.items))[0]?.text ??
+      this.#entries.items.map(({ lines }) => lines[0]!)
         .findLast((line) => WARNING.test(line) || NAMES_ERROR.test(line))
         ?.trim();
   }

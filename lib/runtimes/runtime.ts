@@ -26,6 +26,8 @@ export interface Runtime {
   races?: RaceFormat;
   /** Returns the places at which a program takes the user's locks. Those of an interpreter aren't the user's. */
   lockSites?(elf: Elf): LockSites;
+  /** Whether a program surely behaves the same with a non-blocking stdin, and starts no other program. */
+  canPollInput?(elf: Elf): boolean;
   /** Whether each of its functions keeps a frame pointer, however it was built. */
   hasFramePointers?: boolean;
   probe?: Probe;

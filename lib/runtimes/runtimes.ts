@@ -34,6 +34,8 @@ export const RUNTIMES: readonly Runtime[] = [
   c,
 ];
 
+const SEARCHED_BYTES = 1 << 16;
+
 /** @param read Returns the file's bytes. It is called at most once. */
 export function programFile(path: string, read: () => Buffer): ProgramFile {
   let cached: Buffer | undefined;
@@ -41,8 +43,17 @@ export function programFile(path: string, read: () => Buffer): ProgramFile {
   return {
     name: path.replace(/.*[/\\]|\.exe$/g, ""),
     bytes,
-    has: (text) => bytes().includes(text, 0, "latin1"),
+    has: (text) => includes(bytes(), text),
   };
+}
+
+/** Searches strings, piece by piece. Deno's `Buffer.includes` takes several times as long. */
+function includes(bytes: Buffer, text: string): boolean {
+  for (let at = 0; at < bytes.length; at += SEARCHED_BYTES) {
+    const end = at + SEARCHED_BYTES + text.length;
+    if (bytes.toString("latin1", at, end).includes(text)) return true;
+  }
+  return false;
 }
 
 export function runtimeOf(file: ProgramFile): Runtime | undefined {

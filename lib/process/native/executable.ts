@@ -16,6 +16,8 @@ export interface Executable {
   /** The address of its first instruction, in the file. */
   entry: number;
   lockSites: LockSites;
+  /** See {@linkcode Runtime.canPollInput}. */
+  canPollInput: boolean;
 }
 
 /** The first code in `/proc/PID/maps` is the program's. The group has its device, inode and path. */
@@ -49,12 +51,18 @@ function read(pid: number, mapping: string): Executable {
     detectsRaces: false,
     entry: 0,
     lockSites: [],
+    canPollInput: false,
   };
   if (runtime?.lockSites === undefined) return facts;
   facts.detectsRaces = detectsRaces(file);
   try {
     const elf = new Elf(file.bytes());
-    return { ...facts, entry: elf.entry, lockSites: runtime.lockSites(elf) };
+    return {
+      ...facts,
+      entry: elf.entry,
+      lockSites: runtime.lockSites(elf),
+      canPollInput: runtime.canPollInput?.(elf) ?? false,
+    };
   } catch (error) {
     // The kernel needs none of the tables, so a packer may have damaged them.
     if (error instanceof RangeError) return facts;

@@ -65,6 +65,8 @@ export class GoMonitor implements Monitor {
   stopped(thread: Thread): void {
     if (thread === this.thread) return;
     this.#stops++;
+    // The only processor waits for input, so there is no goroutine to preempt.
+    if (this.#processors === 1 && awaitsInput(thread)) this.#stops = 0;
     if (!isBlocked(thread)) return;
     this.#looks = LOOKS_AT_BLOCKED;
     this.#dueNs = thread.node.clock.ns + GRACE_NS;
@@ -82,4 +84,10 @@ export class GoMonitor implements Monitor {
 function isBlocked(thread: Thread): boolean {
   return thread.wait !== undefined &&
     !IDLE_CALLS.includes(thread.get(REGISTERS.call));
+}
+
+/** Whether a thread waits in Go's poller for a non-blocking stdin. */
+function awaitsInput(thread: Thread): boolean {
+  return thread.process.pollsInput === true && thread.wait !== undefined &&
+    thread.get(REGISTERS.call) === SYSCALL.epoll_pwait;
 }

@@ -80,6 +80,10 @@ export interface Process {
   hasSignals: boolean;
   /** Whether it has read from its stdin. */
   readsInput?: boolean;
+  /** Whether its stdin is non-blocking, so that reading it causes no stop. */
+  pollsInput?: boolean;
+  /** Gyre's copy of the descriptor on which it then waits for input. */
+  poller?: number;
   /** Whether it has started a second thread. */
   hasThreads?: boolean;
   goMonitor?: Monitor | undefined;
@@ -186,6 +190,7 @@ export class Tasks {
     process.hasLeft = true;
     if (process.parent) process.parent.hasSignals = true; // SIGCHLD
     libc.close(process.pidfd);
+    if (process.poller !== undefined) libc.close(process.poller);
   }
 
   /** Collects the threads of a dying process. The kernel gives up the first one last. */

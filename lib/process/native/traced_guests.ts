@@ -9,8 +9,6 @@ import type { Guests } from "../guest.ts";
 import type { Pace } from "../machine.ts";
 import { NodeClock } from "../node_clock.ts";
 import { pinToCore } from "./affinity.ts";
-import { HANDLED } from "./calls/handlers.ts";
-import { filterFor } from "./filter.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import { OutputPipes } from "./pipes.ts";
@@ -42,7 +40,6 @@ export function tracedGuests(
     outputs,
     cwd,
     env: variablesFor(process.env, { ...pace, directory }),
-    filter: filterFor(HANDLED, pace.interleaves),
     realStartMs: Date.now(),
     onExec,
     hasBreakpoints,

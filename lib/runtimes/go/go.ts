@@ -5,6 +5,7 @@ import { compiler } from "./build.ts";
 import { leakyLibrary } from "./leaky_library.ts";
 import { lockSites } from "./locks.ts";
 import { errors, races, stacks } from "./stacks.ts";
+import { canPollInput } from "./stdin.ts";
 
 export const go: Runtime = {
   name: "Go",
@@ -31,6 +32,7 @@ export const go: Runtime = {
   stacks,
   races,
   lockSites,
+  canPollInput,
   hasFramePointers: true,
   probe: { leakyLibrary },
   advice: {

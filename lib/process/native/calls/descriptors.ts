@@ -22,6 +22,13 @@ export function isBlocking(copy: number): boolean {
   return (libc.fcntl(copy, FCNTL.GETFL, 0) & OPEN.NONBLOCK) === 0;
 }
 
+/** Makes calls on a thread's descriptor fail instead of waiting. */
+export function setNonBlocking(thread: Thread, fd: number): void {
+  const copy = copyOf(thread, fd);
+  libc.fcntl(copy, FCNTL.SETFL, OPEN.NONBLOCK);
+  libc.close(copy);
+}
+
 export function kindOf(copy: number): "file" | "random" | "other" {
   if (libc.syscallInto(FSTAT, copy, stat) !== 0) return "other";
   const type = statView.getUint32(STAT.mode, true) & FILE_TYPE.MASK;

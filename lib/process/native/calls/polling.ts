@@ -37,6 +37,9 @@ function awaitAny(
   };
 }
 
+const zeroOnTimeout: Wait["finish"] = (reason) =>
+  reason === "timeout" ? 0 : REAL;
+
 function afterMs(thread: Thread, ms: number): number {
   return ms < 0 ? Infinity : thread.node.clock.ns + ms * 1e6;
 }
@@ -45,13 +48,18 @@ function epollWait(thread: Thread, maskAt: number): Outcome {
   if (thread.int(3) === 0) return REAL;
   const interests = [copyOf(thread, thread.int(0)), POLL.IN];
   const untilNs = afterMs(thread, thread.int(3));
-  return awaitAny(
-    thread,
-    interests,
-    untilNs,
-    maskAt,
-    (reason) => reason === "timeout" ? 0 : REAL,
-  );
+  return awaitAny(thread, interests, untilNs, maskAt, zeroOnTimeout);
+}
+
+/** Go's runtime has one poller and never closes it, so one copy serves all of its waits. */
+function awaitPoller(thread: Thread): Wait {
+  const copy = thread.process.poller ??= copyOf(thread, thread.int(0));
+  const interests = [copy, POLL.IN];
+  return {
+    untilNs: afterMs(thread, thread.int(3)),
+    isReady: () => isAnyReady(interests),
+    finish: zeroOnTimeout,
+  };
 }
 
 /** Returns the interests of `poll` or `ppoll`, and clears their results. */
@@ -101,14 +109,17 @@ function awaitWithTimeoutAt(
 
 export const POLL_CALLS: Handlers = {
   epoll_wait: (thread) => epollWait(thread, 0),
-  epoll_pwait: (thread) => epollWait(thread, thread.long(4)),
+  epoll_pwait: (thread) =>
+    thread.process.pollsInput
+      ? awaitPoller(thread)
+      : epollWait(thread, thread.long(4)),
   poll: (thread) =>
     thread.int(2) === 0 ? REAL : awaitAny(
       thread,
       pollInterests(thread),
       afterMs(thread, thread.int(2)),
       0,
-      (reason) => reason === "timeout" ? 0 : REAL,
+      zeroOnTimeout,
     ),
   ppoll(thread) {
     const timeout = [thread.long(2), TIMESPEC] as const;

@@ -1,0 +1,66 @@
+/**
+ * Decides whether a Go program works with a non-blocking stdin. `os.Stdin` hides the difference:
+ * it waits in Go's poller. Any other reader of descriptor 0 would get the error EAGAIN.
+ */
+import type { Elf, Section } from "../shared/elf.ts";
+import { scan, startsOf, targetOf } from "../shared/machine_code.ts";
+import { buildInfoOf, functionsOf } from "./tables.ts";
+
+/** Before Go 1.21, `os.Stdin.Fd()` made the descriptor block again. */
+const FIRST_MINOR_VERSION = 21;
+/** If one of these is missing, the names are obfuscated, or Go has changed them. */
+const EXPECTED = ["syscall.read", "internal/poll.(*FD).Read"];
+/** With these functions, a program could pass stdin to other code, or notice the poller. The linker drops them if they are unused. */
+const UNSAFE_ANYWHERE =
+  /^(syscall\.(forkExec|Exec)|plugin\.open|internal\/poll\.setDeadlineImpl|os\.\(\*rawConn\)\.Read)$/;
+/** These functions can read or change a descriptor behind the back of `os.Stdin`. Most programs contain some. */
+const RAW_ACCESS =
+  /^(syscall|golang\.org\/x\/sys\/unix)\.(p?read|splice|dup|fcntl|setNonblock|(raw)?syscall6?\b)|^os\.newFile|^runtime\.cgocall/i;
+/** The packages that use those functions only for their own descriptors, or on behalf of their callers. */
+const TRUSTED =
+  /^(runtime|internal|syscall|os|time|net|crypto|golang\.org\/x\/sys\/unix)[./]/;
+/** The opcodes of `call` and `lea`, and the offsets of their relative addresses. */
+const REFERENCES = [[0xe8, 1], [0x8d, 2]] as const;
+
+/** Returns false in case of doubt, which only costs speed. */
+export function canPollInput(elf: Elf): boolean {
+  const code = elf.section(".text");
+  const [, minor = 0] = /go1\.(\d+)/.exec(buildInfoOf(elf)) ?? [];
+  if (!code || Number(minor) < FIRST_MINOR_VERSION) return false;
+  const functions = functionsOf(elf);
+  const names = functions.map(({ name }) => name);
+  if (!EXPECTED.every((name) => names.includes(name))) return false;
+  if (names.some((name) => UNSAFE_ANYWHERE.test(name))) return false;
+
+  // A function value is the address of a constant that points to the function.
+  const starts = startsOf(functions, RAW_ACCESS);
+  const data = elf.sections.filter(({ name }) => /^\.(ro)?data/.test(name));
+  const values = pointersTo(starts, data);
+  const isInVariable = pointersTo(values, data).length > 0;
+  const targets = new Set([...starts, ...values]);
+  const isTarget = (at: number) =>
+    targets.has(code.start + targetOf(code.bytes, at));
+  return !isInVariable &&
+    functions.every((caller) =>
+      TRUSTED.test(caller.name) ||
+      REFERENCES.every(([opcode, offset]) =>
+        scan(code, caller, opcode, (at) => isTarget(at + offset)).length === 0
+      )
+    );
+}
+
+/** Returns the addresses of the words that point to one of the targets. Addresses in a file fit into 32 bits. */
+function pointersTo(
+  targets: readonly number[],
+  sections: readonly Section[],
+): number[] {
+  const wanted = new Set(targets);
+  const found: number[] = [];
+  for (const { bytes, start } of sections) {
+    for (let at = 0; at + 8 <= bytes.length; at += 8) {
+      if (!wanted.has(bytes.readUint32LE(at))) continue;
+      if (bytes.readUint32LE(at + 4) === 0) found.push(start + at);
+    }
+  }
+  return found;
+}
