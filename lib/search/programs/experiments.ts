@@ -15,8 +15,8 @@ const MEAN_WAITS_MS = [20, 5, 20, 100];
 const EVERYWHERE_MS = 2;
 /** A slow network reorders messages for this long after the last request, in ms. */
 const REORDERING_MS = 1000;
-/** The real time for the runs of all experiments, in ms. */
-const MAX_MS = 30_000;
+/** The real time for the runs of all experiments, in ms. It is generous, so that a busy machine finds the same line. */
+const MAX_MS = 90_000;
 /** The number of runs that are started together. */
 const BATCH = 4;
 
