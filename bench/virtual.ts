@@ -11,6 +11,7 @@ import { fileURLToPath } from "node:url";
 import { CHALLENGES } from "../lib/maelstrom/challenges.ts";
 import { BUGS, programOf } from "../tests/virtual/bugs/bugs.ts";
 import { CASES } from "../tests/virtual/leaks/nodes.ts";
+import { stopsPerMessage } from "../tests/virtual/native/stops.ts";
 import type { Benchmark, Sample, Suite } from "./harness.ts";
 
 const main = fileURLToPath(new URL("../main.ts", import.meta.url));
@@ -22,6 +23,7 @@ const maelstrom = Deno.env.get("MAELSTROM");
 const base = Deno.env.get("BASE") ?? "2b1b3ab";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const LEAKS_BASE = "7954fbe";
+const TICKER_BASE = "3c1253a";
 const CORRECT = /^\w+\/(fixed|patient|threaded|closes|alone)$/;
 const SEEDS = 400;
 
@@ -111,6 +113,42 @@ export default {
   benchmarks: {
     "3c": challenge("3c"),
     "3d": challenge("3d"),
+    "3d-ticker": {
+      title:
+        "The wall time of challenge 3d with a node that gossips every 100 ms.",
+      variants: [TICKER_BASE, "this checkout"],
+      base: TICKER_BASE,
+      async run(variant) {
+        const file = variant === TICKER_BASE ? mainOf(TICKER_BASE) : main;
+        const test = [
+          Deno.execPath(),
+          "run",
+          "-A",
+          file,
+          "test",
+          "--virtual-time",
+          "--seed",
+          "1",
+        ];
+        const options = CHALLENGES.get("3d")!.options.split(" ");
+        return {
+          "time, s": await secondsOf([...test, ...options], tickerArguments()),
+        };
+      },
+    },
+    stops: {
+      title:
+        "The stops of that node in challenge 3d. Behind a wrapper, its stdin blocks.",
+      variants: ["direct", "behind a wrapper"],
+      base: "direct",
+      async run(variant) {
+        const bin = tickerArguments()[1]!;
+        const stops = variant === "direct"
+          ? await stopsPerMessage(bin, ["3d"])
+          : await stopsPerMessage("/usr/bin/env", ["3d", bin]);
+        return { "stops for each message": stops };
+      },
+    },
     search: search("a node that sends each message", nodeArguments, SEEDS),
     ticker: search("a node that gossips every 100 ms", tickerArguments, 60),
     "real-search": {

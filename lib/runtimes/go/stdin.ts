@@ -15,7 +15,9 @@ const UNSAFE_ANYWHERE =
   /^(syscall\.(forkExec|Exec)|plugin\.open|internal\/poll\.setDeadlineImpl|os\.\(\*rawConn\)\.Read)$/;
 /** These functions can read or change a descriptor behind the back of `os.Stdin`. Most programs contain some. */
 const RAW_ACCESS =
-  /^(syscall|golang\.org\/x\/sys\/unix)\.(p?read|splice|dup|fcntl|setNonblock|(raw)?syscall6?\b)|^os\.newFile|^runtime\.cgocall/i;
+  /^(syscall|golang\.org\/x\/sys\/unix)\.(p?read|splice|dup|fcntl|setNonblock|(raw)?syscall6?\b)|^os\.newFile|^runtime\.cgocall\b/i;
+/** Beside a loop that yields, the scheduler looks at its poller only every 10 ms. A blocked read would go on at once. */
+const YIELD = /^runtime\.(Gosched|gosched_m)$/;
 /** The packages that use those functions only for their own descriptors, or on behalf of their callers. */
 const TRUSTED =
   /^(runtime|internal|syscall|os|time|net|crypto|golang\.org\/x\/sys\/unix)[./]/;
@@ -33,7 +35,9 @@ export function canPollInput(elf: Elf): boolean {
   if (names.some((name) => UNSAFE_ANYWHERE.test(name))) return false;
 
   // A function value is the address of a constant that points to the function.
-  const starts = startsOf(functions, RAW_ACCESS);
+  const starts = [RAW_ACCESS, YIELD].flatMap((name) =>
+    startsOf(functions, name)
+  );
   const data = elf.sections.filter(({ name }) => /^\.(ro)?data/.test(name));
   const values = pointersTo(starts, data);
   const isInVariable = pointersTo(values, data).length > 0;

@@ -1,30 +1,14 @@
 /** The scheduling of threads in compiled programs. */
 import { assert, assertEquals } from "@std/assert";
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { fileURLToPath } from "node:url";
 import { Elf } from "../../../lib/runtimes/shared/elf.ts";
 import { lockSites } from "../../../lib/runtimes/go/locks.ts";
 import { outcome } from "../../support/outcome.ts";
 import { BUGS, programOf } from "../bugs/bugs.ts";
+import { withGoBuild } from "./go_build.ts";
 import { GYRE } from "./gyre.ts";
 import { transcriptOf } from "./transcript.ts";
-
-async function withGoBuild(
-  [source, ...args]: string[],
-  use: (bin: string) => unknown,
-) {
-  const folder = Deno.makeTempDirSync();
-  try {
-    execFileSync("go", ["build", "-o", `${folder}/program`, ...args], {
-      cwd: fileURLToPath(new URL(source!, import.meta.url)),
-    });
-    await use(`${folder}/program`);
-  } finally {
-    Deno.removeSync(folder, { recursive: true });
-  }
-}
 
 Deno.test("native: Go's monitor promptly frees the processor of a busy or blocked goroutine", () =>
   withGoBuild(["programs", "monitor.go"], async (bin) => {

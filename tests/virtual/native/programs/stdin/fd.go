@@ -1,0 +1,8 @@
+package main
+
+import "os"
+
+func read(buffer []byte) (int, error) {
+	os.Stdin.Fd()
+	return os.Stdin.Read(buffer)
+}

@@ -1,0 +1,7 @@
+package main
+
+import "os"
+
+func read(buffer []byte) (int, error) {
+	return os.Stdin.Read(buffer)
+}
