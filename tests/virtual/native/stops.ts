@@ -19,7 +19,9 @@ export async function stopsPerMessage(
     resume.apply(this, args);
   };
   try {
-    const { outcome, messages } = await new TestRun(options, machine, {}).run();
+    const { outcome, messages } = await new TestRun(options, machine, {
+      print() {},
+    }).run();
     if (outcome !== "valid") throw new Error(`the test is ${outcome}`);
     return stops /
       messages.filter(({ dest }) => options.nodeIds.includes(dest)).length;
