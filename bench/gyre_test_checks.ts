@@ -22,10 +22,10 @@ import {
 import { Load } from "../lib/runner/load.ts";
 import { MessageLog } from "../lib/runner/message_log.ts";
 import { TestNetwork } from "../lib/runner/network.ts";
-import { reportPage } from "../lib/report/report.ts";
+import { reportPage } from "../lib/report/pages/report_page.ts";
 import type { TestResult } from "../lib/runner/result.ts";
-import { type Summary, summaryOf } from "../lib/report/summary.ts";
-import { verdictLines } from "../lib/report/verdict.ts";
+import { type Summary, summaryOf } from "../lib/report/analysis/summary.ts";
+import { verdictLines } from "../lib/report/text/verdict.ts";
 import { createWorkload, WORKLOAD_NAMES } from "../lib/maelstrom/workloads.ts";
 
 const SEED = 1;

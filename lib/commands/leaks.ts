@@ -10,10 +10,10 @@ import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
-import { withStore } from "../report/command_result.ts";
-import { nodeErrorOf } from "../report/node_error.ts";
-import { createStore, LEAK_GRADES } from "../report/store.ts";
-import type { ChosenChallenge } from "../report/summary.ts";
+import { withStore } from "../report/terminal/command_result.ts";
+import { nodeErrorOf } from "../report/analysis/node_error.ts";
+import { createStore, LEAK_GRADES } from "../report/store/store.ts";
+import type { ChosenChallenge } from "../report/analysis/summary.ts";
 import type { TestOptions } from "../runner/options.ts";
 import { sourceAt } from "../runtimes/source.ts";
 import {

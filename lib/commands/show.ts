@@ -10,7 +10,7 @@ import {
 } from "../inspect/stored_run.ts";
 import { isClient } from "../explain/traffic.ts";
 import { SERVICES } from "../node/reply_limits.ts";
-import type { StoredEvent } from "../report/messages_file.ts";
+import type { StoredEvent } from "../report/store/messages_file.ts";
 import {
   type Arguments,
   type CommandLine,

@@ -1,6 +1,9 @@
 /** `gyre sim`: searches many short runs for a failure. */
 import process from "node:process";
-import type { CommandResult, Grade } from "../report/command_result.ts";
+import type {
+  CommandResult,
+  Grade,
+} from "../report/terminal/command_result.ts";
 import { NodeEngine } from "../search/nodes/engine.ts";
 import { prepareNode } from "../search/nodes/prepare.ts";
 import type { Task as NodeTask } from "../search/nodes/tasks.ts";

@@ -8,26 +8,26 @@ import type { Machine } from "../process/machine.ts";
 import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
 import { system } from "../process/system/system.ts";
-import { withStore } from "../report/command_result.ts";
-import { maelstromLines } from "../report/maelstrom_lines.ts";
-import { progressText } from "../report/progress.ts";
-import { saveTest } from "../report/save.ts";
-import { createStore, isDiskFull, lastRun } from "../report/store.ts";
+import { withStore } from "../report/terminal/command_result.ts";
+import { maelstromLines } from "../report/terminal/maelstrom_lines.ts";
+import { progressText } from "../report/terminal/progress.ts";
+import { saveTest } from "../report/store/save.ts";
+import { createStore, isDiskFull, lastRun } from "../report/store/store.ts";
 import {
   gradeOf,
   type Grading,
   limitsOf,
   summaryOf,
-} from "../report/summary.ts";
-import { countFrom, TimedLogs } from "../report/timed_logs.ts";
-import { shortVerdict, verdictLines } from "../report/verdict.ts";
+} from "../report/analysis/summary.ts";
+import { countFrom, TimedLogs } from "../report/store/timed_logs.ts";
+import { shortVerdict, verdictLines } from "../report/text/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
 import { type Flags, givenValues, UsageError } from "../util/command_line.ts";
 import { onAbort } from "../util/on_abort.ts";
 import { quoted } from "../util/shell.ts";
-import { nodeErrorOf } from "../report/node_error.ts";
+import { nodeErrorOf } from "../report/analysis/node_error.ts";
 import { mayBeDelay } from "../search/delays.ts";
 import type {
   ChallengeCommand,

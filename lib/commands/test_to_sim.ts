@@ -1,5 +1,5 @@
 /** The search that can find a short run for the failure of a long test. */
-import { problemsOf } from "../report/test_causes.ts";
+import { problemsOf } from "../report/analysis/test_causes.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { failureKind, judged } from "../search/judge.ts";

@@ -1,8 +1,11 @@
 /** Selects the events that `gyre show` prints. */
 import { contains, isCollection } from "../explain/relevance.ts";
 import { labelOf } from "../explain/traffic.ts";
-import { logText } from "../report/event_words.ts";
-import type { StoredEvent, StoredMessage } from "../report/messages_file.ts";
+import { logText } from "../report/text/event_words.ts";
+import type {
+  StoredEvent,
+  StoredMessage,
+} from "../report/store/messages_file.ts";
 import { canonical } from "../util/canonical.ts";
 import { bigintOf } from "../util/exact_json.ts";
 

@@ -8,11 +8,11 @@ import {
   blameOf,
   mainCauseOf,
   STORE_CAUSES,
-} from "../report/blame.ts";
-import type { Lead } from "../report/command_result.ts";
-import { storedEvents } from "../report/messages_file.ts";
-import type { Summary } from "../report/summary.ts";
-import { TimedLogs } from "../report/timed_logs.ts";
+} from "../report/analysis/blame.ts";
+import type { Lead } from "../report/terminal/command_result.ts";
+import { storedEvents } from "../report/store/messages_file.ts";
+import type { Summary } from "../report/analysis/summary.ts";
+import { TimedLogs } from "../report/store/timed_logs.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { canonical } from "../util/canonical.ts";

@@ -1,5 +1,5 @@
 /** Turns the events of a run into the lines of `gyre show`. */
-import { stepLine } from "../report/cause_lines.ts";
+import { stepLine } from "../report/text/cause_lines.ts";
 import {
   type Envelope,
   fateOf,
@@ -10,8 +10,11 @@ import {
   preciseSeconds,
   rejectionText,
   sentText,
-} from "../report/event_words.ts";
-import type { StoredEvent, StoredMessage } from "../report/messages_file.ts";
+} from "../report/text/event_words.ts";
+import type {
+  StoredEvent,
+  StoredMessage,
+} from "../report/store/messages_file.ts";
 import type { Fault } from "../sim/trace/fault.ts";
 import { DeadlineHeap, type HeapEntry } from "../util/deadline_heap.ts";
 import type { Filter } from "./filter.ts";

@@ -1,8 +1,8 @@
 /** The part of a stored run that one node took part in. */
 import { isClient } from "../explain/traffic.ts";
-import type { Blame } from "../report/blame.ts";
-import type { Envelope } from "../report/event_words.ts";
-import type { StoredMessage } from "../report/messages_file.ts";
+import type { Blame } from "../report/analysis/blame.ts";
+import type { Envelope } from "../report/text/event_words.ts";
+import type { StoredMessage } from "../report/store/messages_file.ts";
 import { canonical } from "../util/canonical.ts";
 import { eachEvent, type OpenRun } from "./stored_run.ts";
 

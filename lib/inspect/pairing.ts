@@ -1,5 +1,5 @@
 /** Pairs the messages that a node sends now with those that it sent in a stored run. */
-import type { Envelope } from "../report/event_words.ts";
+import type { Envelope } from "../report/text/event_words.ts";
 import type { TracedBody } from "../sim/trace/event.ts";
 import { canonical } from "../util/canonical.ts";
 import { roleOf, type TimedMessage } from "./node_script.ts";

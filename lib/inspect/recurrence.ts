@@ -1,8 +1,8 @@
 /** Decides whether a replay has shown the failure of its stored run again. */
 import { contains } from "../explain/relevance.ts";
 import { isClient } from "../explain/traffic.ts";
-import type { Symptom } from "../report/blame.ts";
-import type { Envelope } from "../report/event_words.ts";
+import type { Symptom } from "../report/analysis/blame.ts";
+import type { Envelope } from "../report/text/event_words.ts";
 import { LogErrors } from "../runner/log_errors.ts";
 import type { TracedBody } from "../sim/trace/event.ts";
 import {

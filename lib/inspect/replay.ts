@@ -4,7 +4,7 @@ import { isClient, isRequest } from "../explain/traffic.ts";
 import { SERVICES } from "../node/reply_limits.ts";
 import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";
-import type { Envelope } from "../report/event_words.ts";
+import type { Envelope } from "../report/text/event_words.ts";
 import { parseLine } from "../runner/envelope.ts";
 import type { NodeCommand } from "../runtimes/runtime.ts";
 import { deferred } from "../util/deferred.ts";

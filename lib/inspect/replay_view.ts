@@ -1,8 +1,8 @@
 /** Prints a replay, and compares the node's replies to clients with the stored ones. */
 import { isClient } from "../explain/traffic.ts";
 import { SERVICES } from "../node/reply_limits.ts";
-import type { Symptom } from "../report/blame.ts";
-import { shown } from "../report/cause_words.ts";
+import type { Symptom } from "../report/analysis/blame.ts";
+import { shown } from "../report/text/cause_words.ts";
 import {
   contentText,
   type Envelope,
@@ -12,9 +12,9 @@ import {
   preciseSeconds,
   repeatsMessage,
   sentText,
-} from "../report/event_words.ts";
-import { MAX_LINE } from "../report/hints.ts";
-import { coloured } from "../report/terminal.ts";
+} from "../report/text/event_words.ts";
+import { MAX_LINE } from "../report/analysis/hints.ts";
+import { coloured } from "../report/terminal/verdict_colour.ts";
 import { parseLine } from "../runner/envelope.ts";
 import type { TracedBody } from "../sim/trace/event.ts";
 import { canonical } from "../util/canonical.ts";

@@ -2,14 +2,14 @@
 import { createReadStream, existsSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
-import { plainText } from "../report/event_words.ts";
+import { plainText } from "../report/text/event_words.ts";
 import {
   FORMAT,
   MESSAGES_FILE,
   type RunHeader,
   type StoredEvent,
-} from "../report/messages_file.ts";
-import { isLeaks, readResults, storedRuns } from "../report/store.ts";
+} from "../report/store/messages_file.ts";
+import { isLeaks, readResults, storedRuns } from "../report/store/store.ts";
 import { UsageError } from "../util/command_line.ts";
 import { isPlain, parseExact } from "../util/exact_json.ts";
 import { didYouMean } from "../util/suggest.ts";

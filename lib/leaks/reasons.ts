@@ -1,5 +1,5 @@
 /** The reasons why a run has no verdict, and the facts behind them. */
-import { table } from "../report/thread_lines.ts";
+import { table } from "../report/text/thread_lines.ts";
 import { listed } from "../util/listed.ts";
 import { amount, counted, rounded } from "./amounts.ts";
 import type { Effort, Flow, NoVerdict, Storm } from "./verdict.ts";

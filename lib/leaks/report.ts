@@ -2,9 +2,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Usage } from "../process/machine.ts";
-import { COLOURS } from "../report/colours.ts";
-import { escape, page } from "../report/html.ts";
-import { LEAK_GRADES, type StoredLeaks } from "../report/store.ts";
+import { COLOURS } from "../report/diagram/message_colours.ts";
+import { escape, page } from "../report/pages/html.ts";
+import { LEAK_GRADES, type StoredLeaks } from "../report/store/store.ts";
 import { rounded } from "./amounts.ts";
 import { idOf } from "./by_line/probes.ts";
 import { levelOf, type LineSample } from "./by_line/samples.ts";

@@ -1,6 +1,6 @@
 /** The text of a verdict of `gyre leaks`. */
 import { join } from "node:path";
-import { threadErrorLines } from "../report/node_error.ts";
+import { threadErrorLines } from "../report/analysis/node_error.ts";
 import { amount, counted, duration } from "./amounts.ts";
 import type { LineSample } from "./by_line/samples.ts";
 import { lineWords, TOPICS } from "./by_line/words.ts";

@@ -3,7 +3,7 @@ import type { ConsistencyModel } from "../checkers/consistency.ts";
 import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
 import { finalReads } from "../checkers/reads.ts";
 import type { Message } from "../rpc/message.ts";
-import type { Timeline } from "../util/timeline.ts";
+import type { Timeline } from "../util/scheduler.ts";
 import type { Workload } from "./workload.ts";
 
 /** Options that change which operations are generated, and how they are checked. */

@@ -1,5 +1,5 @@
 /** Bodies of replies. */
-import { isOldEngine } from "../util/engine.ts";
+import { isOldEngine } from "../util/v8_version.ts";
 import { type Message, show } from "../rpc/message.ts";
 import type { ReplyBody } from "./handler.ts";
 import type { BodyIds } from "./protocol.ts";

@@ -1,6 +1,6 @@
 /** The interface of all ways to run a user's program: real, traced, and WebAssembly. */
 import type { Coverage, Variables } from "../runtimes/runtime.ts";
-import type { Timeline } from "../util/timeline.ts";
+import type { Timeline } from "../util/scheduler.ts";
 
 /** How a process ended: by itself, or by a signal. */
 export interface ProcessExit {

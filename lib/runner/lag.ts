@@ -1,5 +1,5 @@
 /** Measures how late Gyre's own timers are. Late timers lower the rate of requests, and delay messages. */
-import type { Timeline } from "../util/timeline.ts";
+import type { Timeline } from "../util/scheduler.ts";
 
 /** Timers fire up to this late even on an idle machine, in µs. */
 export const LATE_US = 2000;

@@ -1,5 +1,5 @@
 /** The clients of a test, and the rate at which they send requests. */
-import type { Timeline } from "../util/timeline.ts";
+import type { Timeline } from "../util/scheduler.ts";
 import { Random } from "../util/random.ts";
 import { Client, type ClientWorld } from "../sim/cluster/client.ts";
 import type { HistoryEntry, Operation } from "../checkers/history.ts";

@@ -1,6 +1,6 @@
 /** The messages on their way to one receiver. */
 import { DeadlineHeap, type HeapEntry } from "../util/deadline_heap.ts";
-import type { Timeline } from "../util/timeline.ts";
+import type { Timeline } from "../util/scheduler.ts";
 
 /** The receiver of a {@linkcode Mailbox}. */
 export interface Receiver<T> {

@@ -1,5 +1,5 @@
 /** Causes faults while clients send requests. */
-import type { Timeline } from "../util/timeline.ts";
+import type { Timeline } from "../util/scheduler.ts";
 import type { Random } from "../util/random.ts";
 import { partitionDrops } from "../sim/cluster/fault_plan.ts";
 import type { Fault } from "../sim/trace/fault.ts";

@@ -1,5 +1,5 @@
 /** The network between processes, clients and services. It accepts what Maelstrom accepts. */
-import type { Timeline } from "../util/timeline.ts";
+import type { Timeline } from "../util/scheduler.ts";
 import { WholeFloat } from "../util/whole_float.ts";
 import type { Facts, FindingKind } from "../checkers/facts.ts";
 import { isClient } from "../explain/traffic.ts";

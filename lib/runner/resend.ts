@@ -4,7 +4,7 @@ import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
 import { PROBED } from "../maelstrom/workloads/keys.ts";
 import { canonical } from "../util/canonical.ts";
-import type { Timeline } from "../util/timeline.ts";
+import type { Timeline } from "../util/scheduler.ts";
 import type { TestNetwork } from "./network.ts";
 
 /** The shortest wait for a reply, in ms. */

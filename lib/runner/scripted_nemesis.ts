@@ -3,7 +3,7 @@ import type { ClockFault } from "../process/machine.ts";
 import { Network } from "../sim/cluster/network.ts";
 import type { Fault } from "../sim/trace/fault.ts";
 import type { Random } from "../util/random.ts";
-import type { Timeline } from "../util/timeline.ts";
+import type { Timeline } from "../util/scheduler.ts";
 import type { CausedFault, NemesisTarget } from "./nemesis.ts";
 import type { TestOptions } from "./options.ts";
 

@@ -1,7 +1,7 @@
 /** Tells whether a failure needs something that its challenge never does. */
 import type { HistoryEntry } from "../checkers/history.ts";
 import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
-import type { ChosenChallenge } from "../report/summary.ts";
+import type { ChosenChallenge } from "../report/analysis/summary.ts";
 import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
 import type { Engine, Played } from "./engine.ts";

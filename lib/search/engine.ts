@@ -1,5 +1,5 @@
 /** The interface between the search and the two ways to run nodes. */
-import type { ShortRun } from "../report/short_run.ts";
+import type { ShortRun } from "../report/text/short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Demands } from "./judge.ts";
 

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { leadOf } from "../inspect/lead.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
-import { blindSpotLine } from "../report/blind_spots.ts";
+import { blindSpotLine } from "../report/text/blind_spots.ts";
 import {
   type CommandResult,
   detailsLines,
@@ -11,9 +11,9 @@ import {
   LateError,
   type Lead,
   type NodeError,
-} from "../report/command_result.ts";
-import { NOTHING_CUT, replicationHints } from "../report/hints.ts";
-import { saveTest } from "../report/save.ts";
+} from "../report/terminal/command_result.ts";
+import { NOTHING_CUT, replicationHints } from "../report/analysis/hints.ts";
+import { saveTest } from "../report/store/save.ts";
 import {
   changeLines,
   differenceLines,
@@ -21,19 +21,19 @@ import {
   problemText,
   runLines,
   sizeOfRun,
-} from "../report/short_run.ts";
+} from "../report/text/short_run.ts";
 import {
   createStore,
   type Store,
   type StoredResults,
-} from "../report/store.ts";
-import { summaryOf } from "../report/summary.ts";
-import { TimedLogs } from "../report/timed_logs.ts";
+} from "../report/store/store.ts";
+import { summaryOf } from "../report/analysis/summary.ts";
+import { TimedLogs } from "../report/store/timed_logs.ts";
 import type { TestResult } from "../runner/result.ts";
 import { raceKey } from "../runner/threads/races.ts";
 import { plural } from "../util/plural.ts";
-import { nodeErrorOf } from "../report/node_error.ts";
-import { problemsOf } from "../report/test_causes.ts";
+import { nodeErrorOf } from "../report/analysis/node_error.ts";
+import { problemsOf } from "../report/analysis/test_causes.ts";
 import { beyondChallenge, type SearchedChallenge } from "./beyond_challenge.ts";
 import type { Engine, Played, Smallest } from "./engine.ts";
 import { failureKind, hasOnlyRaces } from "./judge.ts";

@@ -1,8 +1,8 @@
 /** Tries seeds on all cores. */
-import { joinCoverage } from "../report/blind_spots.ts";
+import { joinCoverage } from "../report/text/blind_spots.ts";
 import type { Coverage } from "../runtimes/runtime.ts";
-import { cautionsOf } from "../report/hints.ts";
-import { problemText } from "../report/short_run.ts";
+import { cautionsOf } from "../report/analysis/hints.ts";
+import { problemText } from "../report/text/short_run.ts";
 import { Exercised } from "../runner/exercised.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
 import { deferred } from "../util/deferred.ts";

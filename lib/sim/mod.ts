@@ -52,7 +52,7 @@ export {
   diagram,
   type DiagramOptions,
   diagrams,
-} from "../report/diagram.ts";
+} from "../report/diagram/diagram.ts";
 export {
   type BusyFault,
   describeFault,
@@ -85,7 +85,7 @@ export type {
 } from "../explain/cause.ts";
 export { explain, type ExplainedRun } from "../explain/explain.ts";
 export type { TracedFault, TracedMessage } from "../explain/traffic.ts";
-export { describeCause } from "../report/cause_words.ts";
+export { describeCause } from "../report/text/cause_words.ts";
 export type { TracedBody, TraceEvent } from "./trace/event.ts";
 export type { Facts, FindingKind } from "../checkers/facts.ts";
 export { type Invariant, INVARIANTS } from "../checkers/invariants.ts";

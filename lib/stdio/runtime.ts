@@ -1,6 +1,6 @@
 /** The common interface and functions of all runtimes. */
 import { systemClock } from "../util/clock.ts";
-import { isOldEngine } from "../util/engine.ts";
+import { isOldEngine } from "../util/v8_version.ts";
 import { type EventLoop, sleep } from "./event_loop.ts";
 import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";

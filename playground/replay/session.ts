@@ -1,5 +1,5 @@
 /** Plays a recorded run: the session of a worker without a simulation. */
-import { isReply } from "../../lib/report/colours.ts";
+import { isReply } from "../../lib/report/diagram/message_colours.ts";
 import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
 import type { LinkedRun } from "../../lib/sim/mod.ts";
 import type { Flying, Frame, NodeView } from "../frame.ts";

@@ -20,7 +20,7 @@ import {
 } from "../frame.ts";
 import type { FirstBreak } from "./first_break.ts";
 import { brokenOf } from "./result.ts";
-import { isReply } from "../../lib/report/colours.ts";
+import { isReply } from "../../lib/report/diagram/message_colours.ts";
 import { errorOf } from "./error_of.ts";
 import { shownBy, stateBefore } from "./shown.ts";
 

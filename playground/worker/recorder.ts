@@ -1,6 +1,10 @@
 /** Collects data for the panels from a run's trace. */
 import type { HistoryEntry } from "../../lib/sim/mod.ts";
-import { baseType, inColourOrder, isReply } from "../../lib/report/colours.ts";
+import {
+  baseType,
+  inColourOrder,
+  isReply,
+} from "../../lib/report/diagram/message_colours.ts";
 import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
 import type { Elected, Frame, Lost } from "../frame.ts";
 import type {

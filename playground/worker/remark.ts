@@ -1,7 +1,7 @@
 /** Remarks on a run whose checks have all passed. */
 import { explain } from "../../lib/explain/explain.ts";
 import { STORM_PER_REQUEST } from "../../lib/explain/storm.ts";
-import { describeCause } from "../../lib/report/cause_words.ts";
+import { describeCause } from "../../lib/report/text/cause_words.ts";
 import type { HistoryEntry, SimulationCounts } from "../../lib/sim/mod.ts";
 import { listed } from "../../lib/util/listed.ts";
 import type { PastFault } from "../panels.ts";

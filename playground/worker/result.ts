@@ -1,5 +1,5 @@
 /** Describes failed checks for learners. */
-import { phrasesOf, say, shown } from "../../lib/report/cause_words.ts";
+import { phrasesOf, say, shown } from "../../lib/report/text/cause_words.ts";
 import type {
   Cause,
   Facts,

@@ -6,7 +6,7 @@ import { eachChallenge } from "../../lib/commands/each_challenge.ts";
 import { TEST_COMMAND } from "../../lib/commands/test.ts";
 import { TEST } from "../../lib/commands/test_options.ts";
 import { CHALLENGES } from "../../lib/maelstrom/challenges.ts";
-import type { Grade } from "../../lib/report/command_result.ts";
+import type { Grade } from "../../lib/report/terminal/command_result.ts";
 import {
   NotOneProgram,
   UnbuiltProgram,

@@ -12,7 +12,7 @@ import { playRun } from "../../lib/search/programs/play_run.ts";
 import { RealTimeEngine } from "../../lib/search/real_time/engine.ts";
 import { Runs } from "../../lib/search/real_time/runs.ts";
 import { Search } from "../../lib/search/search.ts";
-import { detailsLines } from "../../lib/report/command_result.ts";
+import { detailsLines } from "../../lib/report/terminal/command_result.ts";
 import { parseFlags } from "../../lib/util/command_line.ts";
 import { stringifyExact } from "../../lib/util/exact_json.ts";
 import { quoted } from "../../lib/util/shell.ts";

@@ -14,7 +14,10 @@ import {
   tableLines,
 } from "../../lib/commands/challenges/table.ts";
 import { LiveTable } from "../../lib/commands/challenges/table_view.ts";
-import type { Grade, NodeError } from "../../lib/report/command_result.ts";
+import type {
+  Grade,
+  NodeError,
+} from "../../lib/report/terminal/command_result.ts";
 
 interface Plan {
   needs?: Needs;

@@ -1,8 +1,8 @@
 /** The causes that the explainer finds in simulations of faulty nodes. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { Node } from "../../lib/mod.ts";
-import { causeLines } from "../../lib/report/cause_lines.ts";
-import { milliseconds } from "../../lib/report/cause_words.ts";
+import { causeLines } from "../../lib/report/text/cause_lines.ts";
+import { milliseconds } from "../../lib/report/text/cause_words.ts";
 import {
   type Cause,
   describeCause,

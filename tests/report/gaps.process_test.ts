@@ -1,6 +1,6 @@
 /** Runs that pass, but prove less than their verdict suggests. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { shortVerdict } from "../../lib/report/verdict.ts";
+import { shortVerdict } from "../../lib/report/text/verdict.ts";
 import type { Step } from "../checkers/history.ts";
 import { assertMatch, sim } from "../commands/fake_sim.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";

@@ -1,7 +1,7 @@
 /** The player of reports, without a browser. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { COLOURS } from "../../lib/report/colours.ts";
-import { reportPage } from "../../lib/report/report.ts";
+import { COLOURS } from "../../lib/report/diagram/message_colours.ts";
+import { reportPage } from "../../lib/report/pages/report_page.ts";
 import type { CausedFault } from "../../lib/runner/nemesis.ts";
 import type { SentMessage } from "../../lib/runner/network.ts";
 import { traceOf } from "../../lib/runner/trace.ts";

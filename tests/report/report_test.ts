@@ -1,7 +1,7 @@
 /** The report page, without its player. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { focusOf } from "../../lib/report/focus.ts";
-import { reportPage } from "../../lib/report/report.ts";
+import { focusOf } from "../../lib/report/pages/focus.ts";
+import { reportPage } from "../../lib/report/pages/report_page.ts";
 import type { CausedFault } from "../../lib/runner/nemesis.ts";
 import type { SentMessage } from "../../lib/runner/network.ts";
 import { testOn } from "./test_on.ts";

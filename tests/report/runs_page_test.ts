@@ -1,6 +1,6 @@
 /** The list of `gyre serve`. */
 import { assertEquals } from "@std/assert";
-import { runsPage } from "../../lib/report/runs_page.ts";
+import { runsPage } from "../../lib/report/pages/runs_page.ts";
 import { testOn } from "./test_on.ts";
 
 Deno.test("the list names the program, the kind of run and the challenge", () => {

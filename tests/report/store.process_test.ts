@@ -1,6 +1,6 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { join } from "node:path";
-import { createStore, StoreError } from "../../lib/report/store.ts";
+import { createStore, StoreError } from "../../lib/report/store/store.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
 import { ProcessOutput } from "../../lib/process/output.ts";
 import { resultOfError } from "../../lib/commands/challenges/attempt.ts";

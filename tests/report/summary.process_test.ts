@@ -1,13 +1,13 @@
 /** Limits of challenges, `--strict`, and the files of a test. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "node:path";
-import { resultsEdn } from "../../lib/report/edn.ts";
-import { percentiles } from "../../lib/report/figures.ts";
-import { progressText } from "../../lib/report/progress.ts";
-import { lastRun, writeResults } from "../../lib/report/store.ts";
-import { gradeOf, type Summary } from "../../lib/report/summary.ts";
-import { coloured } from "../../lib/report/terminal.ts";
-import { verdictLines } from "../../lib/report/verdict.ts";
+import { resultsEdn } from "../../lib/report/store/results_edn.ts";
+import { percentiles } from "../../lib/report/analysis/figures.ts";
+import { progressText } from "../../lib/report/terminal/progress.ts";
+import { lastRun, writeResults } from "../../lib/report/store/store.ts";
+import { gradeOf, type Summary } from "../../lib/report/analysis/summary.ts";
+import { coloured } from "../../lib/report/terminal/verdict_colour.ts";
+import { verdictLines } from "../../lib/report/text/verdict.ts";
 import { test } from "../support/permissions.ts";
 import { testOn } from "./test_on.ts";
 

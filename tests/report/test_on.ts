@@ -1,7 +1,7 @@
 /** The results of `gyre test` for a given history, without processes. */
 import { createWorkload } from "../../lib/maelstrom/workloads.ts";
-import { summaryOf } from "../../lib/report/summary.ts";
-import { verdictLines } from "../../lib/report/verdict.ts";
+import { summaryOf } from "../../lib/report/analysis/summary.ts";
+import { verdictLines } from "../../lib/report/text/verdict.ts";
 import {
   checkHistory,
   findHints,

@@ -1,7 +1,7 @@
 /** The timeline of a failing run of `gyre sim`, and the notes below it. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { changeLines } from "../../lib/report/short_run.ts";
-import { timelineOf } from "../../lib/report/timeline.ts";
+import { changeLines } from "../../lib/report/text/short_run.ts";
+import { timelineOf } from "../../lib/report/text/timeline.ts";
 import { assertMatch, sim } from "../commands/fake_sim.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { test } from "../support/permissions.ts";

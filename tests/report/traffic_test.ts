@@ -1,11 +1,11 @@
 /** The figures that explain a test's messages and latencies. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
-import { leadLines } from "../../lib/report/command_result.ts";
+import { leadLines } from "../../lib/report/terminal/command_result.ts";
 import { leadOf } from "../../lib/inspect/lead.ts";
-import { reportPage } from "../../lib/report/report.ts";
-import { trafficOf } from "../../lib/report/traffic_figures.ts";
-import { serviceLines } from "../../lib/report/traffic_lines.ts";
+import { reportPage } from "../../lib/report/pages/report_page.ts";
+import { trafficOf } from "../../lib/report/analysis/traffic_figures.ts";
+import { serviceLines } from "../../lib/report/text/traffic_lines.ts";
 import type { FakeNode, FakeProgram, Fields } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 

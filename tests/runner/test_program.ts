@@ -1,6 +1,6 @@
 /** Runs `gyre test` in virtual time, with nodes that are functions. */
-import { summaryOf } from "../../lib/report/summary.ts";
-import { shortVerdict, verdictLines } from "../../lib/report/verdict.ts";
+import { summaryOf } from "../../lib/report/analysis/summary.ts";
+import { shortVerdict, verdictLines } from "../../lib/report/text/verdict.ts";
 import { TestRun } from "../../lib/runner/run.ts";
 import { testCommand } from "../support/test_command.ts";
 import { fakeMachine, type FakeProgram } from "./fake_machine.ts";

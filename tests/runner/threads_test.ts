@@ -4,7 +4,7 @@ import {
   raceLines,
   stuckNodes,
   waitLines,
-} from "../../lib/report/thread_lines.ts";
+} from "../../lib/report/text/thread_lines.ts";
 import { ThreadEvidence } from "../../lib/runner/threads/evidence.ts";
 import { testOn } from "../report/test_on.ts";
 

@@ -1,5 +1,5 @@
 import { EventQueue } from "../../lib/util/event_queue.ts";
-import type { Timeline } from "../../lib/util/timeline.ts";
+import type { Timeline } from "../../lib/util/scheduler.ts";
 
 /** Time that passes only from event to event. */
 export class VirtualTime implements Timeline {

@@ -1,7 +1,7 @@
 /** Runs a task once, and turns an error into a result. */
 import { MachineError } from "../../process/machine.ts";
-import { LateError } from "../../report/command_result.ts";
-import { isDiskFull, StoreError } from "../../report/store.ts";
+import { LateError } from "../../report/terminal/command_result.ts";
+import { isDiskFull, StoreError } from "../../report/store/store.ts";
 import { errorText } from "../../search/nodes/load.ts";
 import { WorkerError } from "../../search/watched_worker.ts";
 import { type Flags, UsageError } from "../../util/command_line.ts";

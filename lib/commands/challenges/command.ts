@@ -2,7 +2,10 @@
  * The interface of the commands that take challenges:
  * command line → request → task → result → verdict, row or JSON.
  */
-import type { CommandResult, Grade } from "../../report/command_result.ts";
+import type {
+  CommandResult,
+  Grade,
+} from "../../report/terminal/command_result.ts";
 import type { Arguments, CommandLine, Flags } from "../../util/command_line.ts";
 import type { Build } from "../build.ts";
 

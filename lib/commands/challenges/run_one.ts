@@ -4,9 +4,9 @@ import {
   detailsLines,
   type Grade,
   leadLines,
-} from "../../report/command_result.ts";
-import { StatusLine } from "../../report/status_line.ts";
-import { coloured } from "../../report/terminal.ts";
+} from "../../report/terminal/command_result.ts";
+import { StatusLine } from "../../report/terminal/status_line.ts";
+import { coloured } from "../../report/terminal/verdict_colour.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { builder } from "../build.ts";

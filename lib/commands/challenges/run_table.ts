@@ -1,6 +1,9 @@
 /** Runs a command for several challenges, and prints their table. */
 import { capacityOfMachine, usableCores } from "../../process/capacity.ts";
-import type { CommandResult, Grade } from "../../report/command_result.ts";
+import type {
+  CommandResult,
+  Grade,
+} from "../../report/terminal/command_result.ts";
 import {
   ProgramError,
   UnbuiltProgram,

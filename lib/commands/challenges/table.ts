@@ -3,8 +3,8 @@ import {
   type CommandResult,
   detailsLines,
   leadLines,
-} from "../../report/command_result.ts";
-import { coloured } from "../../report/terminal.ts";
+} from "../../report/terminal/command_result.ts";
+import { coloured } from "../../report/terminal/verdict_colour.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 
 /** A challenge, and its result. */

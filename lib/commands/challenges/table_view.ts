@@ -1,7 +1,7 @@
 /** Shows on stderr how far the rows of a table are. */
 import process from "node:process";
-import { StatusLine } from "../../report/status_line.ts";
-import { coloured } from "../../report/terminal.ts";
+import { StatusLine } from "../../report/terminal/status_line.ts";
+import { coloured } from "../../report/terminal/verdict_colour.ts";
 import { labelsOf, type Row, summaryOfRow } from "./table.ts";
 
 /** The shortest time between two updates for progress, in ms. */

@@ -1,5 +1,5 @@
 /** Asks the three questions of a program with a probe, each with clusters of its own. */
-import { nodeErrorOf } from "../../report/node_error.ts";
+import { nodeErrorOf } from "../../report/analysis/node_error.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { SetUpFailure } from "../../runner/set_up.ts";
 import { type Deferred, deferred } from "../../util/deferred.ts";

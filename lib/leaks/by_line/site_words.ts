@@ -1,7 +1,7 @@
 /** The growing sites in the text of a verdict. */
 import { basename } from "node:path";
-import { sourceLine } from "../../report/source_line.ts";
-import { table } from "../../report/thread_lines.ts";
+import { sourceLine } from "../../report/text/source_line.ts";
+import { table } from "../../report/text/thread_lines.ts";
 import type { Site } from "../../runtimes/runtime.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import type { GrownSite } from "../verdict.ts";

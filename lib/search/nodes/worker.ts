@@ -1,7 +1,7 @@
 /** The simulator's worker: loads nodes and runs simulations, one after the other. */
 import { LOG_LEVELS } from "../../node/options.ts";
-import { requestCount, sizeText } from "../../report/short_run.ts";
-import type { LogLine } from "../../report/timeline.ts";
+import { requestCount, sizeText } from "../../report/text/short_run.ts";
+import type { LogLine } from "../../report/text/timeline.ts";
 import { type LogEntry, shrink, Simulation } from "../../sim/mod.ts";
 import { nextTurn } from "../../testing/macrotask.ts";
 import { joinParent } from "../threads.ts";

@@ -1,6 +1,6 @@
 /** The engine for `--bin`: programs in any language, in virtual time. */
 import { createWorkload } from "../../maelstrom/workloads.ts";
-import { sizeText } from "../../report/short_run.ts";
+import { sizeText } from "../../report/text/short_run.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
 import {
   type Cut,

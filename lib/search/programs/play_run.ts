@@ -1,8 +1,8 @@
 /** Plays one short run, and keeps what a search needs of it. */
 import type { ExperimentRecord } from "../../process/lock_experiment.ts";
 import type { Machine } from "../../process/machine.ts";
-import { countFrom } from "../../report/timed_logs.ts";
-import type { LogLine } from "../../report/timeline.ts";
+import { countFrom } from "../../report/store/timed_logs.ts";
+import type { LogLine } from "../../report/text/timeline.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import { type Demands, judged } from "../judge.ts";
 import type { TestResult } from "../../runner/result.ts";

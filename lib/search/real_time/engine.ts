@@ -1,6 +1,6 @@
 /** The engine for `--bin` in real time, where a run may fail only because the machine is busy. */
 import { system } from "../../process/system/system.ts";
-import { sizeText } from "../../report/short_run.ts";
+import { sizeText } from "../../report/text/short_run.ts";
 import {
   type Engine,
   type IsWanted,

@@ -6,7 +6,7 @@ import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import type { Workload, WorkloadClient } from "../../maelstrom/workload.ts";
 import { type HandledRequest, silenceOf } from "./observed_node.ts";
-import type { Timeline } from "../../util/timeline.ts";
+import type { Timeline } from "../../util/scheduler.ts";
 
 /** The environment of a {@linkcode Client}. */
 export interface ClientWorld extends Timeline {

@@ -1,6 +1,6 @@
 /** The messages in flight. */
 import { type Envelope, messageOf } from "./envelope.ts";
-import type { Timeline } from "../../util/timeline.ts";
+import type { Timeline } from "../../util/scheduler.ts";
 import type { Message } from "../../rpc/message.ts";
 
 /** A message in flight, as shown in a {@linkcode Snapshot}. */

@@ -12,7 +12,7 @@ import { MemoryJournal } from "../../raft/journal.ts";
 import { type Clock, MAX_DELAY_MS } from "../../util/clock.ts";
 import { type Deferred, deferred } from "../../util/deferred.ts";
 import type { Random } from "../../util/random.ts";
-import type { Timeline } from "../../util/timeline.ts";
+import type { Timeline } from "../../util/scheduler.ts";
 import type { Invariant } from "../../checkers/invariants.ts";
 import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
 import type { Envelope } from "./envelope.ts";

@@ -5,7 +5,7 @@ import type { BytesOptions, FullBytesOptions } from "./bytes_options.ts";
 import type { Envelope } from "./envelope.ts";
 import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
 import type { Random } from "../../util/random.ts";
-import type { Timeline } from "../../util/timeline.ts";
+import type { Timeline } from "../../util/scheduler.ts";
 
 /** The environment of {@linkcode Pipes}. */
 export interface PipesWorld extends Timeline {

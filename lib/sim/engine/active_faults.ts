@@ -4,7 +4,7 @@ import type { NodeProcess } from "../cluster/node_process.ts";
 import type { ActingFault } from "../snapshot.ts";
 import type { Fault } from "../trace/fault.ts";
 import type { Recorder } from "./recorder.ts";
-import type { VirtualTimeline } from "./timeline.ts";
+import type { VirtualTimeline } from "./virtual_scheduler.ts";
 
 /** The parts of a simulation that faults act on. */
 export interface FaultyParts {

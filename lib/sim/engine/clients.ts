@@ -15,7 +15,7 @@ import {
   type WorkloadClient,
 } from "../../maelstrom/workload.ts";
 import type { Recorder } from "./recorder.ts";
-import type { VirtualTimeline } from "./timeline.ts";
+import type { VirtualTimeline } from "./virtual_scheduler.ts";
 
 /** The number of operations planned at a time. A short event queue is faster. */
 const PLANNED_AT_ONCE = 1000;

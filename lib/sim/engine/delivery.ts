@@ -17,7 +17,7 @@ import type { SetUp } from "../cluster/set_up.ts";
 import type { SimulationCounts } from "../result.ts";
 import type { Clients } from "./clients.ts";
 import type { Recorder } from "./recorder.ts";
-import type { VirtualTimeline } from "./timeline.ts";
+import type { VirtualTimeline } from "./virtual_scheduler.ts";
 
 /** The latest time at which a new node gets its `init`, in ms after its start. */
 const INIT_MS = 50;

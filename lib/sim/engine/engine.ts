@@ -52,7 +52,7 @@ import {
   runAlone,
   UNHANDLED,
 } from "./rejections.ts";
-import { VirtualTimeline } from "./timeline.ts";
+import { VirtualTimeline } from "./virtual_scheduler.ts";
 import { UserChecks } from "./user_checks.ts";
 import { findingsOf, outcomeOf } from "./verdict.ts";
 

@@ -8,7 +8,7 @@ import type { InterventionRunner } from "../cluster/intervention_runner.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
 import type { Recorder } from "./recorder.ts";
 import { type Rejections, rejectionText, UNHANDLED } from "./rejections.ts";
-import type { VirtualTimeline } from "./timeline.ts";
+import type { VirtualTimeline } from "./virtual_scheduler.ts";
 
 /** The number of microtask turns that a node gets after each event, if no RPC or promise is known to continue. */
 const TURNS = 4;

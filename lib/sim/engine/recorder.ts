@@ -2,7 +2,7 @@
 import type { Facts } from "../../checkers/facts.ts";
 import type { Violation } from "../result.ts";
 import { Trace } from "../trace/trace.ts";
-import type { VirtualTimeline } from "./timeline.ts";
+import type { VirtualTimeline } from "./virtual_scheduler.ts";
 
 /** Records events in the trace, with their times, and collects violations. */
 export class Recorder {

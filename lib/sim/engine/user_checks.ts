@@ -4,7 +4,7 @@ import { checkProblem } from "../check_options.ts";
 import type { Check } from "../../checkers/check.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
 import type { Recorder } from "./recorder.ts";
-import type { VirtualTimeline } from "./timeline.ts";
+import type { VirtualTimeline } from "./virtual_scheduler.ts";
 
 /** The user's checks. Each problem that they find is a violation. */
 export class UserChecks {

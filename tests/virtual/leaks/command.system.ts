@@ -2,8 +2,8 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { runsPage } from "../../../lib/report/runs_page.ts";
-import { readResults, storedRuns } from "../../../lib/report/store.ts";
+import { runsPage } from "../../../lib/report/pages/runs_page.ts";
+import { readResults, storedRuns } from "../../../lib/report/store/store.ts";
 import { outcome } from "../../support/outcome.ts";
 import { Project } from "../../support/project.ts";
 import { echoInPython, GYRE } from "../native/gyre.ts";

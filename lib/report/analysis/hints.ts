@@ -1,0 +1,116 @@
+/** The problems of a valid test: real bugs and risks that Maelstrom overlooks. */
+import type { Exercised } from "../../runner/exercised.ts";
+import type { Fault } from "../../runner/network.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { listed } from "../../util/listed.ts";
+import { hintOf, seconds } from "../text/cause_lines.ts";
+import { shown } from "../text/cause_words.ts";
+import { hangLines } from "./hang_hint.ts";
+import { threadErrorText } from "./node_error.ts";
+import { causesOfTest } from "./test_causes.ts";
+import { raceLines, waitLines } from "../text/thread_lines.ts";
+
+/** The maximum number of problems, and of hints from checks. */
+export const MAX_SHOWN = 5;
+/** The maximum length of a line that a node printed. */
+export const MAX_LINE = 300;
+
+/** The line of a search whose partitions had no effect. */
+export const NOTHING_CUT =
+  "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.";
+
+/** Returns the hints of a valid test. A second line of a hint quotes a node's output. */
+export function hintsOf(result: TestResult): string[] {
+  return [
+    ...rejectionsOf(result.faults).map((lines) => lines.join("\n")),
+    ...causesOfTest(result).map((cause) => hintOf(cause, seconds)),
+    ...checkHints(result),
+    ...asHint(raceLines(result)),
+  ];
+}
+
+/** Returns the hints that prove no mistake, so that they don't fail a strict test, by their kind. */
+export function cautionsOf(result: TestResult): Map<string, string> {
+  const hang = hangLines(result);
+  const kinds = {
+    heldBack: heldBackHints(result),
+    threadError: result.threadError
+      ? [threadErrorText(result.threadError)]
+      : [],
+    stuck: hang.length > 0 ? [hang.join("\n")] : blockedHints(result),
+  };
+  return new Map(
+    Object.entries(kinds).flatMap(([kind, [text]]) =>
+      text ? [[kind, text]] : []
+    ),
+  );
+}
+
+/** Says if the nodes of one or more valid runs seem to keep their writes to themselves. */
+export function replicationHints(exercised: Exercised): string[] {
+  return exercised.lacksReplication
+    ? [
+      `no node ever read another node's write, although ${exercised.chances} reads asked for a key that another node had written last. The checks accept nodes without replication, so make sure that yours pass their writes on`,
+    ]
+    : [];
+}
+
+/** Shows the blocked threads of a node that left a final request unanswered. */
+function blockedHints({ stacks = [], history }: TestResult): string[] {
+  const blocked = stacks.find(({ node, waits }) =>
+    waits.length > 0 &&
+    history.some((one) => one.node === node && one.final && one.unanswered)
+  );
+  return blocked === undefined
+    ? []
+    : asHint(waitLines(blocked)).map((hint) =>
+      `${blocked.node} may be stuck, as it left a request unanswered. ${hint}`
+    );
+}
+
+/** Joins a heading and its indented lines. */
+function asHint(lines: readonly string[]): string[] {
+  return lines.length === 0
+    ? []
+    : [lines.map((line) => line.trim()).join("\n")];
+}
+
+function heldBackHints({ heldBack }: TestResult): string[] {
+  if (heldBack === undefined) return [];
+  const { src, dest, body: { type } } = heldBack;
+  return [
+    `${src} sent ${
+      shown(type)
+    } to ${dest} before ${dest} had answered "init". Gyre held it back, but Maelstrom doesn't: make sure that a node handles other messages only after "init"`,
+  ];
+}
+
+/** Describes the first rejected output of each kind, followed by the line that the node printed. */
+export function rejectionsOf(faults: readonly Fault[]): string[][] {
+  return [...new Set(faults.map(({ kind }) => kind))].map((kind) => {
+    const group = faults.filter((fault) => fault.kind === kind);
+    const [{ text, line }] = group as [Fault];
+    const more = group.length > 1 ? ` (${group.length} times)` : "";
+    return [text + more, ...line === "" ? [] : [line.slice(0, MAX_LINE)]];
+  });
+}
+
+/** Returns the first problem of each stricter check, and last reads without a result. */
+function checkHints({ hints, history }: TestResult): string[] {
+  const texts = hints.filter(({ check }, i) =>
+    hints.findIndex((other) => other.check === check) === i
+  ).map(({ text }) => text);
+  const refused = history.filter(({ final, f, status }) =>
+    final && f === "read" && status !== "ok"
+  );
+  const nodes = [...new Set(refused.map(({ node }) => node))].sort();
+  if (nodes.length > 0) {
+    const reads = nodes.length === 1 ? "its last read" : "their last reads";
+    texts.push(
+      `${listed(nodes)} ${
+        refused[0]!.code === undefined ? "did not answer" : "failed"
+      } ${reads}: ${refused[0]!.error ?? "no reply"}`,
+    );
+  }
+  return texts.slice(0, MAX_SHOWN);
+}

@@ -1,0 +1,65 @@
+/** The effect of Gyre's own delays on the figures of a test. */
+import type { Limits } from "../../maelstrom/challenges.ts";
+import type { Lag } from "../../runner/lag.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import type { TestResult } from "../../runner/result.ts";
+
+/** Smaller delays change the figures no more than chance does. */
+const TOLERATED: Lag = { share: 0.03, longestMs: 60 };
+/** Without latencies or limits, only the number of requests matters, and only roughly. */
+const TOLERATED_FOR_COUNTS: Lag = { share: 0.1, longestMs: Infinity };
+/** The nodes were delayed too, by an unknown time. So a clear miss must be this many times its limit. */
+const CLEAR_MISS = 1.5;
+
+/** A run in which Gyre was late. */
+export interface LateRun extends Lag {
+  /** The number of requests before the final ones, and the number that the rate asks for. */
+  sent: number;
+  planned: number;
+  /** Whether the machine had CPU time to spare before and after the test. */
+  wasFree: boolean;
+}
+
+/**
+ * Returns `undefined` if Gyre was on time.
+ *
+ * @param hasLatencies Whether the verdict shows latencies.
+ */
+export function lateRunOf(
+  { lag, history }: TestResult,
+  { rate, timeLimitMs }: TestOptions,
+  wasFree: boolean,
+  hasLatencies: boolean,
+): LateRun | undefined {
+  if (lag === undefined) return undefined;
+  const { share, longestMs } = lag;
+  const tolerated = hasLatencies ? TOLERATED : TOLERATED_FOR_COUNTS;
+  if (share <= tolerated.share && longestMs <= tolerated.longestMs) return;
+  const sent = history.filter(({ final }) => !final).length;
+  const planned = Math.round(rate * timeLimitMs / 1000);
+  return { ...lag, sent, planned, wasFree };
+}
+
+/**
+ * Whether a figure misses its limit although Gyre was late. On a free machine, the nodes' own
+ * traffic may have slowed Gyre down, and that must not excuse them.
+ */
+export function isClearMiss(
+  figure: keyof Limits,
+  value: number,
+  limit: number,
+  { share, longestMs, wasFree }: LateRun,
+): boolean {
+  const delayMs = figure === "messagesPerOperation" ? 0 : longestMs;
+  return wasFree && (value - delayMs) * (1 - share) >= CLEAR_MISS * limit;
+}
+
+/** Says how late Gyre was. */
+export function lagText({ share, longestMs, sent, planned }: LateRun): string {
+  const [ms, some, all] = [longestMs, sent, planned]
+    .map((number) => number.toLocaleString("en"));
+  const requests = share > TOLERATED.share && sent < planned
+    ? `it sent only ${some} of ${all} requests, and `
+    : "";
+  return `Gyre lacked CPU time: ${requests}its timers were up to ${ms} ms late`;
+}

@@ -1,0 +1,174 @@
+/** The result of a test as plain data: the contents of `results.json`. */
+import type { Finding } from "../../checkers/history.ts";
+import { CHALLENGES, type Limits } from "../../maelstrom/challenges.ts";
+import { type Gap, gapOf } from "../../maelstrom/gaps.ts";
+import { WORKLOADS } from "../../maelstrom/workloads.ts";
+import { Exercised } from "../../runner/exercised.ts";
+import type { Fault } from "../../runner/network.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { quoted } from "../../util/shell.ts";
+import { type Figures, figuresOf, limitedFigures } from "./figures.ts";
+import { cautionsOf, hintsOf, replicationHints } from "./hints.ts";
+import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
+import { type TrafficFigures, trafficOf } from "./traffic_figures.ts";
+
+/** The challenge that a command line names. */
+export interface ChosenChallenge {
+  /** Its number, such as "3d". */
+  id: string;
+  /** The flags that make the test differ from the official one. */
+  changed: readonly string[];
+}
+
+/** The parts of a command line that are no options of the run. */
+export interface Grading {
+  /** The arguments of `gyre test`. */
+  args: readonly string[];
+  challenge: ChosenChallenge | undefined;
+  /** Whether hints fail the test. */
+  strict: boolean;
+  /** Whether the machine had CPU time to spare before and after the test. */
+  wasFree?: boolean;
+}
+
+/** A figure, compared with the limit of a challenge. */
+export interface CheckedLimit {
+  figure: keyof Limits;
+  /** It is missing if it could not be measured. */
+  value: number | undefined;
+  limit: number;
+  met: boolean;
+  /** It is set if the limit was missed, but Gyre's own delays may be the reason. */
+  doubtful?: true;
+}
+
+/** The result of a test. */
+export interface Summary {
+  /** The command line, for a shell. */
+  command: string;
+  seed: number;
+  /** The day on which its virtual time started, if it ran in that. */
+  date: string | undefined;
+  workload: string;
+  challenge: ChosenChallenge | undefined;
+  strict: boolean;
+  /** Maelstrom's verdict, which ignores limits and hints. */
+  verdict: TestResult["outcome"];
+  /** Whether the run is valid, meets all limits, and, if it is strict, has no hint that shows a mistake. */
+  passed: boolean;
+  /** The reason why the test ended early. */
+  failure: string | undefined;
+  findings: readonly Finding[];
+  /** The thread switch that a failure of `gyre sim` needs. */
+  threadSwitch?: TestResult["threadSwitch"];
+  /** The first outputs of nodes that Maelstrom doesn't accept. */
+  rejectedOutput: readonly Fault[];
+  /** The problems of a valid run that Maelstrom overlooks. */
+  hints: readonly string[];
+  /** The reason why a valid run proves less than it should. */
+  gap?: Gap | undefined;
+  figures: Figures;
+  /** The messages behind the figures. Runs of earlier versions lack them. */
+  traffic?: TrafficFigures;
+  limits: readonly CheckedLimit[];
+  /** Gyre's own delays, if they were long enough to change the figures. */
+  late?: LateRun | undefined;
+  /** It is set if only doubtful limits keep a valid run from passing. */
+  undecided?: true | undefined;
+  /** The duration of the whole test. */
+  durationMs: number;
+  /** Its duration in virtual time, if it ran in that. */
+  virtualMs: number | undefined;
+}
+
+const MAX_REJECTED = 20;
+
+/** Grades a test. */
+export function summaryOf(
+  result: TestResult,
+  options: TestOptions,
+  { args, challenge, strict, wasFree = false }: Grading,
+  durationMs: number,
+): Summary {
+  const { workload, seed } = options;
+  const tested = WORKLOADS[workload]?.create(options);
+  const isSet = tested?.hasStableLatencies ?? false;
+  const figures = figuresOf(result, isSet);
+  const isValid = result.outcome === "valid";
+  const hints = isValid ? hintsOf(result) : [];
+  const official = limitsOf(challenge, options);
+  const checked = isValid ? official : undefined;
+  // The few requests of a short run give no figures.
+  const late = result.isShort
+    ? undefined
+    : lateRunOf(result, options, wasFree, isValid && isSet);
+  const limits = checked ? checkLimits(figures, checked, late) : [];
+  const missed = limits.filter(({ met }) => !met);
+  const passesChecks = isValid && !(strict && hints.length > 0);
+  return {
+    command: ["gyre", "test", ...args].map(quoted).join(" "),
+    seed,
+    date: options.pace && options.date,
+    workload,
+    challenge,
+    strict,
+    verdict: result.outcome,
+    passed: passesChecks && missed.length === 0,
+    failure: result.failure,
+    findings: result.findings,
+    threadSwitch: result.threadSwitch,
+    rejectedOutput: result.faults.slice(0, MAX_REJECTED),
+    hints: isValid
+      ? [
+        ...hints,
+        ...cautionsOf(result).values(),
+        ...replicationHints(new Exercised().add(result)),
+      ]
+      : [],
+    gap: isValid && tested
+      ? gapOf(tested, result.history, options.nodeIds)
+      : undefined,
+    figures,
+    traffic: trafficOf(result, options.nodeIds, isSet),
+    limits,
+    late,
+    undecided: passesChecks && missed.length > 0 &&
+        missed.every(({ doubtful }) => doubtful) || undefined,
+    durationMs: Math.round(durationMs),
+    virtualMs: options.pace && Math.round(result.elapsedMs),
+  };
+}
+
+/** Returns the limits of a challenge, unless a test has faults. */
+export function limitsOf(
+  challenge: ChosenChallenge | undefined,
+  { nemesis }: Pick<TestOptions, "nemesis">,
+): Limits | undefined {
+  return challenge && nemesis.length === 0
+    ? CHALLENGES.get(challenge.id)!.limits
+    : undefined;
+}
+
+function checkLimits(
+  figures: Figures,
+  limits: Limits,
+  late: LateRun | undefined,
+): CheckedLimit[] {
+  const values = limitedFigures(figures);
+  return (Object.keys(limits) as (keyof Limits)[]).map((figure) => {
+    const [value, limit] = [values[figure], limits[figure]];
+    const met = value !== undefined && value < limit;
+    const doubtful = !met && late &&
+      !isClearMiss(figure, value ?? 0, limit, late);
+    return { figure, value, limit, met, ...doubtful && { doubtful } };
+  });
+}
+
+/** Returns the outcome that colours and exit codes show. A missed limit or a strict hint counts as invalid. */
+export function gradeOf(
+  { verdict, passed, undecided }: Summary,
+): TestResult["outcome"] {
+  if (verdict !== "valid" || passed) return verdict;
+  return undecided ? "unknown" : "invalid";
+}

@@ -1,0 +1,59 @@
+/** The messages behind a test's figures: their types, and the paths of the values. */
+import { type MessageType, TypeCounts } from "../../explain/message_types.ts";
+import { type Route, Spread } from "../../explain/spread.ts";
+import { isClient, isInternal } from "../../explain/traffic.ts";
+import { requestsOf } from "../../runner/conclusion.ts";
+import type { TestResult } from "../../runner/result.ts";
+
+/** The largest number of types in the results. A faulty node may invent one for each message. */
+const MAX_TYPES = 20;
+
+export interface TrafficFigures {
+  /** The number of operations in the time of these messages. A short run of `gyre sim` has none. */
+  operations?: number;
+  /** It is set if only the start of the run was kept: the time at which that ends. */
+  untilMs?: number;
+  types: MessageType[];
+  /** The number of messages without those to and from services. */
+  betweenNodes: number;
+  /** Whether the values of a set were found in the messages. It is missing if they were not looked for. */
+  hasValues?: boolean;
+  /** The values whose time to reach all nodes is the median, and the maximum. */
+  typical?: Route | undefined;
+  slowest?: Route | undefined;
+}
+
+/** @param isSet Whether the workload adds values to a set. */
+export function trafficOf(
+  result: TestResult,
+  nodes: readonly string[],
+  isSet: boolean,
+): TrafficFigures {
+  const { setUp = [], messages, history, causedFaults, isShort } = result;
+  const isCut = messages.length < result.messageCount;
+  const untilMs = isCut ? (messages.at(-1)?.sentUs ?? 0) / 1000 : Infinity;
+  const counts = new TypeCounts(nodes);
+  const spread = new Spread(history, nodes);
+  // A node that restarts forgets its values.
+  const follows = isSet && spread.isPossible &&
+    !causedFaults.some(({ kind }) => kind === "kill" || kind === "crash");
+  for (const message of setUp.concat(messages)) {
+    const { src, dest, line, sentUs, arrivedUs = Infinity } = message;
+    if (!isInternal(message) && !(follows && isClient(src))) continue;
+    const times = { sentMs: sentUs / 1000, arrivedMs: arrivedUs / 1000 };
+    const passage = { src, dest, body: JSON.parse(line).body, ...times };
+    const type = counts.add(passage);
+    if (follows) spread.add(passage, type);
+  }
+  const routes = follows ? spread.finish(untilMs) : undefined;
+  const counted = history.filter(({ invokedAt }) => invokedAt <= untilMs);
+  return {
+    ...!isShort && { operations: requestsOf(counted) },
+    ...isCut && { untilMs },
+    types: counts.all.slice(0, MAX_TYPES),
+    betweenNodes: counts.betweenNodes,
+    ...follows && { hasValues: routes !== undefined },
+    typical: routes?.[Math.floor(routes.length / 2)],
+    slowest: routes?.at(-1),
+  };
+}

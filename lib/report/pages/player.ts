@@ -1,0 +1,133 @@
+/** The player in a report: it shows the messages of a test in an animated picture of the network. */
+import { gzipSync } from "node:zlib";
+import { isSetUpClient } from "../../maelstrom/clients.ts";
+import { readAsset } from "../../process/assets.ts";
+import type { SentMessage } from "../../runner/network.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { labelOf } from "../../explain/traffic.ts";
+import { eventsOf, traceOf } from "../../runner/trace.ts";
+import { baseType, inColourOrder } from "../diagram/message_colours.ts";
+import { logText } from "../text/event_words.ts";
+import type { Focus } from "./focus.ts";
+import { MAX_LINE } from "../analysis/hints.ts";
+import type { LogLine } from "../text/timeline.ts";
+
+/** The largest number of messages in the player, and of log lines. */
+const MAX_MESSAGES = 20_000;
+/** The largest number of characters of these messages. */
+const MAX_CHARACTERS = 10_000_000;
+/** The lead of a shortened recording before its start time, in µs. */
+const BEFORE_US = 1_000_000;
+
+/** Fills the player's page with the recording, and shows it. */
+const SCRIPT = `(async () => {
+  const read = (id) => {
+    const text = atob(document.getElementById(id).textContent);
+    const bytes = Uint8Array.from(text, (character) => character.charCodeAt(0));
+    const stream = new Blob([bytes]).stream();
+    return new Response(stream.pipeThrough(new DecompressionStream("gzip"))).text();
+  };
+  const [page, recording] = await Promise.all([read("player-page"), read("recording")]);
+  const frame = document.getElementById("player");
+  frame.srcdoc = page.replace("START-MS", frame.dataset.startMs)
+    .replace("RECORDING", () => recording);
+})();`;
+
+/** Returns the player as HTML. It opens at the focus. */
+export function playerPart(
+  { messages, messageCount, causedFaults }: TestResult,
+  nodeIds: readonly string[],
+  focus: Focus,
+  logs: readonly LogLine[] = [],
+): string {
+  if (messages.length === 0) return "<p>No messages were sent.</p>";
+  const page = readPlayer();
+  if (page === undefined) {
+    return "<p>The player could not be built. In a checkout, the first build needs access to an npm registry.</p>";
+  }
+  const startMs = startMsOf(messages, focus);
+  const part = partOf(messages, startMs * 1000);
+  const trace = traceOf(part, causedFaults);
+  const recording = JSON.stringify({
+    nodes: nodeIds,
+    trace,
+    startMs,
+    involved: focus.lanes,
+    logs: logsDuring(part, logs, part.length === messageCount),
+  })
+    .replaceAll("<", "\\u003c"); // it becomes part of a script element
+  const data = gzipSync(recording).toString("base64");
+  const [from, to] = [part[0]!, part.at(-1)!]
+    .map(({ sentUs }) => (sentUs / 1e6).toFixed(1));
+  const leftOut = part.length < messageCount
+    ? ` It contains ${part.length.toLocaleString("en")} of ${
+      messageCount.toLocaleString("en")
+    } messages, from ${from} to ${to} s; the others would make this page too large.`
+    : "";
+  return `<p>Press Play to watch all messages. Without latency, a message is shown for 40 ms.${leftOut}</p>
+<iframe id="player" title="Player" data-start-ms="${startMs}"></iframe>
+<script type="text/plain" id="player-page">${page}</script>
+<script type="text/plain" id="recording">${data}</script>
+<script>${SCRIPT}</script>`;
+}
+
+/** Returns the types of the player's messages, in the order of their colours. */
+export function playerTypes({ messages }: TestResult, focus: Focus): string[] {
+  const part = partOf(messages, startMsOf(messages, focus) * 1000);
+  const types = eventsOf(part, []).flatMap(({ body, src, dest }) =>
+    !body || isSetUpClient(src!) || isSetUpClient(dest!) ? [] : labelOf(body)
+  );
+  return inColourOrder(types.map(baseType).filter((type) => type !== "error"));
+}
+
+/** A long test's last messages were not kept, so the focus may be after them. */
+function startMsOf(messages: readonly SentMessage[], focus: Focus): number {
+  return Math.min(focus.startMs, messages.at(-1)!.sentUs / 1000);
+}
+
+/** Returns the first log lines in the time of some messages. */
+function logsDuring(
+  part: readonly SentMessage[],
+  logs: readonly LogLine[],
+  isWhole: boolean,
+): Pick<LogLine, "atMs" | "node" | "text">[] {
+  const [from, to] = [part[0]!.sentUs / 1000, part.at(-1)!.sentUs / 1000];
+  return logs.filter(({ atMs }) => isWhole || from <= atMs && atMs <= to)
+    .slice(0, MAX_MESSAGES).map(({ atMs, node, text }) => ({
+      atMs,
+      node,
+      text: logText(text).slice(0, MAX_LINE),
+    }));
+}
+
+/** The page is read only once, as a checkout starts a process to check that it is current. */
+let playerPage: string | undefined;
+
+/** Returns the player's compressed page. A report is still useful without it. */
+function readPlayer(): string | undefined {
+  try {
+    return playerPage ??= readAsset("player.txt").toString();
+  } catch (error) {
+    console.error(`The report has no player: ${(error as Error).message}`);
+    return undefined;
+  }
+}
+
+/** The messages that fit into a report, from shortly before a time. */
+function partOf(
+  messages: readonly SentMessage[],
+  startUs: number,
+): readonly SentMessage[] {
+  const total = messages.reduce((sum, { line }) => sum + line.length, 0);
+  if (messages.length <= MAX_MESSAGES && total <= MAX_CHARACTERS) {
+    return messages;
+  }
+  const first = messages.findIndex(({ sentUs }) =>
+    sentUs >= startUs - BEFORE_US
+  );
+  let characters = 0;
+  return messages.slice(first, first + MAX_MESSAGES).filter(({ line }) => {
+    characters += line.length;
+    return characters <= MAX_CHARACTERS;
+  });
+}

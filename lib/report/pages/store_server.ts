@@ -1,0 +1,90 @@
+/** Answers the HTTP requests of `gyre serve` from the files of a store. */
+import {
+  createReadStream,
+  existsSync,
+  readdirSync,
+  realpathSync,
+  statSync,
+} from "node:fs";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { extname, join, sep } from "node:path";
+import { pipeline } from "node:stream/promises";
+import { filesPage, runsPage } from "./runs_page.ts";
+import { readResults, storedRuns } from "../store/store.ts";
+
+const HTML = "text/html; charset=utf-8";
+const TEXT = "text/plain; charset=utf-8";
+/** Content types by extension. Other files, such as logs, are text. */
+const TYPES: Readonly<Record<string, string>> = {
+  ".html": HTML,
+  ".json": "application/json",
+  ".png": "image/png",
+  ".svg": "image/svg+xml",
+};
+/** Other host names are refused: a web site could point its own name at 127.0.0.1. */
+const LOCAL = /^(127\.0\.0\.1|localhost)(:\d+)?$/;
+
+/** Sends the list of runs, a file, or the entries of a directory. */
+export async function answer(
+  store: string,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  const start = (status: number, type: string) =>
+    response.writeHead(status, {
+      "content-type": type,
+      "cache-control": "no-store",
+      "x-content-type-options": "nosniff",
+    });
+  if (!LOCAL.test(request.headers.host ?? "")) {
+    start(403, TEXT).end("Use the address 127.0.0.1 or localhost.");
+    return;
+  }
+  const [path = "", query] = request.url!.split("?");
+  try {
+    const found = find(store, path, query === "files");
+    if (found === undefined) {
+      start(404, TEXT).end("There is no such file. / lists the runs.");
+    } else if ("html" in found) start(200, HTML).end(found.html);
+    else {
+      const type = TYPES[extname(found.file)] ?? TEXT;
+      await pipeline(createReadStream(found.file), start(200, type));
+    }
+  } catch (error) {
+    if (response.headersSent) response.destroy();
+    else start(500, TEXT).end((error as Error).message);
+  }
+}
+
+/** Returns the page or the file for the path of a URL. */
+function find(
+  store: string,
+  path: string,
+  wantsFiles: boolean,
+): { html: string } | { file: string } | undefined {
+  if (path === "/") {
+    const runs = storedRuns(store)
+      .map((run) => ({ ...run, results: readResults(store, run) }));
+    return { html: runsPage(runs) };
+  }
+  const file = inside(store, path);
+  if (file === undefined) return undefined;
+  const stat = statSync(file);
+  if (!stat.isDirectory()) return stat.isFile() ? { file } : undefined;
+  if (!wantsFiles && existsSync(join(file, "index.html"))) {
+    return find(store, `${path}/index.html`, false);
+  }
+  const names = readdirSync(file, { withFileTypes: true })
+    .map((entry) => entry.name + (entry.isFile() ? "" : "/")).sort();
+  return { html: filesPage(decodeURIComponent(path), names) };
+}
+
+/** Resolves the path of a URL; `undefined` if it doesn't exist, or leads out of the store. */
+function inside(store: string, path: string): string | undefined {
+  try {
+    const file = realpathSync(join(store, decodeURIComponent(path)));
+    return file.startsWith(realpathSync(store) + sep) ? file : undefined;
+  } catch {
+    return undefined;
+  }
+}

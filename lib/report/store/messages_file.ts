@@ -1,0 +1,166 @@
+/** Writes `messages.jsonl`: the messages, faults and log lines of a run, in the order of time. */
+import { closeSync, openSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { SentMessage } from "../../runner/network.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { plainFaults } from "../../runner/trace.ts";
+import type { NodeCommand } from "../../runtimes/runtime.ts";
+import type { Fault } from "../../sim/trace/fault.ts";
+import { parseExact, stringifyExact } from "../../util/exact_json.ts";
+import { type Blame, blameOf } from "../analysis/blame.ts";
+import type { Envelope } from "../text/event_words.ts";
+import type { TimedLogs } from "./timed_logs.ts";
+import { operationsOf } from "../text/timeline.ts";
+
+export const MESSAGES_FILE = "messages.jsonl";
+export const FORMAT = 1;
+/** The number of characters in one write. */
+const BATCH = 1 << 18;
+
+/** The first line of the file. */
+export interface RunHeader {
+  e: "run";
+  format: number;
+  /** The number of further lines. */
+  events?: number;
+  nodes: readonly string[];
+  challenge?: string | undefined;
+  /** The value of `--bin` and its arguments. Nodes in the simulator have none. */
+  program?: NodeCommand | undefined;
+  /** The node that the failure points to. Runs of earlier versions lack it. */
+  blame?: Blame | undefined;
+  /** The numbers of messages and log lines beyond the limits, and of log lines that only repeat a message. */
+  leftOut: { messages: number; logs: number; echoes: number };
+}
+
+export interface StoredMessage extends Envelope {
+  e: "send";
+  m: number;
+  /** The time of each arrival, in ms. */
+  arrived: number[];
+  /** The position of its first arrival among all arrivals. Several may have the same time. */
+  turn?: number;
+  lost?: string;
+  /** The operation that a client's request starts. */
+  op?: number;
+}
+
+/** A further line of the file. `t` is in ms since the first request. `until` is `null` if a fault never ended. */
+export type StoredEvent =
+  & { t: number }
+  & (
+    | StoredMessage
+    | { e: "log" | "rejected"; node: string; text: string }
+    | { e: "fault"; until: number | null } & WithoutTimes<Fault>
+  );
+
+type WithoutTimes<Each> = Each extends Fault ? Omit<Each, "at" | "until">
+  : never;
+
+/** An event that is no message, and the number of messages before it among those of the same time. */
+type Between = readonly [event: StoredEvent, sent: number];
+
+export function writeMessages(
+  directory: string,
+  result: TestResult,
+  logs: TimedLogs,
+  { nodeIds, named }: TestOptions,
+  challenge: string | undefined,
+  isStrict = false,
+): void {
+  const messages = (result.setUp ?? []).concat(result.messages);
+  const others = eventsBetween(result, logs);
+  const header: RunHeader = {
+    e: "run",
+    format: FORMAT,
+    events: messages.length + others.length,
+    nodes: nodeIds,
+    challenge,
+    program: named,
+    blame: blameOf(result, isStrict),
+    leftOut: {
+      messages: result.messageCount - result.messages.length,
+      logs: logs.dropped,
+      echoes: logs.echoes,
+    },
+  };
+  const file = openSync(join(directory, MESSAGES_FILE), "w");
+  try {
+    let batch = `${stringifyExact(header)}\n`;
+    for (const line of linesOf(result.history, messages, others)) {
+      batch += `${line}\n`;
+      if (batch.length < BATCH) continue;
+      writeFileSync(file, batch);
+      batch = "";
+    }
+    writeFileSync(file, batch);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Yields the events as a reader of the file gets them, without the messages before a time. */
+export function* storedEvents(
+  result: TestResult,
+  logs: TimedLogs,
+  fromMs: number,
+): Generator<StoredEvent> {
+  const messages = (result.setUp ?? []).concat(result.messages);
+  const others = eventsBetween(result, logs);
+  for (const line of linesOf(result.history, messages, others, fromMs)) {
+    yield parseExact(line) as StoredEvent;
+  }
+}
+
+function* linesOf(
+  history: TestResult["history"],
+  messages: readonly SentMessage[],
+  others: readonly Between[],
+  fromMs = -Infinity,
+): Generator<string> {
+  const operations = operationsOf(history, messages);
+  let next = 0;
+  for (const [m, message] of messages.entries()) {
+    const t = message.sentUs / 1000;
+    for (; next < others.length; next++) {
+      const [event, sent] = others[next]!;
+      if (event.t > t || event.t === t && sent > m) break;
+      yield JSON.stringify(event);
+    }
+    if (t >= fromMs) yield messageLine(message, m, operations.get(m)?.index);
+  }
+  for (const [event] of others.slice(next)) yield JSON.stringify(event);
+}
+
+function eventsBetween(
+  { causedFaults, faults }: TestResult,
+  logs: TimedLogs,
+): Between[] {
+  const events: Between[] = logs.lines.map((
+    { atMs: t, node, text, sent = 0 },
+  ) => [{ t, e: "log", node, text }, sent]);
+  for (const { at: t, ...fault } of plainFaults(causedFaults)) {
+    events.push([{ t, e: "fault", ...fault }, -1]);
+  }
+  for (const { atUs, nodes, line: text } of faults) {
+    if (atUs === undefined) continue;
+    const node = nodes![0]!;
+    events.push([{ t: atUs / 1000, e: "rejected", node, text }, Infinity]);
+  }
+  return events.sort(([a, aSent], [b, bSent]) => a.t - b.t || aSent - bSent);
+}
+
+/** The body is copied as text. That is fast, and keeps its numbers exact. */
+function messageLine(
+  { sentUs, arrivedUs, againUs, turn, lost, line }: SentMessage,
+  m: number,
+  op: number | undefined,
+): string {
+  const arrived = [];
+  if (arrivedUs !== undefined) arrived.push(arrivedUs / 1000);
+  if (againUs !== undefined) arrived.push(againUs / 1000);
+  const fields = { t: sentUs / 1000, e: "send", m, op, arrived, turn, lost };
+  const envelope = line.slice(line.indexOf('"src"'));
+  return `${JSON.stringify(fields).slice(0, -1)},${envelope}`;
+}

@@ -1,0 +1,68 @@
+/** `results.edn`: the keys of Maelstrom's file that scripts read, with its nesting and line breaks. */
+import { POINTS } from "../analysis/figures.ts";
+import type { Summary } from "../analysis/summary.ts";
+
+/** A map with keywords as keys. Its strings are EDN already. */
+interface EdnMap {
+  [keyword: string]: EdnMap | string | number | undefined;
+}
+
+const VALID = {
+  valid: "true",
+  invalid: "false",
+  unknown: ":unknown",
+  failed: ":unknown",
+} as const;
+
+/** Returns the text of `results.edn`. */
+export function resultsEdn({ verdict, figures, findings }: Summary): string {
+  const { operations, ok, messages, serverMessages, stableLatenciesMs } =
+    figures;
+  const perOperation = (count: number) =>
+    operations === 0 ? undefined : float(count / operations);
+  const traffic = (count: number) => ({
+    "send-count": count,
+    "msg-count": count,
+    "msgs-per-op": perOperation(count),
+  });
+  const isUnavailable = findings.some(({ check, outcome }) =>
+    check === "availability" && outcome === "fail"
+  );
+  return format({
+    stats: {
+      count: operations,
+      "ok-count": ok,
+      "fail-count": figures.fail,
+      "info-count": figures.info,
+    },
+    availability: {
+      "valid?": String(!isUnavailable),
+      "ok-fraction": perOperation(ok),
+    },
+    net: { all: traffic(messages), servers: traffic(serverMessages) },
+    workload: stableLatenciesMs && {
+      "stable-latencies": `{${
+        POINTS.map((point) => `${point} ${stableLatenciesMs[point]}`).join(", ")
+      }}`,
+    },
+    "valid?": VALID[verdict],
+  }, 0) + "\n";
+}
+
+/** Formats a number with a decimal point, and about the precision of Java's floats. */
+function float(value: number): string {
+  const rounded = Number(value.toPrecision(8));
+  return Number.isInteger(rounded) ? rounded.toFixed(1) : String(rounded);
+}
+
+/** Formats a map that starts in `column`, with one key per line. */
+function format(map: EdnMap, column: number): string {
+  const entries = Object.entries(map).flatMap(([key, value]) => {
+    if (value === undefined) return [];
+    const start = `:${key} `;
+    return typeof value === "object"
+      ? start + format(value, column + 1 + start.length)
+      : start + value;
+  });
+  return `{${entries.join(`,\n${" ".repeat(column + 1)}`)}}`;
+}

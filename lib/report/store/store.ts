@@ -1,0 +1,264 @@
+/** The directory of a test's files, in the place where Maelstrom has them. */
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  readSync,
+  realpathSync,
+  rmdirSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import type { HistoryEntry } from "../../checkers/history.ts";
+import { CHALLENGES } from "../../maelstrom/challenges.ts";
+import { isComplete } from "../../runner/load.ts";
+import { stringifyExact } from "../../util/exact_json.ts";
+import { resultsEdn } from "./results_edn.ts";
+import type { Summary } from "../analysis/summary.ts";
+
+/** Maximum length of a node's log in the report, in bytes. */
+const MAX_LOG = 100_000;
+/** The number of operations in one write. The whole history may exceed the longest string. */
+const BATCH = 200;
+
+/** The contents of `results.json`. */
+export interface StoredResults extends Summary {
+  /** The lines of the verdict, for people. */
+  text: readonly string[];
+}
+
+/** The colour of each verdict of `gyre leaks`. */
+export const LEAK_GRADES = {
+  "leak": "invalid",
+  "no-leak": "valid",
+  "unknown": "unknown",
+} as const;
+
+/** The fields in `results.json` of `gyre leaks` that pages show. */
+export interface StoredLeaks
+  extends Pick<StoredResults, "challenge" | "command" | "seed" | "text"> {
+  kind: "leaks";
+  verdict: keyof typeof LEAK_GRADES;
+  date: string;
+}
+
+/** The directory `store/WORKLOAD/TIME` of an earlier test. Maelstrom's have the same names. */
+export interface StoredRun {
+  workload: string;
+  /** The start, such as "20261226T043953.123Z". */
+  time: string;
+}
+
+/** A run can't be stored. */
+export class StoreError extends Error {}
+
+/** Whether an error of the file system means that there is no space left. */
+export function isDiskFull(error: unknown): boolean {
+  const { code } = Object(error);
+  return code === "ENOSPC" || code === "EDQUOT";
+}
+
+/** The directory of a test. */
+export interface Store {
+  /** Its path. */
+  directory: string;
+  /** Returns the path to tell the user: `store/latest` if that still leads here, or else the directory. */
+  shown(): string;
+}
+
+/**
+ * Creates the directory `store/WORKLOAD/TIME`. The links `store/latest`, `store/current` and
+ * `store/WORKLOAD/latest` lead there. Git ignores a new `store`.
+ *
+ * @param parent The directory that contains `store`; by default the working directory.
+ * @throws {StoreError} It can't be created.
+ */
+export function createStore(workload: string, parent = ""): Store {
+  const store = join(parent, "store");
+  const isNew = !existsSync(store);
+  let time: string;
+  try {
+    time = createRunFolder(join(store, workload));
+    if (isNew) writeFileSync(join(store, ".gitignore"), "*\n");
+  } catch (error) {
+    const problem = isDiskFull(error)
+      ? "the disk is full. Free some space"
+      : `${
+        (error as Error).message
+      }. Start the test in a directory that you may write to`;
+    throw new StoreError(
+      `the results can't be written to ${resolve(store)}: ${problem}`,
+    );
+  }
+  const directory = join(store, workload, time);
+  link(join(store, workload, "latest"), time);
+  const latest = join(store, "latest");
+  link(latest, join(workload, time));
+  link(join(store, "current"), join(workload, time));
+  const isLatest = () =>
+    existsSync(latest) && realpathSync(latest) === realpathSync(directory);
+  return { directory, shown: () => isLatest() ? latest : directory };
+}
+
+/** Creates a folder that is named after the present time, and returns its name. Runs may start in the same ms. */
+function createRunFolder(parent: string): string {
+  mkdirSync(parent, { recursive: true });
+  for (let ms = Date.now();; ms++) {
+    const time = new Date(ms).toISOString().replaceAll(/[-:]/g, "");
+    try {
+      mkdirSync(join(parent, time));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "EEXIST") continue;
+      throw error;
+    }
+    mkdirSync(join(parent, time, "node-logs"));
+    return time;
+  }
+}
+
+/** Makes a link, in place of an earlier one, if that is possible. */
+function link(path: string, target: string): void {
+  succeeds(() => unlinkSync(path));
+  const folder = resolve(dirname(path), target);
+  // Windows allows symbolic links only in developer mode, but junctions always.
+  const tries = (to: string, type: "dir" | "junction") =>
+    succeeds(() => symlinkSync(to, path, type)) &&
+    succeeds(() => readlinkSync(path));
+  const isLinked = tries(target, "dir") || tries(folder, "junction");
+  // On a file system without junctions, the attempt leaves an empty folder.
+  if (!isLinked) succeeds(() => rmdirSync(path));
+}
+
+function succeeds(call: () => unknown): boolean {
+  try {
+    call();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Writes `results.json`, `results.edn` and `history.jsonl`. */
+export function writeResults(
+  directory: string,
+  results: StoredResults,
+  history: readonly HistoryEntry[],
+): void {
+  const fields = Object.entries(results)
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => `  "${key}": ${stringifyExact(value)}`);
+  writeFileSync(
+    join(directory, "results.json"),
+    `{\n${fields.join(",\n")}\n}\n`,
+  );
+  writeFileSync(join(directory, "results.edn"), resultsEdn(results));
+  const file = openSync(join(directory, "history.jsonl"), "w");
+  try {
+    for (let i = 0; i < history.length; i += BATCH) {
+      const lines = history.slice(i, i + BATCH).map((entry) =>
+        stringifyExact(
+          isComplete([entry]) ? entry : { ...entry, result: undefined },
+        )
+      );
+      writeFileSync(file, `${lines.join("\n")}\n`);
+    }
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Lists the runs in a store, the latest first. */
+export function storedRuns(store: string): StoredRun[] {
+  return foldersIn(store)
+    .flatMap((workload) =>
+      foldersIn(join(store, workload)).map((time) => ({ workload, time }))
+    )
+    .filter(({ time }) => /^\d{8}T\d{6}/.test(time))
+    .sort((a, b) => a.time < b.time ? 1 : -1);
+}
+
+/** Lists folders, without links such as `latest`. */
+function foldersIn(directory: string): string[] {
+  try {
+    return readdirSync(directory, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  } catch {
+    return []; // it doesn't exist, or can't be read
+  }
+}
+
+/** Reads a run's `results.json`; `undefined` if it is missing or damaged. */
+export function readResults(
+  store: string,
+  { workload, time }: StoredRun,
+): StoredResults | StoredLeaks | undefined {
+  try {
+    const file = join(store, workload, time, "results.json");
+    const results: StoredResults | StoredLeaks = JSON.parse(
+      readFileSync(file, "utf8"),
+    );
+    if (isLeaks(results)) {
+      return Array.isArray(results.text) ? results : undefined;
+    }
+    const { figures, limits, text, traffic } = results;
+    const isWhole = typeof figures.messagesPerOperation === "number" &&
+      Array.isArray(text) &&
+      (traffic?.types.every(({ type }) => typeof type === "string") ?? true) &&
+      limits.every(({ value = 0 }) => typeof value === "number");
+    return isWhole ? results : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function isLeaks(
+  results: StoredResults | StoredLeaks,
+): results is StoredLeaks {
+  return "kind" in results && results.kind === "leaks";
+}
+
+/** Returns the latest stored test of the same challenge with figures to compare: a valid one, in which Gyre was on time. */
+export function lastRun(
+  { workload, challenge, limits }: Summary,
+  store = "store",
+): Summary | undefined {
+  const comparesRequests = CHALLENGES.get(challenge?.id ?? "")?.showsRequests;
+  if (limits.length === 0 && !comparesRequests) return undefined;
+  for (const run of storedRuns(store)) {
+    const last = run.workload === workload && readResults(store, run);
+    if (!last || isLeaks(last) || last.challenge?.id !== challenge?.id) {
+      continue;
+    }
+    const hasFigures = comparesRequests
+      ? last.verdict === "valid" && last.traffic?.operations
+      : last.limits.length > 0;
+    if (hasFigures && !last.late) return last;
+  }
+  return undefined;
+}
+
+/** Returns the end of each node's log. */
+export function logsOf(directory: string): Record<string, string> {
+  const logs = join(directory, "node-logs");
+  return Object.fromEntries(
+    readdirSync(logs).map((
+      file,
+    ) => [basename(file, ".log"), endOf(join(logs, file))]),
+  );
+}
+
+function endOf(path: string): string {
+  const file = openSync(path, "r");
+  const bytes = new Uint8Array(MAX_LOG);
+  const position = Math.max(0, fstatSync(file).size - MAX_LOG);
+  const length = readSync(file, bytes, 0, MAX_LOG, position);
+  closeSync(file);
+  return new TextDecoder().decode(bytes.subarray(0, length));
+}

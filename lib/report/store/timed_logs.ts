@@ -1,0 +1,41 @@
+/** The nodes' log lines with their times, as far as they fit into memory. */
+import type { TestResult } from "../../runner/result.ts";
+import { repeatsMessage } from "../text/event_words.ts";
+import type { LogLine } from "../text/timeline.ts";
+
+/** The number of lines that are kept, and of their characters. Later ones are only counted. */
+const MAX_LINES = 500_000;
+const MAX_CHARACTERS = 50_000_000;
+
+/** Keeps the lines that add something to the messages. `node-logs/` has all lines. */
+export class TimedLogs {
+  readonly lines: LogLine[] = [];
+  /** The number of lines that only repeat a message. */
+  echoes = 0;
+  /** The number of lines beyond the limits. */
+  dropped = 0;
+  #characters = 0;
+
+  constructor(lines: readonly LogLine[] = []) {
+    for (const line of lines) this.add(line);
+  }
+
+  add(line: LogLine): void {
+    if (repeatsMessage(line.text)) return void this.echoes++;
+    this.#characters += line.text.length;
+    const fits = this.lines.length < MAX_LINES &&
+      this.#characters < MAX_CHARACTERS;
+    if (fits) this.lines.push(line);
+    else this.dropped++;
+  }
+}
+
+/** Makes the times of log lines count from a test's first request, as those of its messages do. */
+export function countFrom(
+  { startUs = 0 }: TestResult,
+  lines: readonly LogLine[],
+): void {
+  for (const line of lines) {
+    line.atMs = Math.round(line.atMs * 1000 - startUs) / 1000;
+  }
+}

@@ -1,0 +1,113 @@
+/** The result of `gyre test`, `gyre sim` or `gyre leaks` for one program. */
+import { basename, join } from "node:path";
+import type { TestResult } from "../../runner/result.ts";
+import { quoted } from "../../util/shell.ts";
+
+/** An outcome of a run, or the reason why it had none. "refused" means that an argument proved wrong. */
+export type Grade = TestResult["outcome"] | "refused" | "interrupted";
+
+export interface CommandResult {
+  grade: Grade;
+  /** The result in one line, for a table. */
+  summary: string;
+  /** The verdict and its evidence. */
+  lines: readonly string[];
+  /** The index of the verdict in `lines`. The default is 0. */
+  headline?: number;
+  /** The output of `--json`. It is missing if an error came before the verdict. */
+  json?: object;
+  /** The directory of the stored run, as the user should see it. */
+  directory?: string | undefined;
+  /** The command, or the flags to add, that repeat the run. */
+  repeat?: string | undefined;
+  /** The place at which to look into a stored run that has failed. */
+  lead?: Lead | undefined;
+  /** The node's own error, which the rows of a table may share. */
+  nodeError?: NodeError | undefined;
+  /** An error of Gyre or of the system, for stderr. */
+  error?: string;
+}
+
+/** An exception or a panic, as a verdict quotes it. */
+export interface NodeError {
+  text: string;
+  /** Whether it has ended the process, and not only a thread. */
+  isCrash: boolean;
+}
+
+/** The arguments of the commands that lead from a failure to its bug. */
+export interface Lead {
+  /** The arguments with which `gyre sim` looks for a smaller run, if it can. */
+  sim?: readonly string[] | undefined;
+  /** The run's own directory, if the commands must not rely on `store/latest`. */
+  run?: string;
+  /** The filters of `gyre show`. */
+  show: readonly string[];
+  /** The node to replay, if that can help. */
+  replay?: string | undefined;
+}
+
+/**
+ * Returns the lines with the commands that look into a failed run.
+ *
+ * @param gyre The command that starts Gyre, for a shell.
+ */
+export function leadLines(
+  { lead, directory }: Pick<CommandResult, "lead" | "directory">,
+  gyre: string | undefined,
+): string[] {
+  if (!lead || !directory || !gyre) return [];
+  const { sim, show, replay, run: path = directory } = lead;
+  const run = basename(path) === "latest" ? [] : [path];
+  const command = (...words: string[]) =>
+    [gyre, ...words.map(quoted)].join(" ");
+  const debug = replay ? `    Debug: ${command("replay", replay, ...run)}` : "";
+  return [
+    ...sim
+      ? [
+        `Look for a short run, which is easier to debug: ${
+          command("sim", ...sim)
+        }`,
+      ]
+      : [],
+    `Messages and logs: ${command("show", ...run, ...show)}${debug}`,
+  ];
+}
+
+/** Returns the line that names the report and the way to repeat the run, if there is a run. */
+export function detailsLines(
+  { directory, repeat }: Pick<CommandResult, "directory" | "repeat">,
+): string[] {
+  const parts = [
+    ...directory ? [`Details: ${join(directory, "index.html")}`] : [],
+    ...repeat ? [`Repeat: ${repeat}`] : [],
+  ];
+  return parts.length > 0 ? [parts.join("    ")] : [];
+}
+
+/** An error that ends a command after its verdict, which must not get lost. */
+export class LateError extends Error {
+  readonly result: CommandResult;
+
+  constructor(result: CommandResult, cause: unknown) {
+    super("the run can't be stored", { cause });
+    this.result = result;
+  }
+}
+
+/**
+ * Stores a run, and returns its result.
+ *
+ * @param save Writes the files, and returns their directory.
+ * @throws {LateError}
+ */
+export function withStore(
+  result: CommandResult,
+  save: () => string,
+): CommandResult {
+  try {
+    return { ...result, directory: save() };
+  } catch (error) {
+    throw new LateError(result, error);
+  }
+}

@@ -1,0 +1,257 @@
+/** Causes in the terminal: a sentence, a timeline of the evidence, and a fix. */
+import { allAdvice } from "../../runtimes/runtimes.ts";
+import type { HistoryEntry } from "../../checkers/history.ts";
+import type { Cause } from "../../explain/cause.ts";
+import type { ProgramCause } from "../../explain/programs.ts";
+import {
+  clientOf,
+  isInternal,
+  type TracedMessage,
+} from "../../explain/traffic.ts";
+import { listed } from "../../util/listed.ts";
+import { phrasesOf, shown, textOf } from "./cause_words.ts";
+
+/** A result of `explain` or `explainPrograms`. It `isUnrelated` if its messages don't concern the failed operations. */
+export type AnyCause = (Cause | ProgramCause) & { isUnrelated?: boolean };
+
+/** Formats a time that is given in ms. */
+type TimeFormat = (ms: number) => string;
+
+/** The maximum number of lines in a timeline. */
+const MAX_STEPS = 8;
+/** The maximum length of a body or a result. */
+export const MAX_BODY = 160;
+
+/** The kinds that state facts, but don't prove a cause. */
+const FACTS: readonly AnyCause["kind"][] = [
+  "conflict",
+  "same-id",
+  "operations",
+  "silent",
+  "waiting",
+  "no-messages",
+  "late-input",
+];
+/** The kinds that are mistakes, but need not have caused the problem. */
+const RISKS: readonly string[] = ["reused-id", "rounded-id", "unsynced-read"];
+
+const SYNC =
+  "seq-kv may return old values: before each read, write a value that no node has written before to a spare key, such as the node's id with a counter";
+const LIBRARY_SYNC = "seq-kv may return old values: read with { sync: true }";
+const LOSSY = "lww-kv loses writes: use lin-kv";
+/** Each has a test in which a node follows it, and passes. */
+const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
+  "value-lost":
+    "wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that",
+  "value-as-string": "the keys of a JSON object are strings: keep the numbers",
+  "value-spreading": "pass values on sooner",
+  "overwrite":
+    "use cas with the value that was read, and start again if it fails",
+  "stale-read": SYNC,
+  "unsynced-read": SYNC,
+  "ignored-conflict": "read the value again, and repeat the cas",
+  "no-messages":
+    "keep one count per node, and let each node send its own to all others again and again",
+  "circle": "pass a message on only the first time",
+  "storm":
+    "retry only after a timeout, stop when the reply arrives, and don't forward what a node already has. If a ticker sends them, slow it down",
+  "wrong-id": "'in_reply_to' must be the request's 'msg_id'",
+  "wrong-address": "swap the request's 'src' and 'dest'",
+  "buffered": "flush stdout after each line",
+  "late-input":
+    "the usual reason is select() or poll() on a buffered stdin, which doesn't see the lines that are already in the buffer. If so, read stdin in a thread of its own, or without a buffer",
+  "no-line-break": "end each message with a line break",
+  "reused-id": "give each request a new 'msg_id'",
+  "rounded-id": "return the id as a string",
+};
+
+export function isRisk({ kind }: AnyCause): boolean {
+  return RISKS.includes(kind);
+}
+
+/** Formats a time in seconds, such as "3.37 s". */
+export function seconds(ms: number): string {
+  return `${(ms / 1000).toFixed(2)} s`;
+}
+
+/** Returns the lines for the causes of a run that did not pass. Their evidence is left out if the run `hasTimeline`. */
+export function causeLines(
+  causes: readonly AnyCause[],
+  timeOf: TimeFormat,
+  { hasTimeline = false, usesLibrary = false } = {},
+): string[] {
+  // The bare operations belong to the problem above them.
+  const rank = ({ kind }: AnyCause) => kind === "operations" ? 0 : 1;
+  return causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) => {
+    const { kind } = cause;
+    if (isRisk(cause)) return `Hint: ${hintOf(cause, timeOf)}`;
+    const sentence = sentenceOf(cause, timeOf);
+    const fix = fixOf(cause, usesLibrary);
+    const isFact = FACTS.includes(kind) || cause.isUnrelated;
+    return [
+      ...kind === "operations"
+        ? []
+        : [`${isFact ? "Seen" : "Cause"}: ${sentence}.`],
+      ...hasTimeline ? [] : evidenceLines(cause, timeOf),
+      ...fix === undefined ? [] : [`  Fix: ${fix}.`],
+    ];
+  });
+}
+
+/** Describes a cause and its fix in one line. */
+export function hintOf(cause: AnyCause, timeOf: TimeFormat): string {
+  return `${sentenceOf(cause, timeOf)}. Fix: ${fixOf(cause)}.`;
+}
+
+function sentenceOf(cause: AnyCause, timeOf: TimeFormat): string {
+  return programSentence(cause as ProgramCause, timeOf) ??
+    textOf(phrasesOf(cause as Cause), timeOf);
+}
+
+function fixOf(
+  { kind, messages: [first, second] }: AnyCause,
+  usesLibrary = false,
+): string | undefined {
+  if (kind === "slow" && first!.body.type === "init") {
+    return `the program starts too slowly: build it before the test, instead of using a command such as ${
+      allAdvice("launcher").join(" or ")
+    }`;
+  }
+  const isOfStore = kind === "overwrite" || kind === "stale-read";
+  if (isOfStore && first!.dest === "lww-kv") return LOSSY;
+  if (kind === "stale-read" && usesLibrary) return LIBRARY_SYNC;
+  // Slower retries would only hide an error, and replies to replies are no retries.
+  const isFed = second?.body.type === "error" ||
+    first?.body.in_reply_to != null;
+  return kind === "storm" && isFed ? undefined : FIXES[kind];
+}
+
+function programSentence(
+  { kind, node, messages, text, ms = 0 }: ProgramCause,
+  timeOf: TimeFormat,
+): string | undefined {
+  const [request, reply] = messages as [TracedMessage, TracedMessage];
+  const type = shown(request?.body.type);
+  switch (kind) {
+    case "wrong-id": {
+      const { in_reply_to: id } = reply.body;
+      return `${node}'s reply to ${type} has ${
+        id === undefined ? "no 'in_reply_to'" : `the 'in_reply_to' ${shown(id)}`
+      }, but the request's 'msg_id' is ${request.body.msg_id}`;
+    }
+    case "wrong-address":
+      return `${node}'s reply to ${request.src} has the 'src' ${reply.src} and the 'dest' ${reply.dest}`;
+    case "buffered":
+      return `${node} printed its reply to ${type} only when its input was closed`;
+    case "slow":
+      return `${node} replied to ${type} only after ${timeOf(ms)}`;
+    case "late-input":
+      return `${node} acted on a line only when the next one came: it got ${type} at ${
+        timeOf(request.arrivedMs)
+      }, and replied ${timeOf(ms)} later, right after its next input`;
+    case "no-line-break":
+      return `${node} printed no line break after ${text!.slice(0, MAX_BODY)}`;
+    case "reused-id":
+      return `${node} gave different requests to ${request.dest} the same 'msg_id', ${request.body.msg_id}`;
+    case "rounded-id":
+      return `Numbers above ${Number.MAX_SAFE_INTEGER} may be rounded, for example by ${
+        allAdvice("rounding").join(" or ")
+      }`;
+    case "unsynced-read":
+      return `${node}'s final read was correct, but it only read ${
+        shown(request.body["key"])
+      }, which another node had written`;
+  }
+}
+
+/** A line of a timeline. */
+type Step = readonly [atMs: number, text: string];
+
+/** Lists the operations, messages and crash of a cause by time. */
+export function evidenceLines(cause: AnyCause, timeOf: TimeFormat): string[] {
+  const { operations = [], crash } = cause;
+  // An operation's line covers its request and its reply.
+  const messages = cause.messages.filter((one) =>
+    operations.length === 0 || isInternal(one) || one.lost !== undefined
+  );
+  const steps: Step[] = [
+    ...operations.map((
+      entry,
+    ): Step => [entry.invokedAt, operationText(entry, timeOf)]),
+    ...("value" in cause ? grouped(messages) : messages.map((one) => [one]))
+      .map((group): Step => [
+        group[0]!.sentMs,
+        sendingText(group, "value" in cause) + lossText(group, timeOf),
+      ]),
+    ...crash ? [[crash.fromMs, `${crash.node} crashed`] as const] : [],
+  ];
+  steps.sort((a, b) => a[0] - b[0]);
+  const lines = steps.map((step) => stepLine(step, timeOf));
+  return lines.length <= MAX_STEPS
+    ? lines
+    : [...lines.slice(0, MAX_STEPS - 2), `${" ".repeat(11)}…`, lines.at(-1)!];
+}
+
+/** Formats a line of a timeline. */
+export function stepLine([atMs, text]: Step, timeOf: TimeFormat): string {
+  return `${timeOf(atMs).padStart(9)}  ${text}`;
+}
+
+/** Describes a request and its result. */
+export function operationText(entry: HistoryEntry, timeOf: TimeFormat): string {
+  const { index, node, completedAt, status, result, error, code } = entry;
+  const { request = { type: entry.f } } = entry;
+  const reply = status !== "ok"
+    ? `${code === undefined ? "" : "error "}${error ?? "no reply"}`
+    : result === undefined
+    ? "ok"
+    : shown(result, MAX_BODY);
+  const end = completedAt === Infinity ? "" : ` at ${timeOf(completedAt)}`;
+  return `operation ${index}: ${clientOf(entry)} sent ${
+    bodyText(request)
+  } to ${node}, result${end}: ${reply}`;
+}
+
+/** Formats a message's type and fields. */
+export function bodyText(
+  { type = "a message without 'type'", ...fields }: { type?: string },
+): string {
+  return Object.keys(fields).length === 0
+    ? type
+    : `${type} ${shown(fields, MAX_BODY)}`;
+}
+
+/** Groups the first messages of all links by their fate, and by sender unless all have one receiver. */
+function grouped(messages: readonly TracedMessage[]): TracedMessage[][] {
+  const isToOne = new Set(messages.map(({ dest }) => dest)).size === 1;
+  const links = new Set<string>();
+  const groups = new Map<string, TracedMessage[]>();
+  for (const message of messages) {
+    const { src, dest, lost, fault } = message;
+    if (links.has(`${src} ${dest}`)) continue;
+    links.add(`${src} ${dest}`);
+    const key = `${isToOne ? "" : src} ${lost} ${fault?.fromMs}`;
+    groups.set(key, [...groups.get(key) ?? [], message]);
+  }
+  return [...groups.values()];
+}
+
+function sendingText(group: TracedMessage[], isValue: boolean): string {
+  const [from, to] = (["src", "dest"] as const)
+    .map((end) => listed([...new Set(group.map((one) => one[end]))]));
+  return `${from} sent ${isValue ? "it" : bodyText(group[0]!.body)} to ${to}`;
+}
+
+function lossText(group: readonly TracedMessage[], timeOf: TimeFormat): string {
+  const { lost, fault } = group[0]!;
+  if (lost === undefined) return "";
+  const until = fault?.untilMs === Infinity
+    ? "the end"
+    : fault && timeOf(fault.untilMs);
+  const why = fault
+    ? `${fault.kind} from ${timeOf(fault.fromMs)} to ${until}`
+    : lost;
+  return `; ${
+    ["it was", "both were"][group.length - 1] ?? "all were"
+  } lost (${why})`;
+}

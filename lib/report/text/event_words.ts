@@ -1,0 +1,98 @@
+/** The words for messages, log lines and faults. Timelines, `gyre show` and `gyre replay` share them. */
+import { stripVTControlCharacters } from "node:util";
+import type { TracedBody } from "../../sim/trace/event.ts";
+import {
+  describeFault,
+  type Fault,
+  partitionText,
+} from "../../sim/trace/fault.ts";
+import { bodyText } from "./cause_lines.ts";
+import { MAX_LINE } from "../analysis/hints.ts";
+
+/** The date and time at the start of a log line. */
+const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;
+/** The words around a message in a log line that add nothing to it. */
+const FILLER =
+  /\b(received?|receiving|recv|got|sent|send(ing)?|in|out|from|to|message|msg|request|reply|info|debug|trace|root|__main__|line|input|output|[nc]\d+|\w+-kv)\b|[\W\d]/gi;
+/** A message as JSON, or as a language prints its own types. */
+const MESSAGE = /^\{\S+ \S+ \{|\b(msg_id|in_reply_to|body)\b/i;
+/** Maelstrom's Go library logs each message in this form, so most lines need no other test. */
+const LIBRARY_ECHO =
+  /^[\d/]+ [\d:]+ (Received \{\S+ \S+ \{|Sent \{"src":"[^"]*","dest":"[^"]*","body":)/;
+/** A structured log line has a level. */
+const LEVEL = /\blevel\b/i;
+
+export interface Envelope {
+  src: string;
+  dest: string;
+  body: TracedBody;
+}
+
+/** Formats a time in seconds, with whole ms. `toFixed` would be five times as slow. */
+export function preciseSeconds(ms: number): string {
+  if (!Number.isFinite(ms)) return `${ms} s`;
+  const digits = String(Math.round(Math.abs(ms))).padStart(4, "0");
+  return `${ms < 0 ? "-" : ""}${digits.slice(0, -3)}.${digits.slice(-3)} s`;
+}
+
+/** Removes control codes. Nodes choose the text, so it must not control the terminal. */
+export function plainText(text: string): string {
+  return /\p{Cc}/u.test(text)
+    ? stripVTControlCharacters(text).replace(/\p{Cc}/gu, " ")
+    : text;
+}
+
+/** Formats a body without its ids. */
+export function contentText(
+  { msg_id: _, in_reply_to: __, ...content }: TracedBody,
+): string {
+  return bodyText(content);
+}
+
+export function verbOf({ in_reply_to }: TracedBody): string {
+  return in_reply_to == null ? "sent" : "replied";
+}
+
+export function sentText({ src, dest, body }: Envelope): string {
+  return `${src} ${verbOf(body)} ${contentText(body)} to ${dest}`;
+}
+
+export function gotText({ src, dest, body }: Envelope): string {
+  return `${dest} got ${contentText(body)} from ${src}`;
+}
+
+/** Describes what the network did to a message; "" if it delivered it once. */
+export function fateOf(
+  { lost, arrivals }: { lost?: string | undefined; arrivals: number },
+): string {
+  if (arrivals > 1) return "delivered twice";
+  return lost && arrivals === 0 ? `lost (${lost})` : "";
+}
+
+/** Describes a fault, without its times. */
+export function faultText(fault: Fault): string {
+  return fault.kind === "partition" && fault.shape === "links"
+    ? `partition: ${partitionText(fault.drops ?? {})}`
+    : describeFault(fault);
+}
+
+export function rejectionText(node: string, line: string): string {
+  return `${node} printed ${
+    line.slice(0, MAX_LINE)
+  }, and is ignored from now on`;
+}
+
+/** Removes control codes from a log line, and the node's own time, as that is not the clock of the run. */
+export function logText(line: string): string {
+  return plainText(line).replace(STAMP, "");
+}
+
+/** Whether a log line only says that a message was sent or received. */
+export function repeatsMessage(line: string): boolean {
+  if (LIBRARY_ECHO.test(line) && line.endsWith("}")) return true;
+  const [start, end] = [line.indexOf("{"), line.lastIndexOf("}")];
+  const message = line.slice(start, end < start ? undefined : end);
+  const around = line.slice(0, start) + (end < start ? "" : line.slice(end));
+  return start >= 0 && MESSAGE.test(message) && !LEVEL.test(message) &&
+    around.replace(STAMP, "").replace(FILLER, "") === "";
+}

@@ -1,0 +1,40 @@
+/** Says what a valid test has shown, and what it hasn't. */
+import type { Gap } from "../../maelstrom/gaps.ts";
+
+const MISSING: Readonly<Record<Exclude<Gap["kind"], "no-final-read">, string>> =
+  {
+    "no-request": "no request was sent",
+    "no-write": "no acknowledged request changed anything",
+    "no-read": "no request read what another one had written",
+    "one-id": "there is only one id",
+    "no-rules": "Elle has no rules for this consistency model",
+  };
+
+/** Describes a gap in a few words. */
+export function gapText(gap: Gap): string {
+  if (gap.kind !== "no-final-read") return MISSING[gap.kind];
+  const { type, nodes: { length }, of, isSilent } = gap;
+  if (length < of) {
+    const verb = isSilent ? "answered no" : "had no successful";
+    return `${length} of ${of} nodes ${verb} final ${type}`;
+  }
+  return isSilent
+    ? `no node answered its final ${type}`
+    : `no final ${type} succeeded`;
+}
+
+/**
+ * Returns the text of a valid test's headline.
+ *
+ * @param claim The workload's summary. It holds only for the nodes whose final requests succeeded.
+ */
+export function shownText(gap: Gap | undefined, claim: string): string {
+  if (gap === undefined) return claim;
+  if (gap.kind !== "no-final-read") {
+    return `${gapText(gap)}, so this run proves little`;
+  }
+  const rest = gap.nodes.length < gap.of
+    ? `. ${claim.charAt(0).toUpperCase()}${claim.slice(1)}`
+    : "";
+  return `${gapText(gap)}, which Maelstrom's checks miss${rest}`;
+}

@@ -1,0 +1,149 @@
+/** The text of a run of `gyre sim`, for both engines. */
+import type { HistoryEntry } from "../../checkers/history.ts";
+import { STORM_PER_REQUEST } from "../../explain/storm.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { plural } from "../../util/plural.ts";
+import { causeLines } from "./cause_lines.ts";
+import { preciseSeconds } from "./event_words.ts";
+import { firstMistakeLines } from "./first_mistakes.ts";
+import { MAX_LINE } from "../analysis/hints.ts";
+import { switchLines } from "./switch_lines.ts";
+import {
+  causesOfTest,
+  messagesPerRequest,
+  problemsOf,
+} from "../analysis/test_causes.ts";
+import { threadLines } from "./thread_lines.ts";
+import { type LogLine, timelineOf } from "./timeline.ts";
+import { problemLines } from "./verdict.ts";
+import { threadErrorLines } from "../analysis/node_error.ts";
+
+/** A run of `gyre sim`. */
+export interface ShortRun {
+  options: TestOptions;
+  result: TestResult;
+  logs: readonly LogLine[];
+  /** Lines of its engine, such as a link. */
+  notes?: readonly string[];
+}
+
+/** Describes the first problem of a run that did not pass. */
+export function problemText(result: TestResult): string {
+  return problemLines(result)[0]!;
+}
+
+/** Describes the size of a run, such as "2 nodes, 3 requests, no faults". */
+export function sizeText(
+  nodes: number,
+  requests: number,
+  faults: number,
+): string {
+  return Object.entries({ node: nodes, request: requests, fault: faults })
+    .map(([what, count]) => count === 0 ? `no ${what}s` : plural(count, what))
+    .join(", ");
+}
+
+/** Counts the requests that shrinking could remove. */
+export function requestCount(history: readonly HistoryEntry[]): number {
+  return history.filter(({ final, probe, follows }) =>
+    !final && !probe && follows === undefined
+  ).length;
+}
+
+/** Describes the size of a run that was played. */
+export function sizeOfRun({ options, result }: ShortRun): string {
+  const { history, causedFaults } = result;
+  const { length } = options.nodeIds;
+  return sizeText(length, requestCount(history), causedFaults.length);
+}
+
+/** Whether the events of a run without a verdict can explain that. They can't if a program was refused. */
+export function isWorthShowing(result: TestResult): boolean {
+  return result.failure === undefined || result.looping !== undefined ||
+    messagesPerRequest(result) >= STORM_PER_REQUEST;
+}
+
+/**
+ * Returns the timeline of a run that did not pass, and then its problems and their causes.
+ *
+ * @param maxSteps The largest number of lines in the timeline.
+ */
+export function runLines(
+  { result, logs, notes = [] }: ShortRun,
+  maxSteps: number,
+): string[] {
+  const [first, ...others] = problemLines(result);
+  return [
+    ...timelineOf(result, logs.filter(({ isDump }) => !isDump), maxSteps),
+    `Result: ${first}.`,
+    ...others.map((line) => `  ${line}`),
+    ...causeLines(causesOfTest(result), preciseSeconds, {
+      hasTimeline: true,
+      usesLibrary: result.causes !== undefined,
+    }),
+    ...result.threadSwitch ? switchLines(result.threadSwitch) : [],
+    ...threadErrorLines(result),
+    ...firstMistakeLines(result),
+    ...threadLines(result),
+    ...notes,
+  ];
+}
+
+/** Returns a line if the smallest run fails in another way than the run that it stems from. */
+export function changeLines(first: TestResult, small: TestResult): string[] {
+  return natureOf(first) === natureOf(small) ? [] : [
+    `Before shrinking, this seed failed in another way, which may be a second bug: ${
+      problemText(first)
+    }.`,
+  ];
+}
+
+/** Returns the facts of a failure that don't depend on its values, nodes or operations. */
+function natureOf(result: TestResult): string {
+  const [fault] = result.faults;
+  const [finding] = problemsOf(result);
+  const { kind, type, keys, values = [] } = fault ?? finding ?? {};
+  const exit = result.pipeEvents.find(({ e }) => e === "exit");
+  const crash = finding ? "" : exit?.text ?? result.failure ?? "";
+  // A malformed reply is known by its missing fields, and the types of the others.
+  const defect = kind === "malformed-reply" &&
+    [type, keys, values.map((value) => value === null ? null : typeof value)];
+  return JSON.stringify([crash, kind, defect])
+    .replace(/0x[\da-f]+|\d+/g, "0");
+}
+
+/** Says that a run is not repeatable, and shows the first message that differs, if a second run differed. */
+export function differenceLines(
+  first: TestResult,
+  second: TestResult,
+): string[] {
+  const runs = [first.messages, second.messages] as const;
+  const longer = runs[0].length < runs[1].length ? runs[1] : runs[0];
+  const index = longer.findIndex((_, i) => {
+    const [a, b] = [runs[0][i], runs[1][i]];
+    return a?.line !== b?.line || a?.sentUs !== b?.sentUs;
+  });
+  if (index < 0 && first.outcome === second.outcome) return [];
+  const outcome = second.outcome === "valid"
+    ? "passed"
+    : `ended with "${problemText(second)}"`;
+  const messages = runs.map(({ [index]: message }, i) =>
+    `  ${["first run: ", "second run:"][i]} ${
+      message === undefined
+        ? "no further message"
+        : `${(message.sentUs / 1e6).toFixed(6)} s  ${
+          message.line.slice(0, MAX_LINE)
+        }`
+    }`
+  );
+  return [
+    `This failure is not repeatable: a second run differed, and ${outcome}.`,
+    ...index < 0 || runs[1].length === 0
+      ? []
+      : [`Message ${index + 1} is the first that differs:`, ...messages],
+    `The node may depend on something that Gyre doesn't control, such as ${
+      first.causes ? "Math.random() or a global variable" : "a file"
+    }.`,
+  ];
+}

@@ -1,0 +1,38 @@
+/** The thread switch that a failure needs, in words. */
+import type { SourceFrame, ThreadSwitch } from "../../runner/threads/switch.ts";
+import { placeOf, table } from "./thread_lines.ts";
+
+/** Matches the source of a lock. Gyre also holds goroutines up before channels and atomic operations. */
+const LOCK = /lock|\.(read|write)\(\)|…$/i;
+
+export function switchLines({ unit, place }: ThreadSwitch): string[] {
+  if (place === undefined) {
+    return [`Seen: the failure depends on the order of ${unit}s.`];
+  }
+  const { node, frames } = place;
+  const code = frames[0]?.code;
+  const step = !code || LOCK.test(code) ? "took a lock" : "used shared state";
+  return [
+    `Cause: a ${unit} of ${node} was overtaken just before it ${step}.`,
+    ...table(
+      frames.toReversed().map((frame) => [
+        labelOf(frame),
+        frame.line ? frame.code ?? frame.name : "",
+      ]),
+    ),
+    "  The run fails if it waits only there, and passes if it doesn't.",
+    ...frames[0]?.line ? [] : [
+      "  For the line, name the source with --bin, or build with -g. Gyre also needs addr2line, from binutils.",
+    ],
+  ];
+}
+
+/** Describes a wait at the place of a switch, for a timeline. */
+export function waitText({ unit, place }: ThreadSwitch): string {
+  const calls = place!.frames.toReversed().map(labelOf).join(" → ");
+  return `a ${unit} of ${place!.node} was held up at ${calls || "a lock"}`;
+}
+
+function labelOf(frame: SourceFrame): string {
+  return frame.line ? placeOf(frame) : frame.name;
+}

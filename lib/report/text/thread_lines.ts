@@ -1,0 +1,147 @@
+/** Data races and blocked threads in words. */
+import { basename } from "node:path";
+import type { TestResult } from "../../runner/result.ts";
+import type { Frame } from "../../runtimes/runtime.ts";
+import type { Race } from "../../runner/threads/races.ts";
+import type { Stacks } from "../../runner/threads/stacks.ts";
+import { listed } from "../../util/listed.ts";
+import { plural } from "../../util/plural.ts";
+import { problemsOf } from "../analysis/test_causes.ts";
+
+/** The largest number of places at which threads wait that are shown. */
+const MAX_PLACES = 8;
+/** The largest number of frames of a stack that are shown. */
+const MAX_FRAMES = 4;
+const NUMBERS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
+
+/** Describes the data races and the blocked threads of a run that did not pass. */
+export function threadLines(result: TestResult): string[] {
+  const stuck = stuckNodes(result);
+  const blocked = stuck.find(({ waits }) => waits.length > 0);
+  const looping = stuck.find(({ node }) => node === result.looping);
+  const first = blocked ?? stuck[0];
+  return [
+    ...looping
+      ? [...stackLines(looping), pointerTo(stuck[0]!)]
+      : first
+      ? stacksLines(first)
+      : [],
+    ...raceLines(result),
+  ];
+}
+
+/** Shows where a node's threads are blocked, or else points to its log. */
+export function stacksLines(stacks: Stacks): string[] {
+  return stacks.waits.length > 0 ? waitLines(stacks) : [pointerTo(stacks)];
+}
+
+function pointerTo({ node, unit }: Stacks): string {
+  return `The log of ${node} ends with the stacks of its ${unit}s.`;
+}
+
+/** Shows the user's code in each different stack of a node. */
+function stackLines({ node, unit, threads }: Stacks): string[] {
+  const stacks = new Map(threads.map((frames) => {
+    const rows = frames.slice(0, MAX_FRAMES).map((frame, i) => [
+      i === 0 ? "at" : "  from",
+      placeOf(frame),
+      frame.name,
+    ]);
+    return [rows.join(), rows];
+  }));
+  const rows = [...stacks.values()].slice(0, MAX_PLACES).flat();
+  if (rows.length === 0) return [];
+  return [`The ${unit}s of ${node} were:`, ...table(rows)];
+}
+
+/**
+ * Returns the stacks that matter, starting with the node whose silence is the first problem.
+ * Another node may only have waited for the end of a fault, unless it missed a final request.
+ */
+export function stuckNodes(result: TestResult): Stacks[] {
+  const { stacks = [], history, causedFaults, failure } = result;
+  const silent = history.filter(({ unanswered }) => unanswered);
+  const [operation] = problemsOf(result)[0]?.operations ?? [];
+  const first = silent.find(({ index }) => index === operation)?.node;
+  const isStuck = (id: string) =>
+    causedFaults.length === 0 || failure !== undefined ||
+    silent.some(({ node, final }) => node === id && final);
+  return [
+    ...stacks.filter(({ node }) => node === first),
+    ...stacks.filter(({ node }) => node !== first && isStuck(node)),
+  ];
+}
+
+/** Describes each data race of a run. */
+export function raceLines({ races = [] }: TestResult): string[] {
+  if (races.length === 0) return [];
+  const forLines = races.find(({ forLines }) => forLines)?.forLines;
+  const logged = races.filter(({ seed }) => seed === undefined);
+  const nodes = [...new Set(logged.map(({ node }) => node))];
+  const notes = [
+    nodes.length === 1 && `The log of ${nodes[0]} has their stacks.`,
+    nodes.length > 1 && `The logs of ${listed(nodes)} have their stacks.`,
+    forLines && `For files and lines, ${forLines}.`,
+  ].filter(Boolean).join(" ");
+  return races.flatMap((race) => [
+    `Two accesses in ${race.node} are a data race${
+      race.seed === undefined ? "" : `, in seed ${race.seed}`
+    }:`,
+    ...table(race.accesses.map(({ isWrite, frame }) => [
+      ...frame ? [placeOf(frame), frame.name] : ["?", "?"],
+      isWrite ? "write" : "read",
+    ])),
+    ...race === (logged.at(-1) ?? races.at(-1)) && notes ? [`  ${notes}`] : [],
+  ]);
+}
+
+/** Names the node and the places of a data race. */
+export function raceText({ node, accesses }: Race): string {
+  const places = accesses.flatMap(({ frame }) =>
+    frame?.line ? placeOf(frame) : []
+  );
+  const where = [...new Set(places)].join(" and ");
+  return `${node} has a data race${where && ` at ${where}`}`;
+}
+
+/** Describes the places at which a node's threads are blocked. */
+export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
+  const rows = new Map<string, { cells: string[]; count: number }>();
+  const sorted = waits.toSorted((a, b) =>
+    (a.frame.file ?? "").localeCompare(b.frame.file ?? "") ||
+    (a.frame.line ?? 0) - (b.frame.line ?? 0) || a.call.localeCompare(b.call)
+  );
+  for (const { frame, call } of sorted) {
+    const cells = [placeOf(frame), frame.name, call];
+    const count = (rows.get(cells.join())?.count ?? 0) + 1;
+    rows.set(cells.join(), { cells, count });
+  }
+  const { length } = waits;
+  const [one, many] = waits.every(({ isLock }) => isLock)
+    ? ["waits for a lock", "wait for locks"]
+    : ["is blocked", "are blocked"];
+  const rest = rows.size - MAX_PLACES;
+  return [
+    `${isPartial ? `At least ${length}` : NUMBERS[length - 1] ?? length} ${
+      length === 1 ? `${unit} of ${node} ${one}` : `${unit}s of ${node} ${many}`
+    }:`,
+    ...table(
+      [...rows.values()].slice(0, MAX_PLACES).map((
+        { cells, count },
+      ) => [...cells, count > 1 ? `(${count} ${unit}s)` : ""]),
+    ),
+    ...rest > 0 ? [`  and at ${plural(rest, "other place")}`] : [],
+  ];
+}
+
+export function placeOf({ file, line }: Pick<Frame, "file" | "line">): string {
+  return file && line ? `${basename(file)}:${line}` : "?";
+}
+
+/** Aligns the cells of indented rows. */
+export function table(rows: readonly string[][]): string[] {
+  const width = (i: number) => Math.max(...rows.map((row) => row[i]!.length));
+  return rows.map((row) =>
+    `  ${row.map((cell, i) => cell.padEnd(width(i))).join("  ")}`.trimEnd()
+  );
+}

@@ -1,0 +1,329 @@
+/** The timeline of a run: its faults, requests, messages and log lines, with repetition folded. */
+import type { HistoryEntry } from "../../checkers/history.ts";
+import {
+  clientOf,
+  type TracedMessage,
+  Traffic,
+} from "../../explain/traffic.ts";
+import { isSetUpClient } from "../../maelstrom/clients.ts";
+import type { CausedFault } from "../../runner/nemesis.ts";
+import type { Fault, SentMessage } from "../../runner/network.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { eventsOf } from "../../runner/trace.ts";
+import { listed } from "../../util/listed.ts";
+import { plural } from "../../util/plural.ts";
+import { groupBy } from "../../util/group_by.ts";
+import { bodyText, operationText, stepLine } from "./cause_lines.ts";
+import {
+  contentText,
+  fateOf,
+  faultText,
+  logText,
+  plainText,
+  preciseSeconds,
+  rejectionText,
+  repeatsMessage,
+  sentText,
+  verbOf,
+} from "./event_words.ts";
+import { MAX_LINE } from "../analysis/hints.ts";
+import { type Silence, silencesOf } from "../analysis/silences.ts";
+import { waitText } from "./switch_lines.ts";
+import { causesOfTest, problemsOf } from "../analysis/test_causes.ts";
+
+/** A line of a node's log. */
+export interface LogLine {
+  atMs: number;
+  node: string;
+  text: string;
+  /** The number of messages before it, if events may have the same time. */
+  sent?: number;
+  /** Whether it is part of a race report or of stacks, which the timeline leaves out. */
+  isDump?: boolean;
+}
+
+/** An event of a timeline. */
+interface Step {
+  atMs: number;
+  /** Orders the steps of the same time: the number of messages before it. */
+  order: number;
+  text: string;
+  /** The node that acted, or that got the request or the fault. */
+  node?: string | undefined;
+  /** The receiver of a message. */
+  dest?: string;
+  /** Steps with the same key repeat each other: exactly, with other values, and between other nodes. */
+  keys: readonly [string, string, string];
+  /** The largest number of exact repeats that are all shown. A race needs two or three equal lines. */
+  alike: number;
+  weight: number;
+  /** The later steps that it stands for. */
+  folded?: Step[];
+}
+
+/** The weights of steps. Evidence is never folded, related steps only if they repeat exactly. */
+const EVIDENCE = 3;
+const RELATED = 2;
+const UNUSUAL = 1;
+const PLAIN = 0;
+/** The largest number of messages of a cause, and of operations of a problem, that count as evidence. */
+const MAX_EVIDENCE = 6;
+/** The largest number of log lines that a node writes in a row, as for a stack trace. */
+const MAX_BURST = 8;
+
+/** Returns at most `most` lines about the events of a run, and one about those that it leaves out. */
+export function timelineOf(
+  result: TestResult,
+  logs: readonly LogLine[],
+  most: number,
+): string[] {
+  const own = logs.filter(({ text }) => !repeatsMessage(text));
+  const logged = logSteps(own, result.history[0]?.invokedAt ?? -Infinity);
+  const all = [
+    ...result.causedFaults.map(faultStep),
+    ...result.faults.flatMap(rejectionStep),
+    ...trafficSteps(result),
+    ...silencesOf(result).map(silenceStep),
+    ...switchSteps(result),
+    ...logged,
+  ].sort((a, b) => a.atMs - b.atMs || a.order - b.order);
+  let steps = folded(all, 0);
+  for (const level of [1, 2]) {
+    if (steps.length > most) steps = folded(all, level);
+  }
+  const kept = new Set(
+    steps.toSorted((a, b) => b.weight - a.weight).slice(0, most),
+  );
+  const repeats = [...kept].reduce(
+    (sum, { folded = [] }) => sum + folded.length,
+    0,
+  );
+  const cut = all.length - kept.size - repeats + result.messageCount -
+    result.messages.length + own.length - logged.length;
+  const echoes = logs.length - own.length;
+  const leftOut = [
+    ...repeats > 0 ? [plural(repeats, "similar line")] : [],
+    ...cut > 0 ? [plural(cut, "other line")] : [],
+    ...echoes > 0 ? [`${plural(echoes, "log line")} with only a message`] : [],
+  ];
+  return [
+    ...steps.filter((step) => kept.has(step)).map(lineOf),
+    ...leftOut.length === 0 ? [] : [
+      `  Left out: ${listed(leftOut)}. The report has the messages and logs.`,
+    ],
+  ];
+}
+
+/** Replaces the steps that repeat each other at a level by the first one. */
+function folded(steps: readonly Step[], level: number): Step[] {
+  const groups = new Map<string, Step[]>();
+  const levelOf = ({ weight }: Step) => weight === RELATED ? 0 : level;
+  const keyOf = (step: Step) => step.keys[levelOf(step)]!;
+  for (const step of steps.filter(({ weight }) => weight < EVIDENCE)) {
+    if (!groups.get(keyOf(step))?.push(step)) groups.set(keyOf(step), [step]);
+  }
+  return steps.flatMap((step) => {
+    const group = step.weight < EVIDENCE ? groups.get(keyOf(step))! : [step];
+    if (group.length <= step.alike) return step;
+    return step === group[0] ? { ...step, folded: group.slice(1) } : [];
+  });
+}
+
+function lineOf(step: Step): string {
+  const { atMs, text, folded = [] } = step;
+  const timeOf = (ms: number) => ms < 0 ? "set-up" : preciseSeconds(ms);
+  // Each kind has its own count and end, so that the line claims nothing for its own nodes that others did.
+  const kindOf = ({ node, dest }: Step) =>
+    node !== step.node
+      ? `${dest ? "by" : "at"} other nodes`
+      : dest !== step.dest
+      ? "to other receivers"
+      : "more like this";
+  const counts = [...new Set([step, ...folded].map(kindOf))].flatMap((kind) => {
+    const steps = folded.filter((one) => kindOf(one) === kind);
+    if (steps.length === 0) return [];
+    const lastMs = steps.at(-1)!.atMs;
+    const until = lastMs < 0 ? "" : `, until ${timeOf(lastMs)}`;
+    return `${steps.length} ${kind}${until}`;
+  });
+  const more = counts.length === 0 ? "" : ` (${counts.join("; ")})`;
+  return stepLine([atMs, plainText(text) + more], timeOf);
+}
+
+function faultStep({ fromUs, untilUs, nodes, scripted }: CausedFault): Step {
+  const what = faultText(scripted!);
+  const end = untilUs < Infinity ? untilUs / 1000 : scripted!.until;
+  const text = `until ${preciseSeconds(end)}, ${what}`;
+  const { kind } = scripted!;
+  const keys = [text, what, kind] as const;
+  const weight = kind === "pause" ? UNUSUAL : RELATED;
+  const [node] = nodes;
+  return { atMs: fromUs / 1000, order: -1, text, node, keys, alike: 3, weight };
+}
+
+function silenceStep({ node, fromMs, untilMs }: Silence): Step {
+  const text = `until ${
+    preciseSeconds(untilMs)
+  }, ${node} sent nothing, while other nodes kept sending`;
+  const keys = [text, text, text] as const;
+  const order = Infinity;
+  return { atMs: fromMs, order, text, keys, alike: 1, weight: RELATED };
+}
+
+function switchSteps({ threadSwitch }: TestResult): Step[] {
+  if (!threadSwitch?.place) return [];
+  const what = waitText(threadSwitch);
+  return threadSwitch.place.waits.map(({ fromMs, untilMs }) => ({
+    atMs: fromMs,
+    order: Infinity,
+    text: `until ${preciseSeconds(untilMs)}, ${what}`,
+    keys: [what, what, what],
+    alike: MAX_EVIDENCE,
+    weight: RELATED,
+  }));
+}
+
+function rejectionStep({ atUs, nodes, line }: Fault): Step[] {
+  if (atUs === undefined) return [];
+  const text = rejectionText(nodes![0]!, line);
+  const keys = [text, text, text] as const;
+  return [{
+    atMs: atUs / 1000,
+    order: Infinity,
+    text,
+    keys,
+    alike: 1,
+    weight: EVIDENCE,
+  }];
+}
+
+/** Returns a step for each operation, and for each other message with its reply. */
+function trafficSteps(result: TestResult): Step[] {
+  const traffic = new Traffic(eventsOf(result.messages, []));
+  const causes = causesOfTest(result);
+  const named = [result.faults[0], problemsOf(result)[0]]
+    .flatMap((facts) => facts?.operations ?? []);
+  const suspects = [
+    ...result.history.filter(({ index }) => named.includes(index)),
+    ...causes.flatMap(({ operations = [] }) => operations),
+  ].slice(0, MAX_EVIDENCE);
+  const evidence = new Set(
+    causes.flatMap(({ messages }) => messages.slice(0, MAX_EVIDENCE))
+      .map(({ m, request }) => request ?? m),
+  );
+  const weightOf = ({ m, src, sentMs, lost, body, reply }: TracedMessage) => {
+    if (evidence.has(m)) return EVIDENCE;
+    const isDuring = suspects.some(({ node, invokedAt, completedAt }) =>
+      node === src && invokedAt <= sentMs && sentMs <= completedAt &&
+      completedAt < Infinity
+    );
+    if (isDuring) return RELATED;
+    const { type } = traffic.at(reply)?.body ?? body;
+    return lost || type === "error" ? UNUSUAL : PLAIN;
+  };
+  const operations = operationsOf(result.history, result.messages);
+  return traffic.messages.flatMap((message) => {
+    const { m, src, dest, request } = message;
+    const entry = operations.get(m);
+    if (entry) {
+      const isSuspect = suspects.some(({ index }) => index === entry.index);
+      return operationStep(entry, message, isSuspect);
+    }
+    const asked = operations.get(request!);
+    const isSetUp = result.history.length > 0 &&
+      (isSetUpClient(src) || isSetUpClient(dest));
+    // The line of a request has its first reply, unless a client did not accept that.
+    const isCovered = traffic.at(request)?.reply === m &&
+      (!asked || asked.status !== "info" || asked.code !== undefined);
+    return isSetUp || isCovered
+      ? []
+      : messageStep(message, traffic.at(message.reply), weightOf(message));
+  });
+}
+
+/** Returns the operations by the number of their request. */
+export function operationsOf(
+  history: readonly HistoryEntry[],
+  messages: readonly SentMessage[],
+): Map<number, HistoryEntry> {
+  // The next operation of each client is its last entry, which is cheap to remove.
+  const waiting = groupBy(history.toReversed(), clientOf);
+  const operations = new Map<number, HistoryEntry>();
+  messages.forEach(({ src, sentUs }, m) => {
+    const entries = waiting.get(src);
+    // In real time, a request leaves a little after its operation has begun. Times are whole µs.
+    if ((entries?.at(-1)?.invokedAt ?? Infinity) < sentUs / 1000 + 0.0005) {
+      operations.set(m, entries!.pop()!);
+    }
+  });
+  return operations;
+}
+
+function operationStep(
+  entry: HistoryEntry,
+  message: TracedMessage,
+  isSuspect: boolean,
+): Step {
+  const { node, request, result, error, status, final, probe } = entry;
+  const fate = fateOf(message);
+  const phase = final ? "final " : probe ? "probing " : "";
+  const shape = `${phase}${request?.type} ${status} ${entry.code} ${fate}`;
+  const values = bodyText({ type: shape, ...{ request, result, error } });
+  return {
+    atMs: entry.invokedAt,
+    order: message.m,
+    node,
+    text: phase + operationText(entry, preciseSeconds) +
+      (fate && `; request ${fate}`),
+    keys: [`${node} ${values}`, `${node} ${shape}`, shape],
+    alike: phase ? 1 : 3,
+    weight: isSuspect ? EVIDENCE : phase ? PLAIN : UNUSUAL,
+  };
+}
+
+function messageStep(
+  message: TracedMessage,
+  reply: TracedMessage | undefined,
+  weight: number,
+): Step {
+  const { m, src, dest, body, sentMs } = message;
+  const fate = fateOf(message);
+  const answer = reply?.lost && reply.arrivals === 0 ? "lost reply" : "reply";
+  const verb = verbOf(body);
+  const text = `${sentText(message)}${fate && `, ${fate}`}${
+    reply ? `, ${answer}: ${contentText(reply.body)}` : ""
+  }`;
+  const shape = `${verb} ${body.type} ${fate} ${answer} ${reply?.body.type} ${
+    (reply?.body ?? body)["code"]
+  }`;
+  const keys = [text, `${src} ${dest} ${shape}`, shape] as const;
+  const ends = { node: src, dest };
+  return { atMs: sentMs, order: m, text, ...ends, keys, alike: 3, weight };
+}
+
+/** @param startMs The time of the first request. */
+function logSteps(logs: readonly LogLine[], startMs: number): Step[] {
+  let burst = 0;
+  return logs.flatMap(({ atMs, node, text: whole, sent = 0 }, i) => {
+    const before = logs[i - 1];
+    const isInRow = before?.node === node && atMs - before.atMs < 0.5 &&
+      sent === (before.sent ?? 0);
+    burst = isInRow ? burst + 1 : 0;
+    if (burst >= MAX_BURST) return [];
+    const words = logText(whole).slice(0, MAX_LINE);
+    const text = `${node} logged: ${words}`;
+    const shape = `log ${words.replace(/[[{].*[\]}]|\d+/g, "0")}`;
+    const isSetUp = atMs < startMs && sent > 0 || atMs <= Math.min(0, startMs);
+    return {
+      atMs: isSetUp && atMs <= 0 ? -1 : atMs,
+      order: sent - 0.5,
+      text,
+      node,
+      keys: isSetUp ? [shape, shape, shape] : [text, `${node} ${shape}`, shape],
+      alike: isSetUp ? 1 : 3,
+      weight: /error|panic|exception|fail|warn|^\s+at /i.test(words)
+        ? UNUSUAL
+        : PLAIN,
+    };
+  });
+}

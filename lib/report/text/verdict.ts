@@ -1,0 +1,253 @@
+/** The verdict of a test in words. */
+import { canonical } from "../../util/canonical.ts";
+import { plural } from "../../util/plural.ts";
+import type { Finding, HistoryEntry } from "../../checkers/history.ts";
+import { CHALLENGES } from "../../maelstrom/challenges.ts";
+import type { TestWorkload } from "../../maelstrom/test_workload.ts";
+import { createWorkload } from "../../maelstrom/workloads.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { listed } from "../../util/listed.ts";
+import { causeLines, seconds } from "./cause_lines.ts";
+import type { Figures } from "../analysis/figures.ts";
+import { firstMistakeLines } from "./first_mistakes.ts";
+import { gapText, shownText } from "./gap_words.ts";
+import {
+  cautionsOf,
+  MAX_LINE,
+  MAX_SHOWN,
+  rejectionsOf,
+} from "../analysis/hints.ts";
+import { lagText } from "../analysis/lag.ts";
+import { limitLines } from "./limits_table.ts";
+import { threadErrorLines } from "../analysis/node_error.ts";
+import { gradeOf, type Summary } from "../analysis/summary.ts";
+import { causesOfTest, problemsOf } from "../analysis/test_causes.ts";
+import { threadLines } from "./thread_lines.ts";
+import { lackLines, serviceLines } from "./traffic_lines.ts";
+
+const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
+  valid: "Valid",
+  invalid: "Invalid",
+  unknown: "No verdict",
+  failed: "Failed",
+};
+
+const PARTIAL_LATENCIES =
+  "These latencies count only successful reads. They don't show that all nodes got the messages.";
+
+/**
+ * Returns the verdict as lines of text.
+ *
+ * @param last The previous run of the challenge.
+ */
+export function verdictLines(
+  result: TestResult,
+  options: TestOptions,
+  summary: Summary,
+  last?: Pick<Summary, "limits" | "traffic">,
+): string[] {
+  const { outcome, history } = result;
+  const { limits, hints, figures, passed } = summary;
+  const cost = costOf(summary);
+  const headline = (text: string) => headlineOf(summary, text, options.nodeIds);
+  if (outcome !== "valid") {
+    const [first, ...others] = problemLines(result);
+    return [
+      `${headline(first!)}.`,
+      ...others.map((line) => `  ${line}`),
+      ...causeLines(causesOfTest(result), seconds),
+      ...threadErrorLines(result),
+      ...firstMistakeLines(result),
+      ...threadLines(result),
+      ...result.failure === undefined ? [cost, ...lateLines(summary)] : [],
+      ...challengeNotes(summary),
+    ];
+  }
+  const { gap, traffic, challenge } = summary;
+  const workload = createWorkload(options.workload, options);
+  const claim = workload.summary(history);
+  const shown = shownText(gap, claim);
+  const figureLines = limits.length > 0
+    ? [
+      ...limitLines(limits, traffic, last?.limits ?? []),
+      ...gap ? [PARTIAL_LATENCIES] : [],
+    ]
+    : traffic && CHALLENGES.get(challenge?.id ?? "")?.showsRequests
+    ? [...serviceLines(traffic, last?.traffic), ...lackLines(traffic)]
+    : gap
+    ? []
+    : latencyLines(figures);
+  const table = [...figureLines, ...lateLines(summary)];
+  const hintLines = hints.flatMap((hint) =>
+    `Hint: ${hint.replaceAll("\n", "\n  ")}`.split("\n")
+  );
+  if (passed) {
+    const first = `${headline(shown)}. ${cost}`;
+    return [
+      first,
+      ...table,
+      ...hintLines,
+      ...uncheckedLines(workload, options),
+      ...challengeNotes(summary),
+    ];
+  }
+  const but = summary.undecided ? "but the limits can't be judged" : "but";
+  const reasons = limits.every(({ met }) => met)
+    ? [
+      `${headline(shown)}, but --strict allows no hints:`,
+      ...hintLines,
+      ...table,
+    ]
+    : [`${headline(shown)}, ${but}:`, ...table, ...hintLines];
+  return [...reasons, cost, ...challengeNotes(summary)];
+}
+
+/** Returns the verdict for a row of a table. */
+export function shortVerdict(result: TestResult, summary: Summary): string {
+  const { verdict, passed, hints, limits } = summary;
+  const count = plural(hints.length, "hint");
+  if (passed && summary.gap) return `passed, but ${gapText(summary.gap)}`;
+  if (passed && cautionsOf(result).has("stuck")) {
+    return `passed, with ${count}: a request got no reply`;
+  }
+  if (passed) return hints.length > 0 ? `passed, with ${count}` : "passed";
+  if (summary.undecided) {
+    return "no verdict on the limits: Gyre lacked CPU time";
+  }
+  if (verdict === "valid") {
+    return `failed: ${limits.every(({ met }) => met) ? count : "over a limit"}`;
+  }
+  const grade = verdict === "unknown" ? "no verdict" : "failed";
+  return `${grade}: ${problemLines(result)[0]}`;
+}
+
+/** Puts the verdict before a text that starts in lower case. */
+function headlineOf(
+  summary: Summary,
+  text: string,
+  nodeIds: readonly string[],
+): string {
+  const { challenge, verdict, passed } = summary;
+  if (challenge === undefined) {
+    const isStrict = verdict === "valid" && !passed;
+    return `${isStrict ? "Invalid" : HEADINGS[verdict]}: ${text}`;
+  }
+  const { title } = CHALLENGES.get(challenge.id)!;
+  const grade = gradeOf(summary) === "unknown"
+    ? "no verdict"
+    : passed
+    ? "passed"
+    : "failed";
+  const sentence = nodeIds.includes(text.split(/[ ':,]/, 1)[0]!)
+    ? text
+    : text.charAt(0).toUpperCase() + text.slice(1);
+  return `Challenge ${challenge.id}, ${title}: ${grade}. ${sentence}`;
+}
+
+/** Says that Gyre's own delays have changed the figures. */
+function lateLines({ late }: Summary): string[] {
+  return late
+    ? [
+      `${lagText(late)}. That changes the figures.`,
+      "For figures that don't depend on the machine, add --virtual-time.",
+    ]
+    : [];
+}
+
+/** Names the mistakes that pass a workload with duties that no message shows. */
+function uncheckedLines(
+  { unchecked }: TestWorkload,
+  { workload }: TestOptions,
+): string[] {
+  const leaks =
+    `memory that the counts leave out, such as old timestamps (use gyre leaks -w ${workload})`;
+  return unchecked ? [`Not checked: ${[...unchecked, leaks].join("; ")}.`] : [];
+}
+
+/** Says how a run differs from the official challenge. */
+function challengeNotes({ challenge, verdict, limits }: Summary): string[] {
+  if (challenge === undefined || challenge.changed.length === 0) return [];
+  const flags = listed(challenge.changed.map((name) => `--${name}`));
+  const isExempt = verdict === "valid" && limits.length === 0 &&
+    CHALLENGES.get(challenge.id)!.limits !== undefined;
+  return [
+    `This run differs from the official challenge in ${flags}.${
+      isExempt ? " The limits don't apply with faults." : ""
+    }`,
+  ];
+}
+
+/** Returns the problems. Rejected output comes first: it loses replies. */
+export function problemLines(result: TestResult): string[] {
+  const { failure, faults, history, warnings } = result;
+  const problems = problemsOf(result);
+  const [first] = problems;
+  const isCrash = failure !== undefined && first === undefined;
+  const lines = [
+    ...isCrash ? [failure] : [],
+    ...rejectionsOf(faults).flat(),
+    ...first?.check === "set" && first.kind === "missing-values"
+      ? [describeMissing(first, history)]
+      : listOf(problems),
+  ];
+  const isUnanswered = first?.kind === "no-final-read" ||
+    first?.kind === "no-set-up" ||
+    history.some(({ index, unanswered }) =>
+      unanswered && index === first?.operations?.[0]
+    );
+  const node = [first?.nodes?.[0] ?? "", ...Object.keys(warnings)].find((id) =>
+    id in warnings
+  );
+  if (isUnanswered && node !== undefined && !result.threadError) {
+    lines.push(`The log of ${node}: ${warnings[node]!.slice(0, MAX_LINE)}`);
+  }
+  return lines;
+}
+
+/** Returns the texts of the first problems, and the number of the others. */
+function listOf(problems: readonly Finding[]): string[] {
+  const texts = problems.filter(({ unlisted }) => unlisted === undefined)
+    .map(({ text }) => text);
+  const shown = texts.slice(0, MAX_SHOWN);
+  const others = texts.length - shown.length +
+    problems.reduce((sum, { unlisted = 0 }) => sum + unlisted, 0);
+  const lines = shown.flatMap((text) => text.split(/:?\n/));
+  return others > 0
+    ? [...lines, `and ${plural(others, "other problem")}`]
+    : lines;
+}
+
+function describeMissing(
+  { nodes, values = [], operations = [] }: Finding,
+  history: readonly HistoryEntry[],
+): string {
+  const adds = history.filter(({ f, status }) =>
+    f === "add" && status === "ok"
+  );
+  const read = history.find(({ index }) => index === operations[0]);
+  const who = read?.final === false
+    ? `no final read succeeded, so the last other one counts: operation ${read.index}, a read of ${read.node},`
+    : nodes![0];
+  return `${who} is missing ${values.length} of ${
+    plural(adds.length, "acknowledged message")
+  }, for example ${canonical(values[0])}`;
+}
+
+function costOf({ figures, durationMs, virtualMs }: Summary): string {
+  const virtual = virtualMs === undefined
+    ? ""
+    : `${Math.round(virtualMs / 1000)} s in `;
+  return `${plural(figures.operations, "request")}, ${
+    figures.messagesPerOperation.toFixed(1)
+  } messages each, ${virtual}${(durationMs / 1000).toFixed(1)} s.`;
+}
+
+/** Describes the time until all nodes knew a value. */
+function latencyLines({ stableLatenciesMs: ms }: Figures): string[] {
+  return ms === undefined ? [] : [
+    `All nodes had a message ${ms[0.5]} ms (median), ${
+      ms[1]
+    } ms (maximum) after a client knew that it was stored.`,
+  ];
+}
