@@ -185,7 +185,7 @@ ${table}
 - Stable latency: the time from the first acknowledgement or read of an element to the start of the last read that lacks it, as in Maelstrom.
 - Delay of polls: the age of the oldest acknowledged message that a poll lacks, or 0.
 - Published figures and goals come from Fly.io's challenges and from public write-ups of solutions. The settings of \`broadcast\` and \`kafka\` are those of the challenges.
-- Figures with a real Maelstrom: \`deno task verify maelstrom\`, see [docs/workloads.md](../../docs/workloads.md#under-maelstrom).
+- Figures with a real Maelstrom: \`deno task verify maelstrom\`, see [docs/nodes/workloads.md](../../docs/nodes/workloads.md#under-maelstrom).
 `;
   return { text };
 }

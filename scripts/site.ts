@@ -16,6 +16,15 @@ const CONTENTS = [
   "CONTRIBUTING.md",
   "LICENSE",
   "docs",
+  "lib/commands/README.md",
+  "lib/explain/README.md",
+  "lib/nats/README.md",
+  "lib/process/README.md",
+  "lib/raft/README.md",
+  "lib/runner/README.md",
+  "lib/search/README.md",
+  "lib/sim/README.md",
+  "playground/README.md",
   "bench/README.md",
   "bench/results",
   "tests/verdicts/README.md",
@@ -103,11 +112,9 @@ function render(path: string, markdown: string): string {
   const links = [
     ["index.html", "Gyre"],
     ["playground.html", "Playground"],
-    ["docs/getting-started.html", "Getting started"],
-    ["docs/node-api.html", "Node API"],
-    ["docs/testing.html", "Testing"],
-    ["docs/simulation.html", "Simulation"],
-    ["docs/workloads.html", "Workloads"],
+    ["docs/reaper.html", "The reaper"],
+    ["docs/guide.html", "Guide"],
+    ["docs/index.html", "Manual"],
   ].map(([page, name]) => `<a href="${to(page!)}">${name}</a>`);
   return `<!doctype html>
 <html lang="en">

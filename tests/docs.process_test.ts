@@ -5,6 +5,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { fileURLToPath } from "node:url";
+import { readFiles } from "../lib/process/files.ts";
 import { outcome } from "./support/outcome.ts";
 import { root } from "./support/root.ts";
 import { test, variable } from "./support/permissions.ts";
@@ -101,16 +102,17 @@ test({
   },
 });
 
-test("README.md has at most 120 lines, and lists every page", () => {
-  const readme = read("README.md");
-  assert(readme.trimEnd().split("\n").length <= 120);
-  const pages = [...Deno.readDirSync(new URL("docs/", root))].map(({ name }) =>
-    name
-  );
+test("README.md has at most 120 lines", () => {
+  assert(read("README.md").trimEnd().split("\n").length <= 120);
+});
+
+test("the index lists every page, except those that keep printed links working", () => {
+  const index = read("docs/README.md");
+  const pages = [...readFiles(fileURLToPath(root), ["docs"]).keys()]
+    .filter((path) => path.endsWith(".md"))
+    .map((path) => path.slice("docs/".length));
   assertEquals(
-    pages.filter((name) =>
-      name.endsWith(".md") && !readme.includes(`](docs/${name}) `)
-    ),
-    [],
+    pages.filter((path) => !index.includes(`](${path})`)).sort(),
+    ["README.md", "getting-started.md", "leaks.md"],
   );
 });

@@ -6,7 +6,7 @@
  * The names and the order of the state follow figure 2 of "In Search of an
  * Understandable Consensus Algorithm" (Ongaro and Ousterhout, 2014). § refers to
  * its sections, or to those of the thesis ("Consensus: Bridging Theory and
- * Practice", Ongaro, 2014) where the comment says so. `docs/raft.md` explains the
+ * Practice", Ongaro, 2014) where the comment says so. `README.md` explains the
  * differences.
  *
  * @module

@@ -82,7 +82,7 @@ interface Reached {
  * Tries all schedules of one action, then of two, and so on, until one leads to a
  * problem or a limit is reached. States are compared by a hash of 53 bits. With a
  * million states, the probability of a collision is about 0.00006. See
- * `docs/simulator-api.md`.
+ * `docs/nodes/cluster-tests.md`.
  *
  * @example Find an order of two actions that leads to a problem
  * ```ts

@@ -184,6 +184,11 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     ),
     reuses: BINARY,
   },
+  "guide": {
+    does: "the commands and the output of docs/guide.md; needs Go",
+    stage: "systems",
+    full: tests("guide.system"),
+  },
   "smoke": {
     does: "a learner's steps on this system; needs Go, Python and Node.js",
     stage: "systems",

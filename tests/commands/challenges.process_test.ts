@@ -18,7 +18,9 @@ function read(line: string) {
 }
 
 test("each challenge has the options and limits of the docs and the help", () => {
-  const docs = Deno.readTextFileSync(new URL("docs/gyre-test.md", root));
+  const docs = Deno.readTextFileSync(
+    new URL("docs/solutions/gyre-test.md", root),
+  );
   const rows = [...docs.matchAll(/^\| `(\d[a-e]?)` +\|(.*)\|$/gm)].map((
     [, id, cells],
   ) => [id, ...cells!.split("|").map((cell) => cell.trim())]);

@@ -1,4 +1,4 @@
-/** `deno task sim --node` with a module that defines its workload: the example of docs/custom-workloads.md. */
+/** `deno task sim --node` with a module that defines its workload: the example of docs/nodes/custom-workloads.md. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { root } from "../support/root.ts";
 import { runScriptIn } from "../support/run_script.ts";
@@ -9,7 +9,9 @@ const directory = temporaryFolder();
 
 /** Returns the documented module. */
 function locks(): string {
-  const docs = Deno.readTextFileSync(new URL("docs/custom-workloads.md", root));
+  const docs = Deno.readTextFileSync(
+    new URL("docs/nodes/custom-workloads.md", root),
+  );
   return /^```ts\n(\/\/ locks\.ts\n.*?)^```$/ms.exec(docs)![1]!;
 }
 

@@ -1,4 +1,4 @@
-/** The project that `docs/getting-started.md` describes. */
+/** The project that `docs/nodes/first-node.md` describes. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { Project } from "../support/project.ts";
 import { test } from "../support/permissions.ts";

@@ -8,12 +8,12 @@ test("runs: the drawings in docs/runs are up to date (update them with deno task
   const drawings = await drawRuns();
   const files = [...Deno.readDirSync(folder)].map(({ name }) => name);
   assertEquals(files.sort(), [...drawings.keys()].sort());
-  const documented = ["workloads.md", "raft.md"].map((name) =>
+  const documented = ["nodes/workloads.md", "clusters/raft.md"].map((name) =>
     Deno.readTextFileSync(new URL(`../${name}`, folder))
   ).join();
   for (const [name, drawing] of drawings) {
     assert(Deno.readTextFileSync(new URL(name, folder)) === drawing, name);
-    assert(documented.includes(`(runs/${name})`), name);
+    assert(documented.includes(`(../runs/${name})`), name);
   }
 });
 

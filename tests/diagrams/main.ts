@@ -156,12 +156,13 @@ export async function drawRuns(): Promise<Map<string, string>> {
 if (import.meta.main) {
   const { values: { trace: name } } = readTask({
     name: "deno task verify runs",
-    does: "draws the runs in docs/workloads.md and docs/raft.md again",
+    does:
+      "draws the runs in docs/nodes/workloads.md and docs/clusters/raft.md again",
     flags: {
       trace: {
         value: "NAME",
         help:
-          'print the events of docs/runs/NAME.svg instead, one per line: see "Trace" in docs/simulator-api.md',
+          'print the events of docs/runs/NAME.svg instead, one per line: see "Trace" in docs/nodes/cluster-tests.md',
         parse: oneOf(Object.keys(RUNS)),
       },
     },

@@ -27,9 +27,11 @@ async function startWith(
   return await Server.start(["-c", file], address);
 }
 
-/** Starts a server with the configuration in docs/cluster.md. */
+/** Starts a server with the configuration in docs/clusters/gyre-up.md. */
 async function startDocumented(): Promise<Server> {
-  const docs = await Deno.readTextFile(new URL("docs/cluster.md", root));
+  const docs = await Deno.readTextFile(
+    new URL("docs/clusters/gyre-up.md", root),
+  );
   const [, conf] = docs.match(/```\n(listen: [^`]* users = [^`]*)```/)!;
   const address = freeAddress();
   return await startWith(

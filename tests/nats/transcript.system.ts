@@ -1,4 +1,4 @@
-/** The commands in docs/cluster.md. */
+/** The commands in docs/clusters/gyre-up.md. */
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { existsSync } from "node:fs";
 import {

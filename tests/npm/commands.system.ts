@@ -166,7 +166,7 @@ Deno.test("npm: new creates a project for Node.js that passes its checks", async
   const sim = await succeed([npm, "run", "sim", "--", "--seed", "1"], dir);
   assertStringIncludes(sim, "\npass; ");
   assert(existsSync(`${dir}/.gitignore`));
-  assert(existsSync(`${dir}/gyre/docs/getting-started.md`));
+  assert(existsSync(`${dir}/gyre/docs/nodes/first-node.md`));
   const test = ["test", "1", ...SHORT, "--bin", node, "--", `${dir}/main.js`];
   assertStringIncludes(await succeed([...NPM, ...test], dir), "passed");
 });

@@ -37,7 +37,7 @@ const manifest = JSON.parse(
 );
 const entries = Object.keys(manifest.exports);
 
-/** The NATS client, as docs/cluster.md installs it. */
+/** The NATS client, as docs/clusters/gyre-up.md installs it. */
 const NATS = ["@nats-io/transport-node@3.4.0"];
 
 const INIT =

@@ -1,4 +1,4 @@
-/** Runs the compiled binary with a real Maelstrom: see docs/workloads.md. */
+/** Runs the compiled binary with a real Maelstrom: see docs/nodes/workloads.md. */
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -180,7 +180,7 @@ The runs at rate 100000 measure the highest throughput. The nodes of unique-ids 
 
 Measured with \`${
       ["MAELSTROM=… deno task verify maelstrom", ...positionals].join(" ")
-    } --seconds ${seconds} --save\`: see [docs/workloads.md](../../docs/workloads.md#under-maelstrom).
+    } --seconds ${seconds} --save\`: see [docs/nodes/workloads.md](../../docs/nodes/workloads.md#under-maelstrom).
 `,
   );
 }

@@ -29,11 +29,11 @@ test("the npm package has the docs, with the links between them and no dead ones
   const files = readPackage(fileURLToPath(root), config.version);
   assertStringIncludes(
     String(files.get("README.md")),
-    "](docs/getting-started.md)",
+    "](docs/nodes/first-node.md)",
   );
   assertStringIncludes(
-    String(files.get("docs/simulation.md")),
-    "](testing.md)",
+    String(files.get("docs/nodes/simulating-a-node.md")),
+    "](unit-tests.md)",
   );
   assertEquals(deadLinks(files), []);
 });

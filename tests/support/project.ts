@@ -67,7 +67,7 @@ export class Project implements AsyncDisposable {
   addCounter(below: string): void {
     this.write(
       `${below}/counter.ts`,
-      documented("docs/services.md", "// counter.ts\n"),
+      documented("docs/nodes/services.md", "// counter.ts\n"),
     );
     this.write(
       `${below}/main.ts`,
@@ -76,11 +76,11 @@ export class Project implements AsyncDisposable {
   }
 
   /**
-   * Writes the files of docs/getting-started.md to a project that `gyre new`
+   * Writes the files of docs/nodes/first-node.md to a project that `gyre new`
    * made, and removes its other test. Returns their names.
    */
   addGettingStarted(below: string): string[] {
-    const page = new URL("docs/getting-started.md", root);
+    const page = new URL("docs/nodes/first-node.md", root);
     const blocks = Deno.readTextFileSync(page)
       .matchAll(/^```ts ignore\n\/\/ (\S+\.ts)\n(.*?)^```$/gms);
     const names = Array.from(blocks, ([, name, code]) => {
