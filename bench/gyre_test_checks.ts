@@ -8,7 +8,7 @@
  */
 import process from "node:process";
 import { parseArgs } from "node:util";
-import { VirtualTime } from "../tests/runner/virtual_time.ts";
+import { ManualScheduler } from "../tests/runner/manual_scheduler.ts";
 import type { Message } from "../lib/rpc/message.ts";
 import { maelstromServices } from "../lib/maelstrom/services.ts";
 import { Random } from "../lib/util/random.ts";
@@ -148,7 +148,7 @@ async function run(
     ...["--concurrency", "60", "--rate", "1e9"],
   ]) as Exclude<ReturnType<typeof readArguments>, "help">;
   const options = { ...parsed, seed: SEED };
-  const time = new VirtualTime();
+  const time = new ManualScheduler();
   const messages = new MessageLog();
   const workload = createWorkload(workloadName, options);
   const shared = new Cluster();

@@ -179,14 +179,14 @@ function confirmedSums(
   adds: readonly HistoryEntry[],
   { ownWrites = false }: ReadOptions,
 ): (read: HistoryEntry) => Sums {
-  const placeOf = ({ node, incarnation }: HistoryEntry) =>
+  const incarnationKey = ({ node, incarnation }: HistoryEntry) =>
     `${node} ${incarnation}`;
   const byPlace = new Map<string, HistoryEntry[]>();
   for (const add of ownWrites ? adds : []) {
     if (add.status !== "ok" || add.incarnation === undefined) continue;
-    const own = byPlace.get(placeOf(add));
+    const own = byPlace.get(incarnationKey(add));
     if (own) own.push(add);
-    else byPlace.set(placeOf(add), [add]);
+    else byPlace.set(incarnationKey(add), [add]);
   }
   const sums = new Map(
     [...byPlace].map(([place, own]) => [
@@ -195,7 +195,8 @@ function confirmedSums(
     ]),
   );
   return (read) =>
-    sums.get(placeOf(read))?.until(read.invokedAt, true) ?? { up: 0, down: 0 };
+    sums.get(incarnationKey(read))?.until(read.invokedAt, true) ??
+      { up: 0, down: 0 };
 }
 
 function rangeOf(sums: ReadonlySet<number>): [least: number, most: number] {

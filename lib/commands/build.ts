@@ -9,10 +9,13 @@ import {
   UnbuiltProgram,
 } from "../runtimes/shared/toolchain.ts";
 
-/** A build that takes this long says that it has started, in ms. */
+/** If a build takes longer than this, in ms, Gyre prints "Building …". */
 const LONG_BUILD_MS = 2000;
 
-/** The use of a program. Only a search wants the race detector or switches at locks, which cost time and memory. */
+/**
+ * What a program is built for. Only searches get the race detector or thread
+ * switches at locks, because both cost time and memory.
+ */
 export type Purpose =
   | "real-time"
   | "virtual-time"
@@ -44,7 +47,10 @@ export function builder(): Build {
   };
 }
 
-/** Builds a program as {@linkcode Build} does, and passes its lines to `note`. */
+/**
+ * Builds a program as {@linkcode Build} does, but reports its progress through
+ * `note`.
+ */
 export async function build(
   source: Source,
   purpose: Purpose,
@@ -85,7 +91,9 @@ export async function build(
   }
 }
 
-/** Returns the exit code of a command, or `code` if a signal has ended one of its builds. */
+/**
+ * Returns the command's exit code, or `code` if the user interrupted a build.
+ */
 export function unlessInterrupted(
   command: Promise<number>,
   code: number,

@@ -9,13 +9,13 @@ import { DEFAULT_SERVER, readLogin } from "../nats/login.ts";
 import { checkToken, Subjects } from "../nats/subjects.ts";
 import type { Flags, FlagValues } from "../util/command_line.ts";
 
-/** Accepts a name that can be part of a subject. */
+/** Parses a flag whose value must be valid as part of a NATS subject. */
 export function token(text: string, name: string): string {
   checkToken(`--${name}`, text);
   return text;
 }
 
-/** The server and the cluster. */
+/** The flags that select the NATS server, the cluster and the user. */
 export const CLUSTER_FLAGS = {
   nats: {
     value: "HOST:PORT",
@@ -33,7 +33,7 @@ export const CLUSTER_FLAGS = {
   },
 } as const satisfies Flags;
 
-/** The paragraph of the help about the login. */
+/** The help text on the environment variables for logging in. */
 export const ENVIRONMENT =
   "Environment: NATS_URL, NATS_USER, NATS_PASSWORD, NATS_TOKEN, NATS_CREDS, and for TLS NATS_CA, NATS_CERT and NATS_KEY, as for the program nats.";
 

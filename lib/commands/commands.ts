@@ -23,9 +23,11 @@ export interface Self {
   /** The words that the user types to start it, such as "npx" and "gyre". */
   typed: readonly string[];
   version: string;
-  /** The executable that starts it again. */
+  /** The executable to spawn for another instance of Gyre. */
   file: string;
-  /** The executable's arguments before a command or a workload. */
+  /**
+   * The arguments that `file` needs before the name of a command or workload.
+   */
   args: readonly string[];
 }
 

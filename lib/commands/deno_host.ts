@@ -33,10 +33,15 @@ function selfOf(script: string): Omit<Self, "version"> {
   return { typed, file, args };
 }
 
-/** Refuses a command that can't be loaded. On a terminal, `deno run` asks for permissions instead. */
+/**
+ * Prints an error and returns an exit code if the command's module can't be
+ * loaded. Missing permissions are fine on a terminal, where Deno prompts for
+ * them.
+ */
 function beforeCommand(name: string, main: ImportMeta): number | undefined {
   if (Deno.build.standalone) {
-    // `deno task compile` bundles the sources into JavaScript.
+    // `deno task compile` bundles everything into JavaScript. A TypeScript
+    // entry point means a plain `deno compile`, which leaves out the commands.
     return main.url.endsWith(".ts")
       ? refuse(`has no command '${name}'`)
       : undefined;
@@ -89,7 +94,10 @@ function isGranted(permission: Deno.PermissionDescriptor): boolean {
   return Deno.permissions.querySync(permission).state === "granted";
 }
 
-/** Loads the probe of `gyre leaks`. A binary ignores `NODE_OPTIONS`, with which Deno gets it. */
+/**
+ * Loads the probe of `gyre leaks`. `deno run` loads it through `NODE_OPTIONS`,
+ * but a compiled binary ignores that variable.
+ */
 async function loadProbe(): Promise<void> {
   const requests = Deno.env.get("GYRE_PROBE");
   if (!requests) return;

@@ -8,7 +8,10 @@ export interface Host {
   version: string;
   /** The URL of the main module. `lib/` is beside it, with the same file extension. */
   main: string;
-  /** Describes the running program. A node never calls it. */
+  /**
+   * Describes the running program. It is called only for commands, not for
+   * nodes.
+   */
   self(): Omit<Self, "version">;
   /** Returns an exit code if a command can't run, after printing why. */
   beforeCommand?(name: string): number | undefined;
@@ -27,7 +30,8 @@ export async function runCommandIn(
   if (!Object.hasOwn(COMMANDS, name)) return undefined;
   const refusal = host.beforeCommand?.(name);
   if (refusal !== undefined) return refusal;
-  // Not a literal: Deno would read every command, and download its packages, for each node.
+  // The path is computed on purpose. With literal imports, Deno would read
+  // every command and download its packages whenever a node starts.
   const file = `lib/commands/${name}${host.main.slice(-".ts".length)}`;
   const module: { main: Command } = await import(new URL(file, host.main).href);
   return await module.main(rest, { ...host.self(), version: host.version });

@@ -11,7 +11,7 @@ import {
   misplacedChallenge,
   requestOf,
   unknownChallenge,
-} from "./challenges/words.ts";
+} from "./challenges/arguments.ts";
 
 /** Returns the exit code of the worst result. */
 export function eachChallenge<T extends Flags, Options>(

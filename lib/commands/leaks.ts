@@ -1,7 +1,7 @@
 /** `gyre leaks`: finds leaked callbacks in any program. */
 import { THRESHOLDS } from "../leaks/by_line/thresholds.ts";
 import type { LeakOptions } from "../leaks/sample.ts";
-import { findLeaks } from "../leaks/leak_run.ts";
+import { findLeaks } from "../leaks/find_leaks.ts";
 import { saveLeaks } from "../leaks/report.ts";
 import type { LeakResult, NoVerdict } from "../leaks/verdict.ts";
 import { progressText, verdictLines } from "../leaks/words.ts";
@@ -36,13 +36,20 @@ import type {
 } from "./challenges/command.ts";
 import { COMMANDS } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
-import { NO_WORDS, randomSeed, TEST, testCommandOf } from "./test_options.ts";
+import { NO_WORDS, randomSeed, testCommandOf } from "./test_options.ts";
+import { TEST } from "./test_flags.ts";
 
-/** The interval of progress lines in real time, if stderr is no terminal. */
+/**
+ * The time between progress lines of a real-time run, when stderr is not a
+ * terminal.
+ */
 const LOG_MS = 20_000;
 const MAX_SECONDS = { virtual: 120, real: 300 };
 
-/** The workloads with requests that give a node nothing to remember. */
+/**
+ * The workloads that can be checked for leaks. They need a request that adds no
+ * data, so that growing memory proves a leak.
+ */
 const CHECKABLE = WORKLOAD_NAMES.filter((workload) => {
   const program = { bin: "", args: [] };
   const { options } = testCommandOf({ workload }, NO_WORDS, program);
@@ -210,7 +217,7 @@ async function run(
   };
   const reason = "reason" in verdict && verdict.reason;
   const outcome = withStore({
-    // A leak that the run has found stands.
+    // A leak that was found before the interruption is still reported.
     grade: context.signal.aborted && verdict.verdict !== "leak"
       ? "interrupted"
       : grade,

@@ -41,7 +41,7 @@ const NEW: CommandLine<typeof FLAGS> = {
   positionals: true,
 };
 
-/** The first commands in a project, and the text below them. */
+/** The commands and notes to print after a project has been created. */
 const NEXT: Readonly<Record<Runtime, { steps: string[]; notes: string }>> = {
   deno: {
     steps: ["deno task test", "deno task sim"],
@@ -73,7 +73,8 @@ export function main(args: readonly string[], self: Self): Promise<number> {
     }
     const { steps, notes } = NEXT[runtime];
     const path = relative(userDirectory(), dir) || ".";
-    // Only a path on another drive is absolute, and cd in cmd doesn't change the drive.
+    // The path is absolute only if it is on another Windows drive. In cmd.exe,
+    // pushd changes the drive, but cd doesn't.
     const enter = `${isAbsolute(path) ? "pushd" : "cd"} ${quoted(path)}`;
     console.log(`Created ${dir}. Next:
 
@@ -84,7 +85,11 @@ ${notes} README.md explains the other files.`);
   });
 }
 
-/** Returns the directory in which the user typed the command. `deno task` leaves it for the checkout's root. */
+/**
+ * Returns the directory in which the user typed the command. `deno task`
+ * changes to the checkout's root, and saves the original directory in
+ * `INIT_CWD`.
+ */
 function userDirectory(): string {
   const cwd = process.cwd();
   const isInRoot = CHECKOUT !== undefined && relative(CHECKOUT, cwd) === "";

@@ -61,8 +61,9 @@ async function withRaft(
   return (node) => {
     setUp(node, { ...timeouts, journal });
     node.on("init", ({ id }) => {
-      // Maelstrom numbers the messages of each run. `init` of a new run has a low
-      // number, so that an existing journal is that of an earlier run.
+      // Maelstrom numbers messages from the start of each run, so an `init`
+      // with a low id means a new run. An existing journal then belongs to an
+      // earlier run, and must not be loaded.
       const isNewRun = id !== undefined && !node.isRestarted;
       if (isNewRun || node.isJournalOutdated) {
         journal(node.nodeId).setAside();

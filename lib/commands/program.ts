@@ -1,17 +1,32 @@
-/** Turns the value of `--bin` into the command of a node, unless it is source that Gyre builds. */
+/** Resolves `--bin` to source that Gyre builds, or to the command that starts a node. */
 import { existsSync, realpathSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
 import { findProgram, withExtension } from "../process/find_program.ts";
 import { interpreted } from "../process/interpreters.ts";
 import { commandOf, problemWithProgram } from "../process/program_file.ts";
-import type { NodeCommand } from "../runtimes/runtime.ts";
+import type { NodeCommand, Source } from "../runtimes/runtime.ts";
 import { all } from "../runtimes/runtimes.ts";
 import { hasAny, textOf } from "../runtimes/shared/folders.ts";
 import { ProgramError } from "../runtimes/shared/toolchain.ts";
 import { UsageError } from "../util/command_line.ts";
+import { sourceAt } from "../runtimes/source.ts";
 
-/** The command of a node, and a line if it is not the file that the user has named. */
-export type Program = NodeCommand & { warning?: string };
+/** The command that starts a node. */
+export interface Program extends NodeCommand {
+  /** Set if the program must be built first. `bin` is then the source's folder. */
+  source?: Source;
+  /** Set if Gyre had to add an interpreter, which Maelstrom wouldn't do. */
+  warning?: string;
+}
+
+/** @throws {UsageError} `bin` is not source, and can't be started either. */
+export function sourceOrProgramOf(
+  bin: string | undefined,
+  args: readonly string[],
+): Program {
+  const source = bin ? sourceAt(bin) : undefined;
+  return source ? { source, bin: source.folder, args } : programOf(bin, args);
+}
 
 /** @throws {UsageError} The file can't be started. */
 export function programOf(
@@ -23,7 +38,8 @@ export function programOf(
       "--bin is missing: name the program that runs a node, or its source, such as --bin .",
     );
   }
-  // Maelstrom resolves links, so a wrapper finds the files beside it.
+  // Resolve symbolic links as Maelstrom does, so that a wrapper script finds
+  // the files next to its real location.
   const named = withExtension(resolve(bin));
   const path = existsSync(named) ? realpathSync(named) : named;
   const project = all("projects").find((one) =>

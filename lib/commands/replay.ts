@@ -26,8 +26,12 @@ import { withProgramFor } from "./challenges/programs.ts";
 import { COMMANDS } from "./commands.ts";
 import { onInterrupt } from "../process/system/interrupt.ts";
 import { programOf } from "./program.ts";
+import { titleLine } from "../inspect/listing.ts";
 
-/** The time that a node gets after its last input, in ms: to crash, or to send a reply that the stored run lacks. */
+/**
+ * How long to wait after the last input, in ms: briefly in case the node
+ * crashes, and longer if a client's request is still unanswered.
+ */
 const CRASH_MS = 100;
 const REPLY_MS = 1000;
 
@@ -82,7 +86,7 @@ async function replay(parsed: Arguments<typeof FLAGS>): Promise<number> {
   if (script.inputs.length === 0) {
     throw new UsageError(`${node} got no input in this run`);
   }
-  if (run.title) console.error(run.title);
+  if (run.overview) console.error(titleLine(run.overview));
   const program = await programFor(run, parsed);
   const command = [program.bin, ...program.args].map(quoted).join(" ");
   if (run.leftOut.messages > 0) {
@@ -126,7 +130,8 @@ async function replay(parsed: Arguments<typeof FLAGS>): Promise<number> {
   });
   const interrupt = () => replay.cancel();
   const stopListening = onInterrupt(interrupt);
-  process.stdout.on("error", interrupt); // a reader such as head has gone
+  // Also stop if a reader such as head closes the pipe.
+  process.stdout.on("error", interrupt);
   try {
     const end = await replay.run();
     const isSame = view.conclude(end, wasWatched);

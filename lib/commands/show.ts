@@ -1,7 +1,7 @@
 /** `gyre show`: prints the messages and log lines of a stored run on one clock. */
 import process from "node:process";
 import { Filter } from "../inspect/filter.ts";
-import { Listing } from "../inspect/listing.ts";
+import { Listing, titleLine } from "../inspect/listing.ts";
 import {
   checkNode,
   eachEvent,
@@ -100,7 +100,7 @@ async function show(
   for (const id of ends) {
     if (!isClient(id) && !SERVICES.has(id)) checkNode(run, id);
   }
-  if (run.title) console.error(run.title);
+  if (run.overview) console.error(titleLine(run.overview));
   const [fromMs, toMs] = [from, to].map((s) => Math.round(s * 1e6) / 1000);
   const types = values.type.flat();
   const filter = new Filter({
@@ -140,7 +140,10 @@ function endOf(event: StoredEvent): number {
   return event.e === "send" ? event.arrived.at(-1) ?? event.t : event.t;
 }
 
-/** JSON allows some control codes between values and in strings. */
+/**
+ * Replaces or escapes the control characters that JSON permits, so that they
+ * can't affect the terminal.
+ */
 function withoutControls(json: string): string {
   return json.replace(
     /\p{Cc}/gu,
@@ -148,7 +151,7 @@ function withoutControls(json: string): string {
   );
 }
 
-/** Names the parts of a run that its file lacks. */
+/** Tells the user which messages and log lines were not stored. */
 function leftOutLines({ leftOut }: OpenRun): string[] {
   const { messages, logs, echoes } = leftOut;
   const parts = [
@@ -162,7 +165,10 @@ function leftOutLines({ leftOut }: OpenRun): string[] {
   return parts.length > 0 ? [`Left out: ${listed(parts)}.${where}`] : [];
 }
 
-/** A reader such as `head` may close the pipe. That is no error. */
+/**
+ * Returns the exit code after a failed write. A closed pipe is not an error,
+ * because readers such as `head` stop early.
+ */
 function failedWrite({ code, message }: NodeJS.ErrnoException): number {
   if (code === "EPIPE" || code === "EOF") return 0;
   console.error(`${SHOW.name}: the output can't be written: ${message}`);

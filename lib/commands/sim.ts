@@ -7,7 +7,7 @@ import type {
 import { NodeEngine } from "../search/nodes/engine.ts";
 import { prepareNode } from "../search/nodes/prepare.ts";
 import type { Task as NodeTask } from "../search/nodes/tasks.ts";
-import { realTimeLine, Search } from "../search/search.ts";
+import { Search } from "../search/search.ts";
 import { WorkerError } from "../search/watched_worker.ts";
 import { Workers } from "../search/workers.ts";
 import { UsageError, withTrait } from "../util/command_line.ts";
@@ -18,7 +18,8 @@ import { eachChallenge } from "./each_challenge.ts";
 import { argumentsWith, SIM, type SimRequest } from "./sim/flags.ts";
 import { nodeSearchOf } from "./sim/node_options.ts";
 import { forProgram, type Prepared } from "./sim/program_search.ts";
-import { typedCommand } from "./typed.ts";
+import { typedCommand } from "./typed_command.ts";
+import { realTimeLine } from "../search/words.ts";
 
 export const EXIT_CODES: Readonly<Record<Grade, number>> = {
   valid: 0,
@@ -28,7 +29,10 @@ export const EXIT_CODES: Readonly<Record<Grade, number>> = {
   unknown: 3,
   interrupted: 130,
 };
-/** The flags that the command for a single run leaves out. */
+/**
+ * Overrides for `argumentsWith` that remove flags such as `--seeds` from the
+ * command that repeats a single run.
+ */
 const NOT_REPEATED = Object.fromEntries(
   withTrait(SIM.flags, "not-repeated").map((name) => [name, undefined]),
 );
@@ -125,7 +129,7 @@ async function search(
     if (!(error instanceof WorkerError)) throw error;
     if (error.kind === "usage") throw new UsageError(error.message);
     if (error.kind === "stalled" && plan.offersRealTime) {
-      error.message += `\n${realTimeLine({ commandWith })}`;
+      error.message += `\n${realTimeLine(commandWith)}`;
     }
     throw error;
   } finally {

@@ -8,6 +8,7 @@ import {
 import { runCommand } from "../util/command_line.ts";
 import { listed } from "../util/listed.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT, withCluster } from "./cluster_flags.ts";
+import { alignColumns } from "../util/columns.ts";
 
 const LINE = {
   name: "gyre status",
@@ -76,18 +77,17 @@ function show(
     if (heading === "cluster" && clusters.length < 2) return [];
     const cells = nodes.map(cellOf);
     if (cells.every((cell) => cell === undefined)) return [];
-    const texts = [heading, ...cells].map((cell) => `${cell ?? "-"}`);
-    const width = Math.max(...texts.map(({ length }) => length));
-    return [texts.map((text) => text.padEnd(width))];
+    return [[heading, ...cells].map((cell) => `${cell ?? "-"}`)];
   });
-  const rows = columns[0]!.map((_, row) =>
-    columns.map((column) => column[row]).join("  ").trimEnd()
+  const rows = alignColumns(
+    columns[0]!.map((_, row) => columns.map((column) => column[row]!)),
   );
   const verdict = clusters.filter(({ serves }) => serves).length > 1
     ? "several clusters serve requests under one name: stop all but one"
     : `the cluster ${canServe ? "can" : "can't"} serve requests`;
   return [...rows, ...explain(status), verdict]
-    .map((line) => line.replace(/\p{Cc}/gu, " ")).join("\n"); // other machines wrote parts
+    // Remove control characters, since some text comes from other machines.
+    .map((line) => line.replace(/\p{Cc}/gu, " ")).join("\n");
 }
 
 /** Lists the clusters unless all is well, and says why there is no leader. */
@@ -96,7 +96,9 @@ function explain(
 ): string[] {
   const [first, second] = clusters;
   if (!first || (canServe && !second && !isRecovering)) return [];
-  // The column "problem" says how to finish the recovery. Another value would be refused.
+  // During a recovery, don't suggest a value for --recover: the column
+  // "problem" already says how to finish, and the nodes would refuse a
+  // different value.
   if (isRecovering) return clusters.map(showCluster);
   if (!second && !first.serves) {
     const { size } = new Set(nodes.map(({ id }) => id));

@@ -39,18 +39,17 @@ import type {
 } from "./challenges/command.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
-import {
-  randomSeed,
-  TEST,
-  type TestCommand,
-  testCommandOf,
-} from "./test_options.ts";
+import { randomSeed, type TestCommand, testCommandOf } from "./test_options.ts";
 import { canShrink, simArguments } from "./test_to_sim.ts";
-import { typedCommand } from "./typed.ts";
+import { typedCommand } from "./typed_command.ts";
+import { TEST } from "./test_flags.ts";
 
-/** The interval between two descriptions of a test's progress, in ms. */
+/** The time between updates of the progress line, in ms. */
 const PROGRESS_MS = 200;
-/** It can take a second to explain and store this many messages. */
+/**
+ * With more messages than this, explaining and storing a run can take over a
+ * second.
+ */
 const MANY_MESSAGES = 50_000;
 
 /** A test whose program is built. */
@@ -84,7 +83,11 @@ export function main(args: readonly string[], self: Self): Promise<number> {
   return eachChallenge({ ...TEST_COMMAND, gyre, closingLines }, args);
 }
 
-/** The name is in a variable for a script, in `argv0` for the binary, and in `argv` for the npm package. */
+/**
+ * Whether Gyre was started under the name `maelstrom`. The launcher script
+ * passes its name in `GYRE_NAME`, the binary has it in `argv0`, and the npm
+ * package in `argv[1]`.
+ */
 function isNamedMaelstrom(): boolean {
   return [process.env["GYRE_NAME"], process.argv0, process.argv[1]]
     .some((path = "") => parse(path).name.toLowerCase() === "maelstrom");
@@ -137,7 +140,10 @@ function warningsOf(command: TestCommand, args: readonly string[]): string[] {
   ];
 }
 
-/** Warns of the default workload, which is rarely meant. */
+/**
+ * Returns the warning for a test that uses the default workload, which users
+ * rarely intend.
+ */
 function defaultWorkloadText(
   { options }: TestCommand,
   args: readonly string[],
@@ -182,7 +188,8 @@ async function run(
     nodeError: summary.passed ? undefined : nodeErrorOf(result),
     lead: summary.passed || grade === "interrupted" ? undefined : {
       ...leadOf(result, options, summary, logs),
-      // The search would become the latest run.
+      // Name the run's own directory, because running the suggested search
+      // would replace store/latest.
       ...canShrink(result, options) && { sim, run: directory },
     },
   }, () => {
@@ -199,7 +206,7 @@ async function run(
   };
 }
 
-/** Plays a test and shows its progress. A signal ends it. */
+/** Runs a test and shows its progress, until it ends or the user interrupts. */
 async function play(
   options: TestOptions,
   machine: Machine,
@@ -228,7 +235,8 @@ async function play(
   const stopListening = onAbort(signal, () => test.abandon("interrupted"));
   try {
     const result = await test.run();
-    // A user who has interrupted the test doesn't want to wait for the rest.
+    // After Ctrl-C, keep only the first messages, so that the run is stored
+    // quickly.
     return signal.aborted
       ? { ...result, messages: result.messages.slice(0, MANY_MESSAGES) }
       : result;

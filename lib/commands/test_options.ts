@@ -1,21 +1,13 @@
-/** The command line of `gyre test`: Maelstrom's options, with the same defaults. */
+/** Turns the arguments of `gyre test` into the options of a test. */
 import { readFileSync } from "node:fs";
 import type { Pace } from "../process/machine.ts";
 import { firstOfMonth } from "../process/node_clock.ts";
-import { MODEL_NAMES, modelsNamed } from "../maelstrom/consistency_names.ts";
-import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
-import { DISTRIBUTIONS } from "../maelstrom/latency.ts";
-import { TOPOLOGY_SHAPES } from "../maelstrom/topology.ts";
+import { modelsNamed } from "../maelstrom/consistency_names.ts";
+import { workloadOf } from "../maelstrom/challenges.ts";
 import {
   type Arguments,
-  type CommandLine,
   type Flags,
-  type FlagValues,
   givenValues,
-  helpEntry,
-  listOf,
-  numberIn,
-  oneOf,
   parseFlags,
   UsageError,
   withTrait,
@@ -23,219 +15,13 @@ import {
 import { SERVICES } from "../node/reply_limits.ts";
 import type { ChosenChallenge } from "../report/analysis/summary.ts";
 import type { Request } from "./challenges/command.ts";
-import { requestOf, unknownChallenge } from "./challenges/words.ts";
-import { COMMANDS } from "./commands.ts";
-import { type Program, programOf } from "./program.ts";
+import { requestOf, unknownChallenge } from "./challenges/arguments.ts";
+import { type Program, sourceOrProgramOf } from "./program.ts";
 import type { Source } from "../runtimes/runtime.ts";
-import { compiledLanguages } from "../runtimes/runtimes.ts";
-import { sourceAt } from "../runtimes/source.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
-import { WORKLOAD_NAMES, WORKLOADS } from "../maelstrom/workloads.ts";
-
-const COUNT = numberIn({ min: 1 });
-const AMOUNT = numberIn({ min: 0, whole: false });
-const SECONDS = numberIn({ min: 0.001, whole: false });
-
-/** The traits of the flags. Those from "only-test" on are for `gyre sim`. */
-export type TestTrait =
-  | "neutral" // leaves a challenge as it is
-  | "ignored" // Maelstrom has it, but it has no meaning here
-  | "names-nodes" // replaces the default number of nodes
-  | "only-test"
-  | "ignored-by-sim"
-  | "needs-bin"
-  | "needs-challenge" // or --bin
-  | "in-link"; // --replay defines its value
-
-const IGNORED = { traits: ["ignored", "neutral", "needs-bin"] } as const;
-
-const FLAGS = {
-  workload: {
-    short: "w",
-    value: "NAME",
-    help: WORKLOAD_NAMES.join(", "),
-    default: "lin-kv",
-    parse: oneOf(WORKLOAD_NAMES),
-  },
-  bin: {
-    value: "PROGRAM",
-    help:
-      `the program that runs a node, its source in ${compiledLanguages()}, or the folder of a project or of several solutions; it gets ARGUMENTS`,
-    traits: ["neutral"],
-  },
-  "node-count": {
-    value: "N",
-    help: "number of nodes, n0, n1, … (default: n1 to n5)",
-    parse: numberIn({ min: 1, max: 1000 }),
-    traits: ["names-nodes", "in-link"],
-  },
-  nodes: {
-    value: "LIST",
-    help: "ids of the nodes instead, separated by commas",
-    traits: ["names-nodes"],
-  },
-  node: { short: "n", value: "ID", repeat: "all", traits: ["names-nodes"] },
-  "nodes-file": { value: "FILE", traits: ["names-nodes", "needs-bin"] },
-  "time-limit": {
-    value: "S",
-    help: "how long clients send requests, in seconds",
-    default: 60,
-    parse: SECONDS,
-    traits: ["needs-bin"],
-  },
-  "recovery-time": {
-    value: "S",
-    help:
-      "wait before the final reads, in seconds; Maelstrom always waits for 10",
-    default: 10,
-    parse: AMOUNT,
-    traits: ["needs-challenge"],
-  },
-  rate: {
-    value: "N",
-    help: "requests per second, all clients together",
-    default: 5,
-    parse: AMOUNT,
-    traits: ["needs-bin", "ignored-by-sim"],
-  },
-  concurrency: {
-    value: "N",
-    help: "number of clients; 2n for two per node",
-    default: "1n",
-    traits: ["needs-challenge"],
-  },
-  latency: {
-    value: "MS",
-    help: "mean latency between nodes",
-    default: 0,
-    parse: AMOUNT,
-    traits: ["needs-challenge"],
-  },
-  "latency-dist": {
-    value: "NAME",
-    help: DISTRIBUTIONS.join(", "),
-    default: "constant",
-    parse: oneOf(DISTRIBUTIONS),
-    traits: ["needs-challenge"],
-  },
-  nemesis: {
-    value: "LIST",
-    help: `faults: ${NEMESIS_FAULTS.join(", ")}`,
-    default: "",
-    parse: listOf(oneOf(NEMESIS_FAULTS)),
-    traits: ["needs-challenge"],
-  },
-  "nemesis-interval": {
-    value: "S",
-    help:
-      "mean time between the start and the end of a fault, and until the next one, in seconds",
-    default: 10,
-    parse: SECONDS,
-    traits: ["needs-challenge"],
-  },
-  topology: {
-    value: "NAME",
-    help: TOPOLOGY_SHAPES.join(", "),
-    default: "grid",
-    parse: oneOf(TOPOLOGY_SHAPES),
-    traits: ["in-link"],
-  },
-  availability: {
-    value: "N",
-    help: "fraction of the requests that must succeed, from 0 to 1, or total",
-    parse: numberIn({ min: 0, max: 1, whole: false }, { total: 1 }),
-    traits: ["needs-challenge"],
-  },
-  "consistency-models": {
-    value: "LIST",
-    help: "the models that transactions must satisfy",
-    default: "strict-serializable",
-    parse: listOf(oneOf(MODEL_NAMES)),
-    traits: ["needs-challenge"],
-  },
-  "key-count": {
-    value: "N",
-    help: "keys that transactions and kafka use at a time",
-    default: 10,
-    parse: COUNT,
-    traits: ["needs-bin"],
-  },
-  "max-txn-length": {
-    value: "N",
-    help: "largest number of operations in a transaction",
-    default: 4,
-    parse: COUNT,
-    traits: ["needs-bin"],
-  },
-  "max-writes-per-key": {
-    value: "N",
-    help: "writes after which a new key is used",
-    default: 16,
-    parse: COUNT,
-    traits: ["needs-bin"],
-  },
-  "log-stderr": {
-    help: "print what nodes write to stderr",
-    traits: ["neutral", "only-test"],
-  },
-  "log-net-send": {
-    help: "print messages when they are sent",
-    traits: ["neutral", "only-test"],
-  },
-  "log-net-recv": {
-    help: "print messages when they arrive",
-    traits: ["neutral", "only-test"],
-  },
-  "test-count": {
-    value: "N",
-    help: "repeat the test, until one is not valid",
-    default: 1,
-    parse: COUNT,
-    traits: ["neutral", "only-test"],
-  },
-  seed: {
-    value: "N",
-    help: "repeat the requests and faults of an earlier test",
-    parse: numberIn({ min: 0 }),
-    traits: ["neutral"],
-  },
-  "virtual-time": {
-    help:
-      "run the same test in simulated time: it is faster, and a seed repeats it exactly",
-    traits: ["neutral", "needs-bin", "ignored-by-sim"],
-  },
-  date: {
-    value: "YYYY-MM-DD",
-    help:
-      "the day on which virtual time starts, not in the future (default: the first of this month)",
-    parse: pastDate,
-    traits: ["neutral", "needs-bin"],
-  },
-  strict: {
-    help: "let hints fail the test, although Maelstrom accepts them",
-    traits: ["neutral", "needs-challenge"],
-  },
-  json: {
-    help: "print results.json in one line, instead of the verdict",
-    traits: ["neutral"],
-  },
-  jobs: {
-    value: "N",
-    help:
-      "the most challenges that run at once; 1 runs them in turn (default: as many as the machine can take)",
-    parse: COUNT,
-    traits: ["neutral"],
-  },
-  username: { ...IGNORED, value: "NAME" },
-  password: { ...IGNORED, value: "TEXT" },
-  "strict-host-key-checking": IGNORED,
-  "no-ssh": IGNORED,
-  "ssh-private-key": { ...IGNORED, value: "FILE" },
-  "leave-db-running": IGNORED,
-  "logging-json": IGNORED,
-} as const satisfies Flags<TestTrait>;
-
-type Values = FlagValues<typeof FLAGS>;
+import { WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
+import { TEST, type TestValues } from "./test_flags.ts";
+import { changedFlags, defaultsOf, withDefaults } from "./test_defaults.ts";
 
 /** The challenge of a command line, and the arguments for its program. */
 export type TestWords = Pick<Request<Flags>, "challenge"> & {
@@ -248,47 +34,15 @@ export const NO_WORDS: TestWords = {
   parsed: { positionals: [], rest: [] },
 };
 
-/** The timing of --virtual-time: that of an idle machine. */
+/**
+ * The timing that `--virtual-time` simulates, which resembles an idle machine.
+ */
 const USUAL_PACE: Pace = { busyMs: 0.1, interleaves: false };
 
-/** Returns a seed for a command that names none. */
+/** Picks a seed for a command line without `--seed`. */
 export function randomSeed(): number {
   return Math.floor(Math.random() * 1e6);
 }
-
-/** Lists the challenges for the help. */
-function challengesHelp(): string {
-  const entries = [...CHALLENGES].map(([id, { title, options, limits }]) => {
-    const below = limits === undefined
-      ? ""
-      : `\nlimits: ${limits.messagesPerOperation} messages per operation, median latency ${limits.medianLatencyMs} ms, maximum ${limits.maximumLatencyMs} ms`;
-    return helpEntry(id, `${title}\n${options}${below}`);
-  });
-  return `Challenges of Gossip Glomers; further options override theirs:\n${
-    entries.join("\n")
-  }`;
-}
-
-/** The syntax and help of `gyre test`. */
-export const TEST: CommandLine<typeof FLAGS> = {
-  name: "gyre test",
-  does: COMMANDS.test,
-  about:
-    "Starts several processes of a program, sends them requests, and checks their replies. The options and exit codes are those of maelstrom test.",
-  usage: [
-    "CHALLENGE… --bin PROGRAM [options] [-- ARGUMENTS]",
-    "all --bin FOLDER [options]",
-    "-w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS]",
-  ],
-  flags: FLAGS,
-  notes: [
-    challengesHelp(),
-    "Several challenges, or all, run side by side, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
-  ],
-  positionals: true,
-  repeats: true,
-  usageExitCode: 254,
-};
 
 /** The tests that a command line asks for. */
 export interface TestCommand {
@@ -328,11 +82,11 @@ export function readArguments(args: readonly string[]): TestCommand | "help" {
  * @throws {UsageError} An argument is wrong.
  */
 export function testCommandOf(
-  flags: Partial<Values>,
+  flags: Partial<TestValues>,
   { challenge: id, parsed: { positionals, rest } }: TestWords,
   program?: Pick<TestOptions, "bin" | "args">,
 ): TestCommand {
-  const given = Object.keys(flags).filter((name) => name in FLAGS);
+  const given = Object.keys(flags).filter((name) => name in TEST.flags);
   if (id !== undefined) checkChallenge(id, flags.workload);
   const programArgs = [...positionals, ...rest];
   const defaults = defaultsOf(flags, id);
@@ -345,11 +99,9 @@ export function testCommandOf(
     );
   }
   const named = program ? undefined : { bin: values.bin!, args: programArgs };
-  const source = program || !values.bin ? undefined : sourceAt(values.bin);
-  if (source) program = { bin: source.folder, args: programArgs };
-  const { warning, ...command }: Program = program ??
-    programOf(values.bin, programArgs);
-  const ignored = withTrait(FLAGS, "ignored", given);
+  const { source, warning, ...command }: Program = program ??
+    sourceOrProgramOf(values.bin, programArgs);
+  const ignored = withTrait(TEST.flags, "ignored", given);
   return {
     source,
     testCount: values["test-count"],
@@ -398,53 +150,16 @@ function checkChallenge(id: string, given: string | undefined): void {
   );
 }
 
-/** Returns the values of the challenge, or else the workload's own defaults. */
-function defaultsOf(
-  { workload = FLAGS.workload.default }: Partial<Values>,
-  id: string | undefined,
-): Values {
-  const args = id === undefined
-    ? WORKLOADS[workload]!.defaults ?? []
-    : CHALLENGES.get(id)!.options.split(" ");
-  return (parseFlags(TEST, args) as Arguments<typeof FLAGS>).values;
-}
-
-/** Fills in the defaults, and refuses flags that the workload can't be checked with. */
-function withDefaults(flags: Partial<Values>, defaults: Values): Values {
-  const given = Object.keys(flags);
-  const namesNodes = withTrait(FLAGS, "names-nodes", given).length > 0;
-  const all: Values = {
-    ...defaults,
-    ...namesNodes && { "node-count": undefined },
-    ...flags,
-  };
-  const { refused = [] } = WORKLOADS[all.workload]!;
-  const wrong = given.find((name) => refused.includes(name));
-  if (wrong === undefined) return all;
-  throw new UsageError(
-    `-w ${all.workload} can't be checked with --${wrong}: leave it out`,
-  );
-}
-
-/** Returns the flags whose values differ from those of a challenge. */
-function changedFlags(
-  given: string[],
-  values: Record<string, unknown>,
-  official: Record<string, unknown>,
-): string[] {
-  const neutral = withTrait(FLAGS, "neutral");
-  return given.filter((name) =>
-    !neutral.includes(name) && String(values[name]) !== String(official[name])
-  );
-}
-
-/** Refuses the name of a workload or a fault that would go to the program. */
+/**
+ * Catches two typos that would silently become arguments for the program: a
+ * workload without `-w`, and faults separated by spaces.
+ */
 function checkProgramArguments(
-  { workload, nemesis = [] }: Partial<Values>,
+  { workload, nemesis = [] }: Partial<TestValues>,
   [first]: readonly string[],
   id: string | undefined,
 ): void {
-  const isOther = first !== FLAGS.workload.default;
+  const isOther = first !== TEST.flags.workload.default;
   if (!id && !workload && isOther && isOneOf(first, WORKLOAD_NAMES)) {
     throw new UsageError(`-w is missing: did you mean -w ${first}?`);
   }
@@ -463,7 +178,7 @@ export function hasNoEffect(flag: string): string {
   return `--${flag} has no effect`;
 }
 
-function nodeIdsOf(values: Values): string[] {
+function nodeIdsOf(values: TestValues): string[] {
   const { node, nodes, "nodes-file": file, "node-count": length } = values;
   if (length !== undefined) return Array.from({ length }, (_, i) => `n${i}`);
   const ids = [
@@ -491,19 +206,6 @@ function readLines(file: string): string[] {
       `--nodes-file can't be read: ${(error as Error).message}`,
     );
   }
-}
-
-function pastDate(text: string, name: string): string {
-  const date = new Date(text);
-  if (!(date.getTime() >= 0) || date.toISOString().split("T")[0] !== text) {
-    throw new UsageError(
-      `--${name} must be a day since 1970, such as ${firstOfMonth()}, not '${text}'`,
-    );
-  }
-  if (date.getTime() <= Date.now()) return text;
-  throw new UsageError(
-    `--${name} ${text} is in the future, where programs that clean their caches would delete your files: choose an earlier day`,
-  );
 }
 
 function concurrencyOf(text: string, nodes: number): number {

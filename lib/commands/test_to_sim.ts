@@ -1,13 +1,16 @@
-/** The search that can find a short run for the failure of a long test. */
+/**
+ * Suggests a `gyre sim` command that may reproduce a failed test in a short
+ * run.
+ */
 import { problemsOf } from "../report/analysis/test_causes.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { failureKind, judged } from "../search/judge.ts";
 import { givenValues, withTrait } from "../util/command_line.ts";
 import type { Request } from "./challenges/command.ts";
-import { TEST } from "./test_options.ts";
+import { TEST } from "./test_flags.ts";
 
-/** A test that fails within this many requests is short enough. */
+/** A test that fails within this many requests needs no shorter run. */
 const FEW_REQUESTS = 3;
 /** The flags that `gyre sim` refuses, ignores, or reads differently. */
 const NOT_COPIED: readonly string[] = [
@@ -36,7 +39,11 @@ export function simArguments(
   ];
 }
 
-/** Whether a long test has failed in a way that also fails a short run. Limits and shares of requests need a long one. */
+/**
+ * Whether a short run could reproduce a test's failure. It can't for a missed
+ * limit or a success rate that is too low, because measuring those takes many
+ * requests.
+ */
 export function canShrink(
   result: TestResult,
   { availability }: TestOptions,

@@ -22,7 +22,10 @@ import type { Self } from "./commands.ts";
 import { onInterrupt } from "../process/system/interrupt.ts";
 import { SUBCOMMANDS } from "./nodes.ts";
 
-/** The flags that make a workload another kind of node, with their defaults. */
+/**
+ * The flags that choose between a workload's implementations, gossip or Raft,
+ * with their defaults.
+ */
 const VARIANTS: Readonly<Record<string, string>> = {
   log: "gossip",
   on: "gossip",
@@ -92,7 +95,8 @@ export function main(args: readonly string[], self: Self): Promise<number> {
     const { command, ...program } = programOf(parsed, self);
     program.journals ??= parsed.values.journals;
     if (recover) checkRecovery(recover, parsed.values, program.journals);
-    const summary = summaryOf(parsed.values, only, command); // before the login is forgotten
+    // Do this before the host removes the login from the environment.
+    const summary = summaryOf(parsed.values, only, command);
     const ended = deferred<void>();
     const host = new Host({
       ...{ nodeIds, only, cluster, isNew: parsed.values.new, ...program },
@@ -180,7 +184,7 @@ function checkRecovery(
   if (problem) throw new UsageError(`--recover ${problem}`);
 }
 
-/** The program of the nodes, and its command line for people. */
+/** The program that runs a node, and its command line for display. */
 type Program =
   & Pick<HostOptions, "file" | "args" | "workload" | "journals">
   & { command: string };
@@ -204,7 +208,8 @@ function programOf(
       `Unexpected argument '${extra}' (arguments of the node come after --, as in gyre up ${workload} -- ${extra})`,
     );
   }
-  // The node checks its own flags.
+  // Read only the flags that gyre up needs. The node validates all of them
+  // itself.
   const text = { type: "string" } as const;
   const options = { journal: text, log: text, on: text };
   const { journal, ...values } =

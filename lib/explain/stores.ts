@@ -38,7 +38,7 @@ export class Stores {
       const request = subject.traffic.at(reply.request);
       if (!request || !reply.src.endsWith("-kv")) continue;
       const { type, to, value: written } = request.body;
-      const place = placeOf(request);
+      const place = storeAndKey(request);
       const { code } = reply.body;
       const isOk = code === undefined;
       if (!isOk && code !== keyDoesNotExist && code !== preconditionFailed) {
@@ -205,7 +205,7 @@ export class Stores {
       ? read!.reply
       : traffic.at(request.after);
     const asked = traffic.at(received?.request);
-    if (asked?.body.type === "read" && placeOf(asked) === access.place) {
+    if (asked?.body.type === "read" && storeAndKey(asked) === access.place) {
       // Nodes that find no value may all store the same empty one.
       const seen = received!.body["value"];
       const isEmpty = ["0", "[]", "{}"].includes(canonical(value));
@@ -289,7 +289,7 @@ export class Stores {
   }
 }
 
-function placeOf({ dest, body }: TracedMessage): string {
+function storeAndKey({ dest, body }: TracedMessage): string {
   return `${dest} ${canonical(body["key"])}`;
 }
 

@@ -11,7 +11,10 @@ import { bigintOf } from "../util/exact_json.ts";
 
 /** An event must meet all conditions that are given. */
 export interface Conditions {
-  /** Nodes, clients or services. An event needs one of them. */
+  /**
+   * The ids of nodes, clients or services. An event must involve at least one
+   * of them.
+   */
   ends?: readonly string[] | undefined;
   operations?: readonly number[] | undefined;
   types?: readonly string[] | undefined;
@@ -21,18 +24,32 @@ export interface Conditions {
   toMs?: number | undefined;
 }
 
-/** Looks at the events of a run, in their order. */
+/**
+ * Decides which events match. It tracks open requests, so it must be given the
+ * events in order.
+ */
 export class Filter {
-  /** The requests of the chosen operations that have come, and have no reply yet. */
+  /**
+   * The requests of the selected operations that were sent, but not yet
+   * answered.
+   */
   readonly #requests = new Set<StoredMessage>();
-  /** The chosen operations without a reply. */
+  /**
+   * The numbers of the selected operations whose replies haven't been seen yet.
+   */
   readonly #unanswered: Set<number>;
   readonly #conditions: Conditions;
   readonly #value: RegExp | undefined;
-  /** The value as text, and as a number. */
+  /**
+   * The forms in which `--value` may appear in a message: a string and, for an
+   * integer, a number.
+   */
   readonly #forms: unknown[];
   readonly #key: RegExp | undefined;
-  /** The requests with the chosen key that have no reply yet. Replies rarely repeat a key. */
+  /**
+   * The unanswered requests for the selected key. They are needed to recognize
+   * the replies, which rarely contain the key.
+   */
   readonly #open = new Set<string>();
   #toMs: number;
 
@@ -47,13 +64,19 @@ export class Filter {
     this.#key = key === undefined ? undefined : wordPattern(key);
   }
 
-  /** Whether the lines are about a node, client or service. Its messages are then shown at their arrival. */
+  /**
+   * Whether the filter focuses on this node, client or service. If so, its
+   * incoming messages are listed at the time they arrived.
+   */
   follows(id: string): boolean {
     return this.#conditions.ends?.includes(id) ||
       [...this.#requests].some(({ dest }) => dest === id);
   }
 
-  /** Whether a period overlaps the chosen time. The reply to the last chosen operation ends that time. */
+  /**
+   * Whether a period overlaps the selected time range. With `--operation`, the
+   * range ends once all selected operations have their replies.
+   */
   overlaps(fromMs: number, toMs: number): boolean {
     return (this.#conditions.fromMs ?? -Infinity) <= toMs &&
       fromMs <= this.#toMs;
@@ -64,16 +87,23 @@ export class Filter {
     return t > this.#toMs;
   }
 
-  /** Checks all conditions except the time, as a message has several. */
+  /**
+   * Checks all conditions except the time range. The caller checks that with
+   * `overlaps`, because a message is sent and received at different times.
+   */
   matches(event: StoredEvent): boolean {
     const { ends = [] } = this.#conditions;
-    // The first two also keep track of requests, so they must see every event.
+    // These two checks also track open requests, so they must run for every
+    // event.
     const [isPart, hasKey] = [this.#isOfOperation(event), this.#hasKey(event)];
     return isPart && hasKey && this.#hasType(event) && this.#hasValue(event) &&
       (ends.length === 0 || ends.some((id) => concerns(event, id)));
   }
 
-  /** An operation has its request, its reply, and all events of its node between them. */
+  /**
+   * Whether an event belongs to a selected operation: its request, its reply,
+   * or anything that happened at its node in between.
+   */
   #isOfOperation(event: StoredEvent): boolean {
     if (!this.#conditions.operations?.length) return true;
     if (event.e === "send" && this.#unanswered.has(event.op!)) {
@@ -120,13 +150,20 @@ export class Filter {
   }
 }
 
-/** A fault of the network may concern any node. */
+/**
+ * Whether an event involves a node, client or service. Network faults, such as
+ * partitions, involve all of them.
+ */
 function concerns(event: StoredEvent, id: string): boolean {
   if (event.e === "send") return event.src === id || event.dest === id;
   return !("node" in event) || event.node === id;
 }
 
-/** Returns the fields `key` and `keys`, the keys of maps such as `offsets`, and those of a transaction's steps. */
+/**
+ * Collects the keys that a message body mentions: the values of the fields
+ * `key` and `keys`, the property names of nested maps such as `offsets`, and
+ * the keys in a transaction's steps.
+ */
 function keysIn(value: unknown, depth = 0): string[] {
   if (!isCollection(value)) return [];
   if (Array.isArray(value)) {

@@ -7,7 +7,11 @@ const BEFORE = 5;
 const AFTER = 2;
 /** The number of messages that are shown after one input. A ticker may send many more. */
 const MAX_SENT = 30;
-/** This many hidden lines are kept. They are printed if there are no more, or if something unexpected follows. */
+/**
+ * The number of hidden lines to buffer. A gap of at most this many lines is
+ * printed rather than folded. The buffer also gives context when something
+ * unexpected happens.
+ */
 const KEPT = 12;
 
 export class Folding {
@@ -28,7 +32,10 @@ export class Folding {
     this.#near = showsAll || !script.blame ? undefined : nearFailure(script);
   }
 
-  /** The following lines belong to this input. */
+  /**
+   * Moves on to the next input, which decides whether the following lines are
+   * shown.
+   */
   moveTo(input: Input): void {
     this.#isNear = this.#near?.has(input) ?? true;
     this.#sent = 0;
@@ -42,14 +49,14 @@ export class Folding {
     if (this.#kept.push(line) > KEPT) this.#kept.shift();
   }
 
-  /** Prints a line in any case. */
+  /** Prints a line even if it is far from the failure. */
   show(line: string): void {
     if (this.#hidden > KEPT) this.#kept = [];
     this.reveal();
     this.#print(line);
   }
 
-  /** Prints the last hidden lines, and the number of those before them. */
+  /** Prints how many lines were folded, and then the buffered lines. */
   reveal(): void {
     const folded = this.#hidden - this.#kept.length;
     if (folded > 0) {

@@ -19,16 +19,25 @@ import { canonical } from "../util/canonical.ts";
 import { type Conditions, Filter } from "./filter.ts";
 import { Listing } from "./listing.ts";
 
-/** About two screens. */
+/**
+ * The number of lines that the suggested `gyre show` should print at most:
+ * about two screens.
+ */
 const MAX_LINES = 70;
 const MAX_OPERATIONS = 4;
 
-/** The events that show a cause. If they are too many, those around `centreMs` are kept. */
+/**
+ * A filter for the events that show a cause. If too many match, those nearest
+ * to `centreMs` are kept.
+ */
 interface Excerpt extends Conditions {
   centreMs: number;
 }
 
-/** Returns the commands for a run that has not passed. */
+/**
+ * Returns the arguments to suggest for `gyre show` and `gyre replay` after a
+ * run that didn't pass.
+ */
 export function leadOf(
   result: TestResult,
   { nodeIds, named }: TestOptions,
@@ -37,7 +46,8 @@ export function leadOf(
 ): Lead {
   const blame = blameOf(result, summary.strict);
   const excerpt = blame ? ofFailure(blame, result) : ofLimits(summary);
-  // A very long run is stored without its end.
+  // The excerpt may be empty, because the end of a very long run isn't stored.
+  // Then fall back to the blamed node's events.
   const { centreMs } = excerpt;
   const conditions = narrowed(excerpt, result, logs) ??
     narrowed({ centreMs, ends: blame ? [blame.node] : [] }, result, logs) ?? {};
@@ -49,7 +59,10 @@ export function leadOf(
   };
 }
 
-/** Shows the path of the slowest value, or else the most frequent messages. */
+/**
+ * Chooses the excerpt for a missed limit: the path of the slowest value for a
+ * latency limit, and otherwise the most frequent type of message.
+ */
 function ofLimits({ limits, traffic }: Summary): Excerpt {
   const missed = limits.filter(({ met }) => !met);
   const { slowest, typical, types: [frequent] = [] } = traffic ?? {};
@@ -93,7 +106,8 @@ function ofFailure(blame: Blame, result: TestResult): Excerpt {
     operations.includes(index)
   );
   if (entries.length === 0) return ofNode;
-  // Only a reply ends the events of an operation.
+  // `--operation` prints events until the reply. If there was none, stop at the
+  // client's timeout.
   const isOpen = entries.some(({ unanswered }) => unanswered) &&
     result.faults.length === 0;
   const toMs = isOpen
@@ -115,14 +129,18 @@ function ofValue(
     ) => [sentMs, arrivedMs]),
   ];
   return {
-    // A value that has got stuck on its way needs all nodes.
+    // If the value got stuck on its way, show all nodes, since any of them may
+    // have held it up.
     ends: kind === "value-not-sent" || kind === "value-spreading" ? [] : [node],
     value: isCollection(value) ? undefined : String(value),
     toMs: Math.max(...times.filter(Number.isFinite)),
   };
 }
 
-/** Returns the time of some messages, with their requests and replies. */
+/**
+ * Returns the time range that covers some messages, including their requests
+ * and replies.
+ */
 function periodOf(
   messages: readonly TracedMessage[],
   result: TestResult,
@@ -134,7 +152,10 @@ function periodOf(
   return { fromMs: Math.min(...times), toMs: Math.max(...times) };
 }
 
-/** Shortens the period of an excerpt until its lines fit. Returns `undefined` if it has none. */
+/**
+ * Narrows an excerpt's time range to about `MAX_LINES` lines. Returns
+ * `undefined` if nothing matches the excerpt.
+ */
 function narrowed(
   { centreMs, ...conditions }: Excerpt,
   result: TestResult,
@@ -157,7 +178,9 @@ function narrowed(
   listing.flush(Infinity);
   if (times.length === 0) return undefined;
   if (times.length <= MAX_LINES) return conditions;
-  // Flags have whole ms. A dump of stacks has thousands of lines in one, so it is kept only if it is the nearest.
+  // The suggested --from and --to are rounded to whole ms, and a stack dump can
+  // put thousands of lines into one ms. So stop 1 ms short of the first line
+  // that doesn't fit, but always keep the nearest line.
   const distanceOf = (t: number) => Math.abs(t - centreMs);
   const distances = times.map(distanceOf).sort((a, b) => a - b);
   const radius = Math.max(distances[0]!, distances[MAX_LINES]! - 1);

@@ -18,6 +18,16 @@ import type {
 import type { Fault } from "../sim/trace/fault.ts";
 import { DeadlineHeap, type HeapEntry } from "../util/deadline_heap.ts";
 import type { Filter } from "./filter.ts";
+import type { RunOverview } from "./stored_run.ts";
+
+/**
+ * Tells the user which run was opened. A search that passes stores no run, so
+ * the latest one may be older than the user thinks.
+ */
+export function titleLine({ path, passed, command }: RunOverview): string {
+  const outcome = passed ? "passed" : "did not pass";
+  return plainText(`The run ${path} ${outcome}: ${command}`);
+}
 
 /** Formats a line with its time in ms. */
 export function timedLine(t: number, text: string): string {
@@ -28,7 +38,10 @@ export function timedLine(t: number, text: string): string {
 export class OperationLabels {
   readonly #open = new Map<string, number>();
 
-  /** Returns the words before a message's text, such as "operation 5: ". A reply must come after its request. */
+  /**
+   * Returns the prefix for a message's line, such as "operation 5: ". Call it
+   * for a request before calling it for the reply.
+   */
   of({ src, dest, body, op }: Envelope & { op?: number }): string {
     if (op !== undefined) this.#open.set(`${src} ${body.msg_id}`, op);
     else if (body.in_reply_to != null) {
@@ -40,12 +53,15 @@ export class OperationLabels {
   }
 }
 
-/** Prints the events that pass a filter, on one clock. */
+/** Prints the events that pass a filter, in chronological order. */
 export class Listing {
   readonly #filter: Filter;
   readonly #print: (line: string, t?: number) => void;
   readonly #labels = new OperationLabels();
-  /** The arrivals that are still to come. The file has each message at the time of its sending. */
+  /**
+   * Arrivals that are waiting to be printed. They must be queued because the
+   * file lists messages by the time they were sent.
+   */
   readonly #arrivals = new DeadlineHeap<HeapEntry & { text: string }>();
 
   /** @param print Gets each line, and its time unless it is about a fault. */

@@ -1,4 +1,4 @@
-/** The part of a stored run that one node took part in. */
+/** Extracts one node's inputs and outputs from a stored run, for a replay. */
 import { isClient } from "../explain/traffic.ts";
 import type { Blame } from "../report/analysis/blame.ts";
 import type { Envelope } from "../report/text/event_words.ts";
@@ -6,35 +6,48 @@ import type { StoredMessage } from "../report/store/messages_file.ts";
 import { canonical } from "../util/canonical.ts";
 import { eachEvent, type OpenRun } from "./stored_run.ts";
 
-/** Puts an input just after an output of the same time, in ms. */
+/**
+ * A tiny offset in ms, which sorts an input just after an output with the same
+ * time.
+ */
 const INSTANT_MS = 1e-6;
 
 export type TimedMessage = StoredMessage & { t: number };
 
 export interface Input {
   message: TimedMessage;
-  /** The time at which the node got it. */
+  /** The time at which the node received the message. */
   atMs: number;
-  /** The node's request that it answers. */
+  /** If the message is a reply, the node's request that it answers. */
   request: TimedMessage | undefined;
 }
 
 export interface NodeScript {
   node: string;
-  /** In the order in which the node got them. */
+  /** The messages that the node received, in the order of their arrival. */
   inputs: Input[];
-  /** The messages that the node must send again, in their order. */
+  /** The outputs that the replay waits for before it continues, in order. */
   awaited: TimedMessage[];
   /** All messages that the node had sent. */
   outputs: TimedMessage[];
-  /** The line after which its output was ignored. */
+  /**
+   * The invalid line, if any, after which the stored run ignored the node's
+   * output.
+   */
   rejected: string | undefined;
   blame: Blame | undefined;
-  /** The node's part in the failure: the requests and replies of its operations, and the messages of its cause. */
+  /**
+   * The node's messages that are part of the failure: the requests and replies
+   * of the failed operations, and the messages that show the cause.
+   */
   marked: ReadonlySet<TimedMessage>;
 }
 
-/** Returns a text that is the same for two messages if one can take the other's place. */
+/**
+ * Returns a message's role: its receiver, type and key for a request, or its
+ * receiver and `in_reply_to` for a reply. In a replay, a message can stand in
+ * for a stored one only if they have the same role.
+ */
 export function roleOf({ dest, body }: Envelope): string {
   return body.in_reply_to == null
     ? canonical([dest, body.type, body["key"]])
@@ -69,7 +82,8 @@ export async function readScript(
     outputs.push(event);
     if (body.in_reply_to == null) requests.set(`${dest} ${body.msg_id}`, event);
   });
-  // The run lacks the node's output from a rejected line on, so later input has nothing to compare with.
+  // After a rejected line, the node's output wasn't stored. Stop the replay
+  // there, because later replies couldn't be compared with anything.
   const endMs = rejected?.t ?? Number.MAX_VALUE;
   for (const ms of [-Infinity, ...crashesMs]) holdBack(inputs, outputs, ms);
   const { blame } = run;
@@ -108,7 +122,13 @@ function markedBy(
   return new Set([...got, ...sent]);
 }
 
-/** A node that starts gets its peers' messages only once it has printed a line. */
+/**
+ * Delays the messages from peers that arrived while the node was starting,
+ * until just after its first output. The test held them back in the same way.
+ *
+ * @param downMs The time of the crash before this start, or `-Infinity` for the
+ * first start.
+ */
 function holdBack(
   inputs: readonly Input[],
   outputs: readonly TimedMessage[],
@@ -124,8 +144,10 @@ function holdBack(
 }
 
 /**
- * Returns the marked messages, the replies, the requests that got a reply, and the earlier attempts of those.
- * A node with a ticker sends more or fewer other messages each time, and no input depends on them.
+ * Selects the outputs that a replay must wait for: marked messages, replies,
+ * and requests that were answered, including their earlier attempts. No input
+ * depends on the other messages, and their number varies between runs if a
+ * timer sends them.
  */
 function awaitedOf(
   outputs: readonly TimedMessage[],

@@ -4,9 +4,13 @@ import type { TracedBody } from "../sim/trace/event.ts";
 import { canonical } from "../util/canonical.ts";
 import { roleOf, type TimedMessage } from "./node_script.ts";
 
-/** Returns a text that is the same for equal bodies. Ids differ each time, and so does the order of a set. */
+/**
+ * Returns a key for comparing message bodies. It ignores `msg_id` and the order
+ * of elements in sets, which both vary between runs.
+ */
 export function contentOf({ msg_id: _, ...fields }: TracedBody): string {
-  // Only the reply to a read of a set has a list without an order. Requests list values to pass on.
+  // Treat arrays as sets in replies to reads, and in requests, which list
+  // values to pass on. In other replies, the order matters.
   const hasSets = fields.type === "read_ok" || fields.in_reply_to == null;
   return canonical(
     Object.entries(fields).sort().map(([field, value]) => [
@@ -18,7 +22,7 @@ export function contentOf({ msg_id: _, ...fields }: TracedBody): string {
 
 interface Candidate {
   body: TracedBody;
-  /** Its role and its content. */
+  /** The message's role and content, from {@linkcode identityOf}. */
   identity: string;
 }
 
@@ -26,16 +30,19 @@ export function identityOf(message: Envelope): string {
   return roleOf(message) + contentOf(message.body);
 }
 
-/** Whether a message with another content may take the place of a stored one. */
+/**
+ * Whether a message may stand in for a stored one although their contents
+ * differ.
+ */
 type MayReplace = (stored: TimedMessage, body: TracedBody) => boolean;
 
 export class Pairing {
   /** The new body of each stored message that the node has sent again. */
   readonly bodies: Map<TimedMessage, TracedBody> = new Map();
   readonly #paired = new Set<TracedBody>();
-  /** By role: the new messages without a partner. */
+  /** The messages sent in the replay that are not paired yet, by role. */
   readonly #candidates = new Map<string, Candidate[]>();
-  /** By identity: the number of stored messages without a partner. */
+  /** The number of stored messages that are not paired yet, by identity. */
   readonly #unpaired = new Map<string, number>();
   readonly #mayReplace: MayReplace;
 
@@ -50,15 +57,17 @@ export class Pairing {
     }
   }
 
-  /** Takes a message that the node has sent now. */
+  /** Records a message that the node has sent in the replay. */
   offer(message: Envelope): void {
     this.#candidates.get(roleOf(message))
       ?.push({ body: message.body, identity: identityOf(message) });
   }
 
   /**
-   * Looks for the partner of a stored message. Threads may swap two requests, so one
-   * with another content counts only if it equals no other stored message.
+   * Pairs a stored message with one from the replay, preferably an equal one. A
+   * message with different content is accepted only if it doesn't equal another
+   * unpaired stored message, because threads may send two requests in either
+   * order.
    */
   pair(stored: TimedMessage): "equal" | "similar" | undefined {
     const candidates = this.#candidates.get(roleOf(stored))!;
@@ -77,7 +86,7 @@ export class Pairing {
     return equal >= 0 ? "equal" : "similar";
   }
 
-  /** Whether a message that the node has sent now has taken the place of a stored one. */
+  /** Whether a message from the replay has been paired with a stored one. */
   isPaired({ body }: Envelope): boolean {
     return this.#paired.has(body);
   }

@@ -1,4 +1,4 @@
-/** Decides whether a replay has shown the failure of its stored run again. */
+/** Decides whether a replay has reproduced the failure of the stored run. */
 import { contains } from "../explain/relevance.ts";
 import { isClient } from "../explain/traffic.ts";
 import type { Symptom } from "../report/analysis/blame.ts";
@@ -13,15 +13,21 @@ import {
 } from "./node_script.ts";
 import { identityOf } from "./pairing.ts";
 
-/** A node is watched for this long before a missing message counts, in ms. It is longer than the usual timeouts. */
+/**
+ * How long to watch a node before concluding that it won't send a message, in
+ * ms. This is longer than the timeouts that nodes commonly use.
+ */
 export const WATCH_MS = 6000;
 
-/** The facts of a replay that its messages don't show. */
+/** Facts about a replay that can't be derived from the node's output. */
 export interface ReplayCourse {
   hasExited: boolean;
   /** Whether the node has got all its input, and has then run for {@linkcode WATCH_MS}. */
   wasWatched: boolean;
-  /** Whether it has got stored replies to requests that had another content. */
+  /**
+   * Whether the node was given a stored reply although its request differed
+   * from the stored request.
+   */
   wasMisled: boolean;
 }
 
@@ -30,13 +36,20 @@ function symptomOf({ node, blame }: NodeScript): Symptom | undefined {
   return blame?.node === node ? blame.symptom : undefined;
 }
 
-/** Whether the symptom is a missing message, or a crash that a timer may cause. */
+/**
+ * Whether the node must keep running after its last input to show the symptom.
+ * That applies to a missing message, and to a crash, which a timer may cause.
+ */
 export function needsWatch(script: NodeScript): boolean {
   const kind = symptomOf(script)?.kind;
   return kind === "silence" || kind === "withheld" || kind === "crash";
 }
 
-/** Whether a message repeats a marked one. A ticker may batch its values differently each time, so then only the lost value counts. */
+/**
+ * Whether a message repeats a marked one. If the marked message carries the
+ * lost value, its other contents are ignored, because a node may batch values
+ * differently in each run.
+ */
 export function isRepeatOf(
   script: NodeScript,
   stored: TimedMessage,
@@ -47,7 +60,11 @@ export function isRepeatOf(
     : identityOf(stored) === identityOf(message);
 }
 
-/** Whether a message with another content may take the place of a stored one. */
+/**
+ * Whether a message with different content may stand in for a stored one. If
+ * the stored one is marked and carries the lost value, the new one must carry
+ * it too.
+ */
 export function mayReplace(
   script: NodeScript,
   stored: TimedMessage,
@@ -67,7 +84,9 @@ function carriesLostValue(
     contains(body, symptom.value);
 }
 
-/** Follows the output of a replayed node. */
+/**
+ * Watches the output of a replayed node for the symptom of the stored failure.
+ */
 export class Recurrence {
   readonly errors: LogErrors = new LogErrors();
   readonly #script: NodeScript;
@@ -78,18 +97,25 @@ export class Recurrence {
     this.#script = script;
   }
 
-  /** Takes a line of stdout, and its message if it is one. */
+  /**
+   * Records a line of stdout. `message` is its parsed form, if it is a valid
+   * message.
+   */
   printed(line: string, message?: Envelope): void {
     if (message) this.#sent.push(message);
     const symptom = symptomOf(this.#script);
     if (symptom?.kind !== "misprint") return;
-    // The run has only the start of a long line. In a message, a number may be the mistake.
+    // Compare messages exactly, because the mistake may be a number. For other
+    // lines, ignore numbers, and compare only the start, because long lines are
+    // stored truncated.
     this.#hasMisprinted ||= message
       ? line === symptom.text
       : withoutNumbers(line).startsWith(withoutNumbers(symptom.text));
   }
 
-  /** Returns `undefined` if the replay can't tell. */
+  /**
+   * Whether the failure occurred again; `undefined` if the replay can't tell.
+   */
   hasRecurred(
     { hasExited, wasWatched, wasMisled }: ReplayCourse,
   ): boolean | undefined {
@@ -143,7 +169,11 @@ export class Recurrence {
     return unanswered(then, this.#sent).length === then.length;
   }
 
-  /** A new type of message may be a fix that needs replies, which a replay doesn't have. */
+  /**
+   * Whether the node sent a type of message that it never sent in the stored
+   * run. That may be part of a fix, which can't work here because the replay
+   * has no replies for it.
+   */
   #hasNewType(): boolean {
     const known = new Set(this.#script.outputs.map(({ body }) => body.type));
     return this.#sent.some(({ dest, body }) =>
@@ -152,7 +182,9 @@ export class Recurrence {
   }
 }
 
-/** Addresses, times and line numbers differ between runs. */
+/**
+ * Masks numbers, because addresses, times and line numbers differ between runs.
+ */
 function withoutNumbers(text: string): string {
   return text.replace(/0x[\da-f]+|\d+/g, "0");
 }

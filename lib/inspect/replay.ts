@@ -1,4 +1,8 @@
-/** Gives a process the input that a node had in a stored run. Each line waits for the node, not for the clock. */
+/**
+ * Feeds a process the input that a node received in a stored run. Each input is
+ * sent once the node has repeated the output that preceded it, rather than at
+ * its original time.
+ */
 import { tmpdir } from "node:os";
 import { isClient, isRequest } from "../explain/traffic.ts";
 import { SERVICES } from "../node/reply_limits.ts";
@@ -15,36 +19,53 @@ import { mayReplace } from "./recurrence.ts";
 
 /** A message is late if it takes this much longer than in the stored run, in ms. */
 const LATE_MS = 1000;
-/** The time that a node gets for an input that it doesn't answer, before a client's request follows, in ms. */
+/**
+ * The longest pause before a client's request when there is no output to wait
+ * for, in ms. It lets the node finish handling the previous input.
+ */
 const SETTLE_MS = 10;
 
-/** The things that happen in a replay. */
+/** Receives the events of a replay. */
 export interface ReplayListener {
   gave(input: Input): void;
   sent(message: Envelope, line: string): void;
-  /** The node has printed a line that is no message. */
+  /** The node has printed a line that is not a valid message. */
   misprinted(line: string, problem: string): void;
   logged(line: string): void;
-  /** A request with another content has taken the place of a stored one. */
+  /**
+   * The node sent a request that differs from `stored`, and the replay accepted
+   * it instead.
+   */
   replaced(stored: TimedMessage): void;
-  /** @param surplus A request since the last input, for which the stored run has no reply at this point. */
+  /**
+   * The node should have sent `stored` by now, but hasn't.
+   *
+   * @param surplus The latest request since the last input that matches no
+   * stored message, if any.
+   */
   late(stored: TimedMessage, surplus: Envelope | undefined): void;
 }
 
-/** The times for which a replay waits. */
+/** Controls where and for how long a replay waits. */
 export interface ReplayWaits {
   /** The longest wait for a late message. */
   timeoutMs: number;
-  /** A new process gets no input until the result resolves. */
+  /**
+   * Called when a process has started. It gets no input until the promise
+   * resolves.
+   */
   started(pid: number): Promise<void>;
-  /** All input has been given. The node runs on until the result resolves. */
+  /**
+   * Called after the last input. The node keeps running until the promise
+   * resolves.
+   */
   finished(): Promise<void>;
 }
 
 export interface ReplayEnd {
-  /** The stored message that the node has not sent again, if the replay got no further. */
+  /** The stored message that the replay was still waiting for when it ended. */
   missing?: TimedMessage | undefined;
-  /** It is set if the process has ended by itself. */
+  /** Set if the process exited by itself. */
   exit?: ProcessExit | undefined;
   /** The first request to a service for which the stored run had no reply. */
   surplus?: Envelope | undefined;
@@ -60,14 +81,17 @@ export class Replay {
   #process: LineProcess | undefined;
   #exit: ProcessExit | undefined;
   #isCancelled = false;
-  /** Resolves when the node has sent a message, or the replay must end. */
+  /** Resolves when the node sends its next message. */
   #change = deferred<void>();
   readonly #end = deferred<void>();
-  /** The number of awaited messages that are due or paired. */
+  /** The index of the first message in `script.awaited` that isn't due yet. */
   #due = 0;
   /** The time of the latest input in the stored run. */
   #nowMs = 0;
-  /** The node's requests, and the number of those before the latest input. */
+  /**
+   * The requests that the node has sent. The first `#earlier` of them came
+   * before the latest input.
+   */
   readonly #requests: Envelope[] = [];
   #earlier = 0;
 
@@ -97,7 +121,7 @@ export class Replay {
     return this.#isCancelled || this.#exit !== undefined;
   }
 
-  /** No process outlives it. */
+  /** Runs the replay, and always stops the process before returning. */
   async run(): Promise<ReplayEnd> {
     try {
       const missing = await this.#play();
@@ -132,7 +156,11 @@ export class Replay {
     return undefined;
   }
 
-  /** Returns the further messages that the node had sent before a time, or before the message with a number. Several may have the same time. */
+  /**
+   * Takes the next awaited messages that were sent before the time `beforeMs`,
+   * or before the message numbered `beforeNumber`. The number orders messages
+   * that have the same time.
+   */
   #takeDue(beforeMs: number, beforeNumber = 0): TimedMessage[] {
     const { awaited } = this.#script;
     const first = this.#due;
@@ -143,7 +171,10 @@ export class Replay {
     return awaited.slice(first, this.#due);
   }
 
-  /** Waits until the node has sent some messages again. Returns the first that it has not. */
+  /**
+   * Waits for the node to repeat the stored messages. Returns the first one
+   * that it fails to send, if any.
+   */
   async #await(
     messages: readonly TimedMessage[],
   ): Promise<TimedMessage | undefined> {
@@ -161,7 +192,10 @@ export class Replay {
     return undefined;
   }
 
-  /** Returns the requests, from a position on, that have taken the place of no stored one. */
+  /**
+   * Returns the node's requests from index `start` on that match no stored
+   * message.
+   */
   #surplus(start: number): Envelope[] {
     return this.#requests.slice(start).filter((one) =>
       !this.#pairing.isPaired(one)
@@ -200,7 +234,10 @@ export class Replay {
     this.#process?.send(stringifyExact({ id, src, dest, body }));
   }
 
-  /** Starts the process. A node that crashed in the stored run gets a new one. */
+  /**
+   * Starts the process, replacing the previous one if the node was restarted in
+   * the stored run.
+   */
   async #start(): Promise<void> {
     await this.#stop(0);
     const { bin: file, args } = this.#program;

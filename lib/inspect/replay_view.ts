@@ -32,7 +32,10 @@ import { contentOf } from "./pairing.ts";
 import { isRepeatOf, Recurrence, WATCH_MS } from "./recurrence.ts";
 import type { ReplayEnd, ReplayListener } from "./replay.ts";
 
-/** Inputs have their time in the stored run. The node's own lines have none. */
+/**
+ * A blank time column for the node's output. Only inputs show a time, which is
+ * taken from the stored run.
+ */
 const NO_TIME = " ".repeat(11);
 
 export class ReplayView implements ReplayListener {
@@ -43,9 +46,9 @@ export class ReplayView implements ReplayListener {
   /** The marked messages that the node has not sent again yet. */
   readonly #expected: Set<TimedMessage>;
   readonly #labels = new OperationLabels();
-  /** By role: the first stored message that the node must send again. */
+  /** The first awaited message of each role, for comparing replies. */
   readonly #stored = new Map<string, Envelope>();
-  /** By the role of their replies: the clients' requests that have none yet. */
+  /** The clients' unanswered requests, by the role of the expected reply. */
   readonly unanswered: Map<string, TimedMessage> = new Map();
   readonly #counts = { replies: 0, different: 0, misprinted: 0 };
   #firstReplaced: TimedMessage | undefined;
@@ -64,7 +67,8 @@ export class ReplayView implements ReplayListener {
     this.#lines = new Folding(script, print, showsAll);
     this.#recurrence = new Recurrence(script);
     this.#expected = new Set(awaited.filter((one) => marked.has(one)));
-    // A reply is rejected if its client has gone.
+    // The rejected line may be a valid reply that came after its client had
+    // timed out. Compare with that reply too.
     const parsed = parseLine(rejected);
     const overdue = "message" in parsed ? [parsed.message] : [];
     for (const message of [...overdue, ...awaited.toReversed()]) {
@@ -72,7 +76,7 @@ export class ReplayView implements ReplayListener {
     }
   }
 
-  /** Prints a line of the command. */
+  /** Prints a line that is never folded. */
   note(text: string): void {
     this.#lines.show(plainText(text));
   }
@@ -123,13 +127,17 @@ export class ReplayView implements ReplayListener {
     this.#lines.show(differs);
   }
 
-  /** A node sends many equal requests to a service, so the marked one counts only after the input that preceded it. */
+  /**
+   * Whether the replay has reached the point at which a marked message was
+   * sent. This matters only for requests to services: a node sends many
+   * identical ones, and an earlier one must not get the mark.
+   */
   #isDue({ t, dest }: TimedMessage): boolean {
     const next = this.#script.inputs[this.#given];
     return !SERVICES.has(dest) || next === undefined || t <= next.atMs;
   }
 
-  /** Returns the words after a line that is part of the failure. */
+  /** Returns the marker to append to a line that is part of the failure. */
   #markOf(operation: number | undefined, lost?: string): string {
     const isFailing = operation !== undefined &&
       operation === this.#script.blame?.operations[0];
@@ -192,7 +200,7 @@ export class ReplayView implements ReplayListener {
     const hasLeft = different > 0 ||
       missing && !exit && (!isCancelled || surplus);
     const first = this.#firstDifferent
-      ? ` The first of these is for ${nameOf(this.#firstDifferent)}.`
+      ? ` The first of these is for ${requestLabel(this.#firstDifferent)}.`
       : "";
     const wasMisled = this.#firstReplaced !== undefined;
     const hasRecurred = isCancelled ? undefined : this.#recurrence.hasRecurred({
@@ -217,7 +225,7 @@ export class ReplayView implements ReplayListener {
       silent.length > 0 &&
       `As in the stored run, there was no reply to ${
         plural(silent.length, "request")
-      }. The first is ${nameOf(silent[0]![1])}.`,
+      }. The first is ${requestLabel(silent[0]![1])}.`,
       `Replies to clients: ${
         replies - different
       } as in the stored run, ${different} different.${first}`,
@@ -262,7 +270,8 @@ function failureText(
   if (blame.node !== node) {
     return `The failure points to ${blame.node}: replay that node.`;
   }
-  // A replay runs no checks, so other values may be just as wrong.
+  // A replay runs no checkers. Different messages may be just as wrong, so say
+  // only what changed.
   const how = blame.symptom?.kind === "messages"
     ? " with the same messages"
     : blame.symptom?.kind === "withheld"
@@ -293,7 +302,7 @@ function symptomText(symptom: Symptom): string {
   }
 }
 
-function nameOf({ op, body }: TimedMessage): string {
+function requestLabel({ op, body }: TimedMessage): string {
   return op === undefined ? body.type : `operation ${op}`;
 }
 
@@ -303,7 +312,10 @@ function describe(stored: TimedMessage): string {
   }`;
 }
 
-/** Names the elements in which two reads of a set differ. Long sets are cut off in their lines. */
+/**
+ * Lists the elements in which two reads of a set differ. The user may not see
+ * them otherwise, because long sets are printed truncated.
+ */
 function setChanges(stored: TracedBody, now: TracedBody): string {
   const [before, after] = [stored, now].map((body) =>
     body.type === "read_ok"

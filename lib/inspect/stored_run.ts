@@ -15,9 +15,15 @@ import { isPlain, parseExact } from "../util/exact_json.ts";
 import { didYouMean } from "../util/suggest.ts";
 
 const STORE = "store";
-/** The longest line of the file, in characters. A message may have half as many. */
+/**
+ * The maximum length of a line in the file, in characters. It is twice the
+ * limit for a message.
+ */
 const MAX_LINE = 1 << 26;
-/** The files that stand for the run of their directory. Any other file must have messages itself. */
+/**
+ * Naming one of these files opens the run in its directory. Any other file is
+ * read as a copy of `messages.jsonl`.
+ */
 const OTHER_FILES = [
   "index.html",
   "results.json",
@@ -28,10 +34,18 @@ const OTHER_FILES = [
 /** A run can't be read. The message says why. */
 export class UnreadableRun extends UsageError {}
 
+/** The facts by which a user recognizes a run. */
+export interface RunOverview {
+  /** The run's directory, relative to the working directory. */
+  path: string;
+  passed: boolean;
+  command: string;
+}
+
 export interface OpenRun extends RunHeader {
   file: string;
-  /** A line that tells it from other runs, if it has its results. */
-  title: string | undefined;
+  /** Undefined if the run has no results, as with a copy of its messages. */
+  overview: RunOverview | undefined;
   /** Whether it is in `store/` of the working directory. Someone else may have written any other run. */
   isOwn: boolean;
 }
@@ -42,7 +56,8 @@ export interface OpenRun extends RunHeader {
  * @throws {UnreadableRun}
  */
 export async function openRun(name: string = latestRun()): Promise<OpenRun> {
-  // Solutions are often in folders such as 3d, so only a run's own directory comes before a challenge.
+  // A name such as "3d" may also be the folder of a solution. Read it as a
+  // challenge, unless that folder contains a stored run.
   const id = name.toLowerCase();
   const isChallenge = CHALLENGES.has(id) &&
     !existsSync(join(name, MESSAGES_FILE));
@@ -69,7 +84,7 @@ export async function openRun(name: string = latestRun()): Promise<OpenRun> {
       ...header,
       file,
       isOwn,
-      title: isCopy ? undefined : titleOf(shown),
+      overview: isCopy ? undefined : overviewOf(shown),
     };
   }
   if (!isCopy) throw damaged(file, 1);
@@ -78,7 +93,10 @@ export async function openRun(name: string = latestRun()): Promise<OpenRun> {
   );
 }
 
-/** Some file systems have no links, and so no `store/latest`. */
+/**
+ * Returns the directory of the latest run, even on a file system without links,
+ * where `store/latest` doesn't exist.
+ */
 function latestRun(): string {
   const link = join(STORE, "latest");
   if (existsSync(link)) return link;
@@ -105,16 +123,18 @@ function resultsIn(directory: string): ReturnType<typeof readResults> {
   return readResults(dirname(path), { workload: "", time: basename(path) });
 }
 
-/** A search that passes stores no run, so the latest one may be older than the user thinks. */
-function titleOf(directory: string): string | undefined {
+function overviewOf(directory: string): RunOverview | undefined {
   const results = resultsIn(directory);
   if (results === undefined || isLeaks(results)) return undefined;
   const path = relative(realpathSync("."), realpathSync(directory));
-  const outcome = results.passed ? "passed" : "did not pass";
-  return plainText(`The run ${path} ${outcome}: ${results.command}`);
+  return { path, passed: results.passed, command: results.command };
 }
 
-/** Gyre writes the results first, and the report last. Versions without `traffic` in their results stored no messages. */
+/**
+ * Whether storing a run was cut short. Gyre writes `results.json` first and
+ * `index.html` last. Results without `traffic` don't count, because they come
+ * from a version that didn't store messages.
+ */
 function isIncomplete(directory: string): boolean {
   const has = (name: string) => existsSync(join(directory, name));
   if (!has("results.json") || has("index.html")) return false;
@@ -189,7 +209,11 @@ function isWhole(event: StoredEvent): boolean {
     body instanceof Object && Array.isArray(arrived);
 }
 
-/** Parses lines together, which is much faster, unless one of them is damaged or needs exact numbers. */
+/**
+ * Parses all lines with one call of `JSON.parse`, which is much faster. It
+ * falls back to single lines if one is damaged, or has numbers that
+ * `JSON.parse` would alter.
+ */
 function allParsed(lines: readonly string[]): unknown[] {
   const text = `[${lines.join()}]`;
   const all = isPlain(text) && parsed(text, JSON.parse);
@@ -221,7 +245,7 @@ function unreadable(file: string, problem: string): UnreadableRun {
   );
 }
 
-/** Yields the lines that end in each piece of a file. */
+/** Reads a file in chunks, and yields the complete lines of each chunk. */
 async function* linesOf(file: string): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();
   const stream = createReadStream(file);

@@ -1,4 +1,4 @@
-/** Amounts in the texts of `gyre leaks`. */
+/** Formats sizes, counts and durations for `gyre leaks`. */
 import type { Usage } from "../process/machine.ts";
 
 export const NOUNS = {

@@ -1,8 +1,8 @@
 /** The reasons why a run has no verdict, and the facts behind them. */
-import { table } from "../report/text/thread_lines.ts";
 import { listed } from "../util/listed.ts";
 import { amount, counted, rounded } from "./amounts.ts";
 import type { Effort, Flow, NoVerdict, Storm } from "./verdict.ts";
+import { indentedTable } from "../util/columns.ts";
 
 const MAX_FLOWS = 4;
 const MAX_DIRECTIONS = 4;
@@ -35,7 +35,7 @@ export function stormLines({ loses, flows }: Storm): string[] {
     : "the network was delivering all messages";
   return [
     `At the end, ${network}. The last ones were:`,
-    ...table(flows.slice(0, MAX_FLOWS).map(flowRow)),
+    ...indentedTable(flows.slice(0, MAX_FLOWS).map(flowRow)),
   ];
 }
 
@@ -52,7 +52,10 @@ function flowRow({ type, share, directions }: Flow): string[] {
   ];
 }
 
-/** Lists the parts of the real time, the largest first. A run in real time has none. */
+/**
+ * Lists what the nodes spent real time on, the largest item first. This is
+ * measured only for runs in virtual time.
+ */
 export function effortLines(effort: Effort): string[] {
   const { ms, wakeUps, nodeSeconds, messages, bytes } = effort;
   const rate = counted(Math.round(wakeUps / nodeSeconds), "time");
@@ -76,6 +79,6 @@ export function effortLines(effort: Effort): string[] {
     .filter(([ms]) => Math.round(ms / 1000) > 0)
     .map(([ms, text]) => [`${Math.round(ms / 1000)} s`, text]);
   return rows.length > 0
-    ? ["The nodes spent their time on:", ...table(rows)]
+    ? ["The nodes spent their time on:", ...indentedTable(rows)]
     : [];
 }

@@ -8,13 +8,16 @@ import { LEAK_GRADES, type StoredLeaks } from "../report/store/store.ts";
 import { rounded } from "./amounts.ts";
 import { idOf } from "./by_line/probes.ts";
 import { levelOf, type LineSample } from "./by_line/samples.ts";
-import { MAX_SITES, placeOf } from "./by_line/site_words.ts";
+import { MAX_SITES, siteLocation } from "./by_line/site_words.ts";
 import { TOPICS } from "./by_line/words.ts";
 import type { Sample } from "./sample.ts";
 import type { ByLine, LeakResult } from "./verdict.ts";
 import { FIX_FILE } from "./words.ts";
 
-/** A quantity, and the size of its unit. */
+/**
+ * An axis of a chart: the field to plot, its title, and the divisor that
+ * converts it to the title's unit.
+ */
 type Axis = readonly [name: keyof Sample, title: string, unit: number];
 
 type Point = readonly [x: number, y: number];
@@ -48,7 +51,10 @@ export function saveLeaks(
   write("index.html", [leaksPage(result, stored)]);
 }
 
-/** Lists the sites of a sample without their ids. */
+/**
+ * Formats a sample as a line of `samples.jsonl`, with its sites as arrays
+ * instead of maps.
+ */
 function lineOf(sample: Sample | LineSample): string {
   if (!("live" in sample)) return JSON.stringify(sample);
   const { live, control } = sample;
@@ -118,7 +124,7 @@ function lineCharts(
   }
   const curves = sites.slice(0, MAX_SITES).map((site) =>
     curve(
-      `${placeOf(site)} ${site.unit ?? site.variable ?? ""}`,
+      `${siteLocation(site)} ${site.unit ?? site.variable ?? ""}`,
       question,
       (one) => levelOf(idOf(site), one),
     )

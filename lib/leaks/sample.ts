@@ -9,7 +9,9 @@ export interface LeakOptions extends TestOptions {
   load: TestWorkload & { leakLoad: LeakLoad };
   /** The source that the program was built from. */
   source: Source | undefined;
-  /** The number of its own core, if other runs have the others. */
+  /**
+   * The index of the CPU core reserved for this run, if several run at once.
+   */
   core?: number | undefined;
   /** Whether the lost messages are the requests to services, instead of those between nodes. */
   silencesServices?: boolean;
@@ -23,9 +25,11 @@ export interface LeakOptions extends TestOptions {
 
 /** The counters of the nodes since their start. */
 export interface Counts {
-  /** Their messages to peers that got lost. */
+  /** The number of messages that were lost. */
   unanswered: number;
-  /** Those of them that have a `msg_id`, and so ask for a reply. */
+  /**
+   * The number of lost messages that have a `msg_id`, and so expect a reply.
+   */
   rpcs: number;
   serviceCalls: number;
   requests: number;
@@ -37,7 +41,7 @@ export interface Sample extends Usage, Counts {
   ms: number;
 }
 
-/** A run ends here, to protect the machine. */
+/** A run is aborted if it uses more than this, to protect the machine. */
 const MAX_USAGE: Usage = { bytes: 800e6, threads: 4000, files: 4000 };
 
 export function isTooLarge(usage: Usage): boolean {

@@ -16,9 +16,15 @@ export interface Leak {
   hourly: number;
   /** Whether the messages are RPCs of Maelstrom's Go library. */
   usesGoLibrary: boolean;
-  /** It is set if the growth with requests starts only after a loss, such as one that keeps a lock held. */
+  /**
+   * Set if requests start to leak only after a message was lost, for example
+   * because a handler then holds a lock forever.
+   */
   needsLoss?: true;
-  /** It is set if the leak needs a service that doesn't answer. Maelstrom's always do. */
+  /**
+   * Set if the leak occurs only when a service doesn't answer. Maelstrom's
+   * services always answer.
+   */
   needsSilentService?: true;
 }
 
@@ -26,11 +32,17 @@ export interface Leak {
 export interface GrownSite extends Site {
   objects: number;
   bytes: number;
-  /** The growth in the same run without loss. If the site may be data, the other amounts leave that out. */
+  /**
+   * The site's growth in the run without loss. If the site may hold data, this
+   * has already been subtracted from `objects` and `bytes`.
+   */
   withoutLoss?: { objects: number; bytes: number };
 }
 
-/** Memory of lost messages that stops growing only because it expires very late. */
+/**
+ * Memory for lost messages that is freed eventually, but only after a very long
+ * timeout.
+ */
 export interface Lingering {
   /** The sites, each with its excess over the run without loss. */
   sites: readonly GrownSite[];
@@ -40,15 +52,21 @@ export interface Lingering {
 
 /** The findings of a run with probes. */
 export interface ByLine {
-  /** The questions whose answer is no. */
+  /** The scenarios that found no leak. */
   cleared: readonly Question[];
-  /** The question that has found a leak, or that is still open, and its growing sites. */
+  /**
+   * The scenario that found a leak, or that is undecided. `sites` has its
+   * growing sites.
+   */
   question?: Question;
   sites: readonly GrownSite[];
   /** For a leak: a table with a limit above this many entries in each node would look the same. */
   entries?: number;
   lingering?: Lingering | undefined;
-  /** For a leak that starts after a loss: the waits that may hold up all later requests. */
+  /**
+   * For a leak that starts after a loss: the places where threads or tasks are
+   * blocked, and may be holding up all later requests.
+   */
   stuck?: readonly GrownSite[];
   /** For a pass: the sites that have grown with new data, with and without loss. */
   data?: readonly GrownSite[];
@@ -63,7 +81,10 @@ export interface ByLine {
   nodes: number;
   /** The challenge's number of nodes, if this run had fewer, and what a run with all of them said about its leak. */
   allNodes?: { nodes: number; outcome?: "confirmed" | NoVerdict };
-  /** The number of nodes of an earlier run, whose leak this one didn't have. */
+  /**
+   * Set if an earlier run with this smaller number of nodes had a leak that
+   * this run didn't confirm.
+   */
   leakedWith?: number;
   /** A callback with a longer deadline than this can look like a leak, in ms. */
   deadlineMs: number;
@@ -72,7 +93,10 @@ export interface ByLine {
 
 export interface NoLeak {
   verdict: "no-leak";
-  /** The number of messages during which nothing has grown: to peers, or to others if the node has no use for peers. */
+  /**
+   * The number of messages during which memory didn't grow. These are messages
+   * to peers or, if the node sends none, requests from clients and to services.
+   */
   messages: number;
   bytes: number;
   /** The smallest leak that the run would have shown, in bytes for each of those messages. */
@@ -95,7 +119,7 @@ export type NoVerdict =
     | { reason: "storm"; storm: Storm }
   );
 
-/** The messages of a round that had too many. */
+/** A round in which the nodes sent too many messages to measure. */
 export interface Storm {
   messages: number;
   /** Whether the messages between nodes were getting lost. */
@@ -110,7 +134,7 @@ export interface Flow {
   directions: readonly { src: string; dest: string }[];
 }
 
-/** The work of the nodes in virtual time. */
+/** Statistics that explain why a run in virtual time was slow. */
 export interface Effort {
   /** The real time of each kind of work. */
   ms: Record<"start" | "timers" | "messages" | "reports", number>;

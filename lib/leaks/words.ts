@@ -9,7 +9,7 @@ import { reasonText } from "./reasons.ts";
 import type { LeakOptions, Sample } from "./sample.ts";
 import type { LeakResult } from "./verdict.ts";
 
-/** The file of a stored run with the fix for a library. */
+/** The file in a stored run that explains how to fix a leaky library. */
 export const FIX_FILE = "fix.md";
 
 /**

@@ -3,7 +3,7 @@ import type { ConsistencyModel } from "../checkers/consistency.ts";
 import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
 import { finalReads } from "../checkers/reads.ts";
 import type { Message } from "../rpc/message.ts";
-import type { Timeline } from "../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 import type { Workload } from "./workload.ts";
 
 /** Options that change which operations are generated, and how they are checked. */
@@ -36,7 +36,7 @@ export interface PlayedPeer {
   id: string;
   receive(
     message: Message,
-    time: Timeline,
+    time: Scheduler,
     send: (reply: Message) => void,
   ): void;
 }

@@ -14,7 +14,7 @@ import {
   describeStop,
   isOlder,
   mismatchOf,
-  placeOf,
+  processText,
   succeeds,
   verdictOf,
 } from "./conflicts.ts";
@@ -257,7 +257,7 @@ export class Admission {
   #holdOff(own: Presence, rival: Presence | undefined): void {
     const { id } = own;
     const standoff = rival && {
-      rival: `${rival.id} (${placeOf(rival)})`,
+      rival: `${rival.id} (${processText(rival)})`,
       isReplaced: succeeds(rival, own),
     };
     if (standoff) this.#standoffs.set(id, standoff);
@@ -277,7 +277,7 @@ export class Admission {
     const isServing = other.uptimeMs !== undefined && !other.replica?.waiting;
     const known = isServing ? only.filter((one) => heard.includes(one)) : [];
     if (only.includes(id)) {
-      return this.#refuse(`${id} is already running: ${placeOf(other)}`);
+      return this.#refuse(`${id} is already running: ${processText(other)}`);
     }
     const mismatch = mismatchOf(this.#options, other);
     if (mismatch) return this.#refuse(mismatch);
@@ -297,7 +297,7 @@ export class Admission {
     if (!isServing || (other.isNew && known.length === 0)) return;
     this.#refuse(
       `--new is refused while ${id} is running (${
-        placeOf(other)
+        processText(other)
       }): leave it out to join the cluster, or stop all nodes first`,
     );
   }

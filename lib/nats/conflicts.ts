@@ -8,7 +8,7 @@ import { nextValue } from "./recover_value.ts";
 type Start = Pick<Presence, "startedAt" | "owner">;
 
 /** Names the process to end in order to stop a node. Its launcher would restart the node's own. */
-export function placeOf({ ownerPid, pid, host }: Presence): string {
+export function processText({ ownerPid, pid, host }: Presence): string {
   return `process ${ownerPid ?? pid} on ${host}`;
 }
 
@@ -146,7 +146,7 @@ export function describeStop(own: Presence, rivals: Presence[]): string {
   }
   if (collides(own, rival)) {
     return mismatchOf(own, rival) ??
-      `${id} has been started again as ${placeOf(rival)}: this one stops`;
+      `${id} has been started again as ${processText(rival)}: this one stops`;
   }
   const others = listed(rivals.map(({ id }) => id).sort());
   const fix = own.replica?.raft?.hasJournal

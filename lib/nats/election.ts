@@ -1,5 +1,5 @@
 /** Finds the clusters that running nodes are in, whether they serve, and why they elect no leader. */
-import { nameOf } from "../raft/journal_contents.ts";
+import { clusterNameOf } from "../raft/journal_contents.ts";
 import { type Member, serverOf } from "../raft/messages.ts";
 import { type Source, sourceIn } from "../raft/successor.ts";
 import type { Presence } from "./presence.ts";
@@ -37,7 +37,7 @@ export interface RaftCluster {
 
 /** Returns the id of a node's cluster; `undefined` without Raft, or before it has a cluster. */
 export function clusterOf({ replica }: Presence): string | undefined {
-  return replica?.raft && nameOf(replica.raft.cluster);
+  return replica?.raft && clusterNameOf(replica.raft.cluster);
 }
 
 /** Returns the journal that a node's cluster continues from, if `--recover` has made it. */

@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { journalsIn } from "../raft/file_journal.ts";
-import { nameOf, stateIn, storageIn } from "../raft/journal_contents.ts";
+import { clusterNameOf, stateIn, storageIn } from "../raft/journal_contents.ts";
 import type { RaftStorage } from "../raft/storage.ts";
 import { continued, sourceIn } from "../raft/successor.ts";
 import { listed } from "../util/listed.ts";
@@ -113,7 +113,7 @@ export class Recovery {
     } catch (error) {
       if (id === source.id) throw error; // other nodes report it themselves
     }
-    const isOld = nameOf(this.#stored?.cluster) === source.cluster;
+    const isOld = clusterNameOf(this.#stored?.cluster) === source.cluster;
     if (isOld) this.state.journal = this.#stored;
   }
 
@@ -133,7 +133,7 @@ export class Recovery {
         : isSource || isSpent(source, running())
         ? ""
         : `: to give up its data for that of ${source.id}, start ${id} with a new directory and the same --recover`;
-      const cluster = nameOf(this.#stored.cluster);
+      const cluster = clusterNameOf(this.#stored.cluster);
       return skip(
         `the journal is of cluster ${cluster}, not ${source.cluster}${advice}`,
       );

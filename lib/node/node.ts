@@ -26,9 +26,9 @@ import { deferred } from "../util/deferred.ts";
 import { ErrorCode } from "../util/errors.ts";
 import {
   describe,
+  errorLocation,
   guard,
   isThenable,
-  placeOf,
   stackOf,
 } from "../util/guard.ts";
 import { plural } from "../util/plural.ts";
@@ -1027,7 +1027,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
       facts ?? { kind: "failure" },
       "error",
       `${what} failed: ${describe(error)}`,
-      ...placeOf(error),
+      ...errorLocation(error),
     );
     const stack = stackOf(error);
     if (stack) this.#log("debug", stack);

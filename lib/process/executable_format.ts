@@ -21,7 +21,7 @@ const NAMES: Readonly<Record<string, string>> = {
 /** The shell's exit code for a file that the kernel can't start. */
 const CANT_EXECUTE = 126;
 
-const nameOf = (id: string): string => NAMES[id] ?? id;
+const platformName = (id: string): string => NAMES[id] ?? id;
 
 /**
  * Says what a program was built for, if this machine can't run it.
@@ -40,8 +40,8 @@ export function problemWithFormat(
     return undefined;
   }
   const [its, ours] = isSameSystem ? [processor, arch] : [system, platform];
-  return `${path} is a program for ${nameOf(its)}, not for ${
-    nameOf(ours)
+  return `${path} is a program for ${platformName(its)}, not for ${
+    platformName(ours)
   }: build it on this machine`;
 }
 

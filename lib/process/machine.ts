@@ -1,6 +1,6 @@
 /** The interface of all ways to run a user's program: real, traced, and WebAssembly. */
 import type { Coverage, Variables } from "../runtimes/runtime.ts";
-import type { Timeline } from "../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 
 /** How a process ended: by itself, or by a signal. */
 export interface ProcessExit {
@@ -110,7 +110,7 @@ export interface NodeProcess {
 }
 
 /** The time of one test: real or virtual. */
-export interface TestTime extends Timeline {
+export interface TestTime extends Scheduler {
   sleep(ms: number): Promise<void>;
   /** Stops virtual time until the result is called, so that a caller may await something else. */
   hold?(): () => void;

@@ -6,7 +6,7 @@ import type { RaftState } from "./status.ts";
 import { RaftStorage } from "./storage.ts";
 
 /** Returns the name of a cluster for operators. Clusters of earlier versions have no id. */
-export function nameOf(clusterId: string | undefined): string {
+export function clusterNameOf(clusterId: string | undefined): string {
   return clusterId ?? "0";
 }
 
@@ -56,7 +56,7 @@ export function contentsOf(
     const [id, nodeIds] = JSON.parse(lines[0]!).node.split(" of ");
     const { founders, stored } = storageIn(lines, id, nodeIds.split(","));
     if (founders.length === 0) return undefined;
-    const cluster = nameOf(clusterIdOf(founders));
+    const cluster = clusterNameOf(clusterIdOf(founders));
     return { cluster, entries: stored.log.lastIndex };
   } catch {
     return undefined;

@@ -1,7 +1,7 @@
 /** A successor is a cluster that continues from one journal of another. The name of its only founder records that. */
 import { clusterIdOf, uniqueName } from "./identity.ts";
 import { MemoryJournal } from "./journal.ts";
-import { nameOf } from "./journal_contents.ts";
+import { clusterNameOf } from "./journal_contents.ts";
 import { Log } from "./log.ts";
 import { type Member, memberOf, serverOf } from "./messages.ts";
 import { RaftStorage } from "./storage.ts";
@@ -28,7 +28,7 @@ export function continued(
   id: string,
   nodeIds: readonly string[],
 ): string {
-  const oldName = nameOf(clusterIdOf(founders));
+  const oldName = clusterNameOf(clusterIdOf(founders));
   const member = memberOf(id, `${uniqueName(Math.random)}@${oldName}`);
   const { snapshot } = stored.log;
   const log = new Log([member]);

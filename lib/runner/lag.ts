@@ -1,5 +1,5 @@
 /** Measures how late Gyre's own timers are. Late timers lower the rate of requests, and delay messages. */
-import type { Timeline } from "../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 
 /** Timers fire up to this late even on an idle machine, in µs. */
 export const LATE_US = 2000;
@@ -13,7 +13,7 @@ export interface Lag {
 }
 
 /** Starts to measure. Returns a function that stops it. */
-export function watchLag(time: Timeline): () => Lag {
+export function watchLag(time: Scheduler): () => Lag {
   const startUs = time.nowUs();
   let [lostUs, longestUs] = [0, 0];
   let cancel: () => void;

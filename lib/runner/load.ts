@@ -1,5 +1,5 @@
 /** The clients of a test, and the rate at which they send requests. */
-import type { Timeline } from "../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 import { Random } from "../util/random.ts";
 import { Client, type ClientWorld } from "../sim/cluster/client.ts";
 import type { HistoryEntry, Operation } from "../checkers/history.ts";
@@ -46,7 +46,7 @@ interface Worker {
 /** The environment of {@linkcode Load}. */
 export interface LoadContext {
   /** The test's time, real or virtual. */
-  time: Timeline;
+  time: Scheduler;
   /** Chooses requests and clients. */
   random: Random;
   /** Delivers requests and replies. */

@@ -1,6 +1,6 @@
 /** The messages on their way to one receiver. */
 import { DeadlineHeap, type HeapEntry } from "../util/deadline_heap.ts";
-import type { Timeline } from "../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 
 /** The receiver of a {@linkcode Mailbox}. */
 export interface Receiver<T> {
@@ -16,12 +16,12 @@ export interface Receiver<T> {
  */
 export class Mailbox<T> {
   readonly #heap = new DeadlineHeap<HeapEntry & { item: T }>();
-  readonly #time: Timeline;
+  readonly #time: Scheduler;
   readonly #receiver: Receiver<T>;
   #count = 0;
   #isBusy = false;
 
-  constructor(time: Timeline, receiver: Receiver<T>) {
+  constructor(time: Scheduler, receiver: Receiver<T>) {
     this.#time = time;
     this.#receiver = receiver;
   }

@@ -1,5 +1,5 @@
 /** Causes faults while clients send requests. */
-import type { Timeline } from "../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 import type { Random } from "../util/random.ts";
 import { partitionDrops } from "../sim/cluster/fault_plan.ts";
 import type { Fault } from "../sim/trace/fault.ts";
@@ -62,7 +62,7 @@ export function drawPartition(
 export class Nemesis {
   /** All faults so far. */
   readonly faults: CausedFault[] = [];
-  readonly #time: Timeline;
+  readonly #time: Scheduler;
   readonly #random: Random;
   readonly #options: TestOptions;
   readonly #target: NemesisTarget;
@@ -74,7 +74,7 @@ export class Nemesis {
 
   constructor(
     options: TestOptions,
-    time: Timeline,
+    time: Scheduler,
     random: Random,
     target: NemesisTarget,
   ) {

@@ -1,5 +1,5 @@
 /** The network between processes, clients and services. It accepts what Maelstrom accepts. */
-import type { Timeline } from "../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 import { WholeFloat } from "../util/whole_float.ts";
 import type { Facts, FindingKind } from "../checkers/facts.ts";
 import { isClient } from "../explain/traffic.ts";
@@ -48,7 +48,7 @@ export interface Fault extends Facts {
 /** Options of {@linkcode TestNetwork}. */
 export interface TestNetworkOptions {
   /** The test's time, real or virtual. */
-  time: Timeline;
+  time: Scheduler;
   /** Draws latencies. */
   random: Random;
   /** Latency between nodes, and between nodes and services. Clients have none. */

@@ -4,7 +4,7 @@ import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
 import { PROBED } from "../maelstrom/workloads/keys.ts";
 import { canonical } from "../util/canonical.ts";
-import type { Timeline } from "../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 import type { TestNetwork } from "./network.ts";
 
 /** The shortest wait for a reply, in ms. */
@@ -25,7 +25,7 @@ export interface Hang {
 
 /** The environment of a {@linkcode Resender}. All faults must have ended. */
 export interface ResendContext {
-  time: Timeline;
+  time: Scheduler;
   network: TestNetwork;
   workload: TestWorkload;
   /** The duration of the faults, in ms. A node that backs off may sleep for longer than that. */

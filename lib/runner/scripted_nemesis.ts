@@ -3,7 +3,7 @@ import type { ClockFault } from "../process/machine.ts";
 import { Network } from "../sim/cluster/network.ts";
 import type { Fault } from "../sim/trace/fault.ts";
 import type { Random } from "../util/random.ts";
-import type { Timeline } from "../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 import type { CausedFault, NemesisTarget } from "./nemesis.ts";
 import type { TestOptions } from "./options.ts";
 
@@ -22,7 +22,7 @@ export class ScriptedNemesis {
   /** All faults so far. */
   readonly faults: CausedFault[] = [];
   readonly #script: readonly Fault[];
-  readonly #time: Timeline;
+  readonly #time: Scheduler;
   readonly #target: ScriptTarget;
   readonly #network: Network;
   readonly #latencyUs: number;
@@ -34,7 +34,7 @@ export class ScriptedNemesis {
 
   constructor(
     { script, latency }: TestOptions,
-    time: Timeline,
+    time: Scheduler,
     random: Random,
     target: ScriptTarget,
   ) {

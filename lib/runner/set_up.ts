@@ -5,7 +5,7 @@ import type { TestTime } from "../process/machine.ts";
 import type { Body } from "../rpc/message.ts";
 import { ErrorCode } from "../util/errors.ts";
 import type { Random } from "../util/random.ts";
-import type { Timeline } from "../util/scheduler.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 import type { TestNetwork } from "./network.ts";
 
 /** Maelstrom's time limits, in ms. */
@@ -58,7 +58,7 @@ export async function startNodes(
  */
 export async function askOnce(
   network: TestNetwork,
-  time: Timeline,
+  time: Scheduler,
   node: string,
   request: SendBody,
   schema?: ReplySchema,

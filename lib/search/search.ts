@@ -1,68 +1,33 @@
 /** The steps of `gyre sim`: search, repeat, shrink, explain and store. */
-import { writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
-import { leadOf } from "../inspect/lead.ts";
-import { WORKLOADS } from "../maelstrom/workloads.ts";
-import { blindSpotLine } from "../report/text/blind_spots.ts";
+import { relative } from "node:path";
 import {
   type CommandResult,
   detailsLines,
-  type Grade,
   LateError,
-  type Lead,
-  type NodeError,
 } from "../report/terminal/command_result.ts";
-import { NOTHING_CUT, replicationHints } from "../report/analysis/hints.ts";
-import { saveTest } from "../report/store/save.ts";
-import {
-  changeLines,
-  differenceLines,
-  isWorthShowing,
-  problemText,
-  runLines,
-  sizeOfRun,
-} from "../report/text/short_run.ts";
-import {
-  createStore,
-  type Store,
-  type StoredResults,
-} from "../report/store/store.ts";
-import { summaryOf } from "../report/analysis/summary.ts";
-import { TimedLogs } from "../report/store/timed_logs.ts";
+import { isSameRun, isWorthShowing } from "../report/text/short_run.ts";
+import type { Store, StoredResults } from "../report/store/store.ts";
 import type { TestResult } from "../runner/result.ts";
-import { raceKey } from "../runner/threads/races.ts";
 import { plural } from "../util/plural.ts";
-import { nodeErrorOf } from "../report/analysis/node_error.ts";
-import { problemsOf } from "../report/analysis/test_causes.ts";
-import { beyondChallenge, type SearchedChallenge } from "./beyond_challenge.ts";
+import { beyondChallenge } from "./beyond_challenge.ts";
 import type { Engine, Played, Smallest } from "./engine.ts";
 import { failureKind, hasOnlyRaces } from "./judge.ts";
 import { CROWDED } from "./programs/draw_run.ts";
 import { MAX_RUNS } from "./real_time/engine.ts";
-import { type SeedPlan, Seeds } from "./seeds.ts";
+import { Seeds } from "./seeds.ts";
+import type { SearchPlan } from "./plan.ts";
+import { recordOf, type RunRecord } from "./record.ts";
+import {
+  failureLines,
+  noVerdictLine,
+  noVerdictLines,
+  passLines,
+  progressText,
+  realTimeLine,
+} from "./words.ts";
 
-/** The largest number of lines of a timeline in the terminal, and in the report. */
-const TERMINAL_STEPS = 30;
-const REPORT_STEPS = 300;
-/** A search that passes with fewer seeds says so. */
-const ENOUGH_SEEDS = 100;
 /** The time in which runs with a race detector start, after a search without one. */
 const RACES_MS = 3000;
-
-/** The search that a command line asks for. */
-export interface SearchPlan extends SeedPlan {
-  /** The time for shrinking; 0 skips it. */
-  shrinkMs: number;
-  challenge: SearchedChallenge | undefined;
-  /** The change after which virtual time could run native programs, if it can't. */
-  forNative?: string | undefined;
-  /** Whether `--real-time` is the next step if there is no verdict. */
-  offersRealTime?: boolean;
-  /** The grade if there is no verdict. */
-  noVerdictGrade: Grade;
-  /** Whether to print one line of JSON instead of text. */
-  json: boolean;
-}
 
 /** The surroundings of a {@linkcode Search}. */
 export interface SearchContext {
@@ -92,11 +57,8 @@ export class Search {
   /** The lines so far, and the index of the verdict among them. */
   readonly #text: string[] = [];
   #headline = 0;
-  /** Stores the run that the lines show. */
-  #save: (() => StoredResults & Store) | undefined;
-  #repeat: string | undefined;
-  #lead: Lead | undefined;
-  #nodeError: NodeError | undefined;
+  /** The run that the lines show, if any. */
+  #record: RunRecord | undefined;
 
   constructor(plan: SearchPlan, context: SearchContext) {
     this.#plan = plan;
@@ -108,7 +70,7 @@ export class Search {
   async run(): Promise<CommandResult> {
     const verdict = await this.#search();
     try {
-      return this.#result(verdict, this.#save?.());
+      return this.#result(verdict, this.#record?.save(this.#context.directory));
     } catch (error) {
       throw new LateError(this.#result(verdict), error);
     }
@@ -126,7 +88,7 @@ export class Search {
     const details = {
       directory: stored &&
         relative(parent, isRow ? stored.directory : stored.shown()),
-      repeat: this.#repeat,
+      repeat: this.#record?.results.command,
     };
     return {
       grade,
@@ -134,8 +96,8 @@ export class Search {
       lines: this.#text,
       headline: this.#headline,
       ...details,
-      lead: this.#lead,
-      nodeError: this.#nodeError,
+      lead: this.#record?.lead,
+      nodeError: this.#record?.nodeError,
       json: {
         verdict,
         passed: grade === "valid",
@@ -149,11 +111,7 @@ export class Search {
   async #search(): Promise<TestResult["outcome"]> {
     const { engine, width, signal, progress } = this.#context;
     const seeds = this.#seeds;
-    const showProgress = () => {
-      const { passed, failed: { length } } = seeds;
-      const others = length === 0 ? "" : `, ${length} did not`;
-      progress(`${passed}${this.#ofTotal()} seeds passed${others}`);
-    };
+    const showProgress = () => progress(progressText(seeds, this.#plan));
     progress("Starting the nodes");
     const first = await this.#unlessInterrupted(seeds.run(width, showProgress));
     const found = first?.result.outcome === "valid"
@@ -182,7 +140,7 @@ export class Search {
     else {
       this.#noVerdict(found);
       if (this.#plan.offersRealTime) {
-        this.#text.push(realTimeLine(this.#context));
+        this.#text.push(realTimeLine(this.#context.commandWith));
       }
     }
     return outcome;
@@ -207,69 +165,18 @@ export class Search {
   }
 
   #passed(last: Played): void {
-    const { passed, tallies, hints, coverage, exercised } = this.#seeds;
-    const sum = (field: "ok" | "sent") =>
-      [...tallies.values()].reduce((sum, tally) => sum + tally[field], 0);
-    const seconds = (this.#elapsedMs() / 1000).toFixed(1);
-    const { waitMs = 0 } = this.#seeds.warmUp ?? {};
-    const { workload } = last.options;
-    const { unchecked } = WORKLOADS[workload]?.create(last.options) ?? {};
-    const who = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
-    const lines = [
-      `${who} passed in ${seconds} s. ${sum("ok")} of ${
-        plural(sum("sent"), "request")
-      } succeeded.`,
-      ...this.#fewSeedsLines(),
-      ...waitMs > 0
-        ? [
-          `The nodes don't serve at once, so most seeds wait ${
-            waitMs / 1000
-          } s before their first request.`,
-        ]
-        : [],
-      ...[...hints.values()].sort((a, b) => a.seed - b.seed).flatMap(
-        ({ seed, text }) => {
-          const [first, ...rows] = text.split("\n");
-          return [
-            `Hint: in seed ${seed}, ${first}${rows.length > 0 ? "" : "."}`,
-            ...rows.map((row) => `  ${row}`),
-          ];
-        },
-      ),
-      ...replicationHints(exercised).map((hint) => `Hint: ${hint}.`),
-      ...exercised.cutsNothing ? [NOTHING_CUT] : [],
-      ...coverage
-        ? [blindSpotLine(coverage, this.#plan.forNative, unchecked)]
-        : [],
-    ];
+    const lines = passLines(last, this.#seeds, this.#plan, this.#elapsedMs());
     if (this.#plan.seeds === 1) this.#show(last, () => lines);
     else this.#conclude(lines);
   }
 
-  /** Warns if time has ended the search after few seeds. */
-  #fewSeedsLines(): string[] {
-    const { passed } = this.#seeds;
-    if (passed >= ENOUGH_SEEDS || this.#plan.maxMs === Infinity) return [];
-    const minutes = Math.ceil(this.#elapsedMs() / passed * ENOUGH_SEEDS / 60e3);
-    return [
-      `That is little for rare bugs, which can need ${ENOUGH_SEEDS} seeds or more. For ${ENOUGH_SEEDS}, add --minutes ${minutes}.`,
-    ];
-  }
-
   #noVerdict(run: Played): void {
-    const headline = `No verdict for seed ${run.seed}: ${
-      problemText(run.result)
-    }.`;
-    if (!isWorthShowing(run.result)) return this.#conclude([headline]);
-    this.#show(run, (steps) => [
-      headline,
-      `The run: ${sizeOfRun(run)}`,
-      ...runLines(run, steps),
-    ]);
+    if (!isWorthShowing(run.result)) this.#conclude([noVerdictLine(run)]);
+    else this.#show(run, (steps) => noVerdictLines(run, steps));
   }
 
   async #failed(found: Played): Promise<void> {
-    const { firstSeed, cut, shrinkMs } = this.#plan;
+    const { cut, shrinkMs } = this.#plan;
     const second = await this.#again(found);
     const shrinks = !cut && shrinkMs > 0 && (this.#context.engine.isRealTime ||
       second !== undefined &&
@@ -277,65 +184,14 @@ export class Search {
     const { small, isCutShort } = shrinks && await this.#shrink(found) ||
       { small: found, isCutShort: false };
     const again = small === found ? second : await this.#again(small);
-    const differences = again ? differenceLines(small.result, again) : [];
-    const isRepeatable = again !== undefined && differences.length === 0;
+    const isRepeatable = again !== undefined && isSameRun(small.result, again);
     const shown = isRepeatable && await this.#findSwitch(small) || small;
-    const { passed, onlyRaced } = this.#seeds;
-    const { repeats } = small;
-    const notes = [
-      ...hasOnlyRaces(small.result) && passed + onlyRaced > 1
-        ? [`No other check failed in ${passed + onlyRaced} seeds.`]
-        : [],
-      ...this.#askedAgainLines(small),
-      ...changeLines(found.result, small.result),
-      ...shrinks ? await this.#beyondChallenge(small) : [],
-      ...isCutShort
-        ? ["A smaller run may exist: --shrink-seconds allows more time."]
-        : [],
-      ...differences,
-      ...repeats
-        ? [
-          `This run failed again in ${repeats.failed} of ${repeats.of} attempts.`,
-        ]
-        : [],
-    ];
-    const total = firstSeed === 1 && !small.demands.onlyRaces
-      ? this.#ofTotal()
-      : "";
-    this.#show(shown, (steps) => [
-      `Seed ${small.seed}${total} fails: ${problemText(shown.result)}.`,
-      ...small.hangs ? [] : [
-        `${small.cut === found.cut ? "The run" : "Smallest failing run"}: ${
-          sizeOfRun(shown)
-        }`,
-        ...runLines(this.#withAllRaces(shown), steps),
-      ],
-      ...notes,
-    ]);
-  }
-
-  /** Rules out a slow election as the reason why no request of a type has succeeded. */
-  #askedAgainLines({ result, demands: { mustSucceed } }: Played): string[] {
-    const { periodMs = 0, succeeded = [] } = this.#seeds.warmUp ?? {};
-    const seconds = Math.round(periodMs / 1000);
-    const isRefused = problemsOf(result)[0]?.kind === "none-succeeded" &&
-      !succeeded.includes(mustSucceed!);
-    return isRefused && seconds > 0
-      ? [
-        `Gyre also asked for ${seconds} s on a healthy network, in case the nodes need time to start. None succeeded.`,
-      ]
-      : [];
-  }
-
-  /** Adds the data races that only other runs of the search had. */
-  #withAllRaces(run: Played): Played {
-    const { races = [] } = run.result;
-    const own = new Set(races.map(raceKey));
-    const others = [...this.#seeds.races.values()]
-      .filter((race) => !own.has(raceKey(race))).sort((a, b) =>
-        a.seed - b.seed
-      );
-    return { ...run, result: { ...run.result, races: [...races, ...others] } };
+    const beyond = shrinks ? await this.#beyondChallenge(small) : [];
+    const failure = { found, small, shown, isCutShort, again, beyond };
+    this.#show(
+      shown,
+      (steps) => failureLines(failure, this.#seeds, this.#plan, steps),
+    );
   }
 
   /** Plays a run a second time, unless it hangs, differs anyway, or the user has interrupted. */
@@ -384,34 +240,16 @@ export class Search {
    * @param linesOf Returns its text, with a timeline of at most so many lines.
    */
   #show(run: Played, linesOf: (steps: number) => string[]): void {
-    const { engine, commandWith, directory: parent } = this.#context;
-    const { seed, demands, options, result } = run;
-    const text = linesOf(TERMINAL_STEPS);
-    this.#conclude(text);
+    const { engine, commandWith } = this.#context;
     const command = commandWith({
-      seed: String(seed),
+      seed: String(run.seed),
       ...engine.flagsOf(run),
-      "must-succeed": demands.mustSucceed,
+      "must-succeed": run.demands.mustSucceed,
     });
-    // The limits of a challenge don't apply to a short run.
-    const grading = { args: [], challenge: undefined, strict: false };
-    const summary = summaryOf(result, options, grading, this.#elapsedMs());
-    const { challenge: chosen } = this.#plan;
-    const challenge = chosen && { id: chosen.id, changed: chosen.changed };
-    const stored = { ...summary, command, seed, challenge, text };
-    this.#repeat = command;
-    const logs = new TimedLogs(run.logs);
-    if (!summary.passed) {
-      this.#lead = leadOf(result, options, summary, logs);
-      this.#nodeError = nodeErrorOf(result);
-    }
-    this.#save = () => {
-      const store = createStore(options.workload, parent);
-      const report = linesOf(REPORT_STEPS);
-      writeLogs(store.directory, run);
-      saveTest(store.directory, stored, result, options, logs, report);
-      return { ...stored, ...store };
-    };
+    const { challenge } = this.#plan;
+    const elapsedMs = this.#elapsedMs();
+    this.#record = recordOf(run, { command, challenge, elapsedMs, linesOf });
+    this.#conclude(this.#record.results.text);
   }
 
   /** Adds lines, of which the first is the verdict. */
@@ -427,30 +265,7 @@ export class Search {
     });
   }
 
-  /** Returns the words after a count of seeds, such as " of 100". */
-  #ofTotal(): string {
-    const { seeds, maxMs } = this.#plan;
-    return seeds > 1 && maxMs === Infinity ? ` of ${seeds}` : "";
-  }
-
   #elapsedMs(): number {
     return performance.now() - this.#startedAt;
-  }
-}
-
-/** Returns the next step after virtual time has given no verdict. */
-export function realTimeLine(
-  { commandWith }: Pick<SearchContext, "commandWith">,
-): string {
-  return `To search in real time: ${
-    commandWith({ date: undefined, "real-time": "" })
-  }`;
-}
-
-function writeLogs(directory: string, { options, logs }: Played): void {
-  for (const id of options.nodeIds) {
-    const lines = logs.filter(({ node }) => node === id);
-    const log = lines.map(({ text }) => `${text}\n`).join("");
-    writeFileSync(join(directory, "node-logs", `${id}.log`), log);
   }
 }

@@ -1,7 +1,7 @@
 /** Tries seeds on all cores. */
 import { joinCoverage } from "../report/text/blind_spots.ts";
 import type { Coverage } from "../runtimes/runtime.ts";
-import { cautionsOf } from "../report/analysis/hints.ts";
+import { cautionsOf, type Hint } from "../report/analysis/hints.ts";
 import { problemText } from "../report/text/short_run.ts";
 import { Exercised } from "../runner/exercised.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
@@ -62,7 +62,7 @@ export class Seeds {
   /** The number of seeds that broke no check, but had a data race. */
   onlyRaced = 0;
   /** For each kind of hint, that of the lowest seed. */
-  readonly hints: Map<string, { seed: number; text: string }> = new Map();
+  readonly hints: Map<string, { seed: number; lines: Hint }> = new Map();
   /** For each pair of places, the data race of the lowest seed. */
   readonly races: Map<string, Required<Race>> = new Map();
   /** The kinds of bugs that the seeds could show. */
@@ -160,7 +160,7 @@ export class Seeds {
     if (failure !== undefined) {
       const text =
         `requests were refused, and a further run without faults then failed: ${failure}`;
-      keepLowest(this.hints, "warm-up", { seed, text });
+      keepLowest(this.hints, "warm-up", { seed, lines: [text] });
     }
     if (isFirst || this.#engine.isRealTime) this.#waitMs = waitMs;
     return waitMs ? play({ waitMs }) : played;
@@ -188,15 +188,16 @@ export class Seeds {
         `one run failed, but not again with few other runs. The cause is a busy machine or a rare bug: ${
           problemText(unconfirmed)
         }`;
-      this.hints.set(`unconfirmed ${seed}`, { seed, text });
+      this.hints.set(`unconfirmed ${seed}`, { seed, lines: [text] });
     }
     this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
     this.exercised.add(result);
-    const strict = result.hints.map(({ check, text }) =>
-      [check, `${text}. Maelstrom accepts that, but --strict doesn't`] as const
-    );
-    for (const [kind, text] of [...strict, ...cautionsOf(result)]) {
-      keepLowest(this.hints, kind, { seed, text });
+    for (const { check, text } of result.hints) {
+      const hint = `${text}. Maelstrom accepts that, but --strict doesn't`;
+      keepLowest(this.hints, check, { seed, lines: hint.split("\n") });
+    }
+    for (const [kind, lines] of cautionsOf(result)) {
+      keepLowest(this.hints, kind, { seed, lines });
     }
     for (const entry of result.history) {
       const { request, status } = entry;

@@ -123,8 +123,8 @@ export class Simulation {
 
   /** The simulated time, in ms: that of the last step, or the time limit of {@linkcode Simulation.runUntil}. */
   get nowMs(): number {
-    const { timeline, loop } = this.#engine;
-    return Math.max(timeline.us, loop.reachedUs) / 1000;
+    const { scheduler, loop } = this.#engine;
+    return Math.max(scheduler.us, loop.reachedUs) / 1000;
   }
 
   /** The result; `undefined` until the simulation has ended. */
@@ -271,18 +271,18 @@ export class Simulation {
 
   /** Calls a function at the time that `runUntil` has reached, which all clocks follow. */
   #atReachedTime<T>(fn: () => T): T {
-    const { timeline, loop } = this.#engine;
-    const { us } = timeline;
-    timeline.us = Math.max(us, loop.reachedUs);
+    const { scheduler, loop } = this.#engine;
+    const { us } = scheduler;
+    scheduler.us = Math.max(us, loop.reachedUs);
     try {
       return fn();
     } finally {
-      timeline.us = us;
+      scheduler.us = us;
     }
   }
 
   #nextEvent(inFlight: InFlightMessages): NextEvent | undefined {
-    const { timeline: { queue }, processes, clients, isOver } = this.#engine;
+    const { scheduler: { queue }, processes, clients, isOver } = this.#engine;
     const event = queue.first;
     if (event === undefined || isOver) return undefined;
     const atMs = queue.nextTime / 1000;

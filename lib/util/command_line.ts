@@ -1,6 +1,6 @@
 /**
  * Reads command lines by tables of flags, with helpful errors. A flag's name,
- * help, default and validation are one entry: see `lib/commands/test_options.ts`.
+ * help, default and validation are one entry: see `lib/commands/test_flags.ts`.
  */
 import { parseArgs, type ParseArgsConfig } from "node:util";
 import { didYouMean } from "./suggest.ts";

@@ -78,7 +78,7 @@ let library: string | undefined;
  * @param error Any thrown value.
  * @returns The place; empty if the stack has none.
  */
-export function placeOf(error: unknown): [place?: string] {
+export function errorLocation(error: unknown): [place?: string] {
   library ??= (placesIn(new Error())[0] ?? "")
     .replace(/(util\/guard\.\w+)?:\d+:\d+$/, "");
   const place = placesIn(error).find((one) =>

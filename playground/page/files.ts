@@ -90,7 +90,7 @@ function lessonWith(source: string): number {
 }
 
 /** Returns the name of the code that is running. */
-export function nameOf(source: string): string {
+export function sourceNameOf(source: string): string {
   const { workload } = recipe.value;
   const known = [file.value, ...allFiles.value, fileFor(workload)]
     .find(({ code }) => code === source);

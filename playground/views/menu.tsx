@@ -22,7 +22,7 @@ import { useFocusInside } from "./focus.ts";
 import { GROUP_NAMES, groups, MOST_GROUPS } from "./groups.ts";
 import type { Point } from "./geometry.ts";
 import type { Layout } from "./layout.ts";
-import { placeOf } from "./message_place.ts";
+import { messagePosition } from "./message_place.ts";
 import { spaced } from "./unbroken.ts";
 import { layout, pictureMs } from "./stage.ts";
 
@@ -327,7 +327,7 @@ function placeOfObject(
   }
   if (what.kind === "message") {
     const flying = words.value?.flying.find(({ m }) => m === what.m);
-    const at = flying && placeOf(flying, pictureMs(), now);
+    const at = flying && messagePosition(flying, pictureMs(), now);
     return { at: at ?? middle, radius: 4 };
   }
   const [a, b] = [now.places.get(what.src), now.places.get(what.dest)];

@@ -9,7 +9,7 @@ export const DOT = 5.5;
 const BOX = 11;
 
 /** Returns the position of a message. */
-export function placeOf(
+export function messagePosition(
   { src, dest, sentMs, arrivesMs, delayed, isCut }: Flying,
   shownMs: number,
   { places, nodeRadius, areas }: Layout,
@@ -62,7 +62,7 @@ export function messageAt(
   let least = reach;
   for (const message of frame.flying) {
     for (const part of agoMs > 0 ? [0, 0.25, 0.5, 0.75, 1] : [0]) {
-      const at = placeOf(message, shownMs - part * agoMs, layout);
+      const at = messagePosition(message, shownMs - part * agoMs, layout);
       if (at === undefined) continue;
       const away = Math.hypot(at.x - place.x, at.y - place.y);
       if (away < least) [nearest, least] = [message, away];

@@ -4,7 +4,7 @@ import { colourOf, type Palette, termColours, type Types } from "./colours.ts";
 import { type Link, linksOf } from "./links.ts";
 import type { Point } from "./geometry.ts";
 import { GAP, type Layout } from "./layout.ts";
-import { DOT, placeOf } from "./message_place.ts";
+import { DOT, messagePosition } from "./message_place.ts";
 
 /** The data of a picture. */
 export interface Picture {
@@ -352,7 +352,7 @@ interface Placed {
 
 function flyingIn({ frame, shownMs, layout }: Picture): Placed[] {
   return frame.flying.flatMap((message) => {
-    const at = placeOf(message, shownMs, layout);
+    const at = messagePosition(message, shownMs, layout);
     return at === undefined ? [] : [{ message, at }];
   });
 }

@@ -1,6 +1,6 @@
 /** The header of the page. */
 import { useSignal } from "@preact/signals";
-import { file, isOwn, nameOf, runState } from "../page/files.ts";
+import { file, isOwn, runState, sourceNameOf } from "../page/files.ts";
 import { ownLesson, writeAddress } from "../page/links.ts";
 import {
   address,
@@ -88,7 +88,7 @@ function Running() {
     : faults.map((name) => `, ${name}`).join("");
   const name = source === undefined ? workload : baseOf(workload);
   const requests = name.replace(/^lin-kv(?:-proxy)?$/, "key-value");
-  const whose = source === undefined ? "Gyre’s own code" : nameOf(source);
+  const whose = source === undefined ? "Gyre’s own code" : sourceNameOf(source);
   return (
     <p class="running" title="The node that is running">
       <span class="soft">

@@ -10,8 +10,9 @@ import { CHALLENGES } from "../../lib/maelstrom/challenges.ts";
 import { helpOf, UsageError } from "../../lib/util/command_line.ts";
 import { root } from "../support/root.ts";
 import { testCommand } from "../support/test_command.ts";
-import { readArguments, TEST } from "../../lib/commands/test_options.ts";
+import { readArguments } from "../../lib/commands/test_options.ts";
 import { test } from "../support/permissions.ts";
+import { TEST } from "../../lib/commands/test_flags.ts";
 
 function read(line: string) {
   return testCommand(line.split(" "));

@@ -4,7 +4,6 @@ import { match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { eachChallenge } from "../../lib/commands/each_challenge.ts";
 import { TEST_COMMAND } from "../../lib/commands/test.ts";
-import { TEST } from "../../lib/commands/test_options.ts";
 import { CHALLENGES } from "../../lib/maelstrom/challenges.ts";
 import type { Grade } from "../../lib/report/terminal/command_result.ts";
 import {
@@ -16,6 +15,7 @@ import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";
 import { GO, inFolder, PYTHON } from "./folder.ts";
+import { TEST } from "../../lib/commands/test_flags.ts";
 
 /**
  * Runs a command whose challenges have given grades or errors.

@@ -1,7 +1,7 @@
 /** Runs `gyre sim --bin` with nodes that are functions. */
 import { assert } from "@std/assert";
 import { existsSync } from "node:fs";
-import { requestOf } from "../../lib/commands/challenges/words.ts";
+import { requestOf } from "../../lib/commands/challenges/arguments.ts";
 import { EXIT_CODES } from "../../lib/commands/sim.ts";
 import { argumentsWith, SIM } from "../../lib/commands/sim/flags.ts";
 import { programSearchOf } from "../../lib/commands/sim/program_options.ts";

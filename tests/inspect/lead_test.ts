@@ -1,8 +1,7 @@
 /** The commands in the last lines of a failure. */
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
-import { requestOf } from "../../lib/commands/challenges/words.ts";
-import { TEST } from "../../lib/commands/test_options.ts";
+import { requestOf } from "../../lib/commands/challenges/arguments.ts";
 import { canShrink, simArguments } from "../../lib/commands/test_to_sim.ts";
 import { leadOf } from "../../lib/inspect/lead.ts";
 import { blameOf } from "../../lib/report/analysis/blame.ts";
@@ -12,6 +11,7 @@ import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 import { testCommand } from "../support/test_command.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
+import { TEST } from "../../lib/commands/test_flags.ts";
 
 /** Sends each value to all peers, once. The node `deaf` ignores those messages. */
 const sendsOnce = (deaf?: string): FakeProgram => (node) => {

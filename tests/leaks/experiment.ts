@@ -1,7 +1,7 @@
 /** Runs the whole experiment of `gyre leaks` on the fake machine. */
 import { NO_WORDS, testCommandOf } from "../../lib/commands/test_options.ts";
 import { THRESHOLDS } from "../../lib/leaks/by_line/thresholds.ts";
-import { findLeaks } from "../../lib/leaks/leak_run.ts";
+import { findLeaks } from "../../lib/leaks/find_leaks.ts";
 import type { LeakOptions } from "../../lib/leaks/sample.ts";
 import type { NoVerdict } from "../../lib/leaks/verdict.ts";
 import { verdictLines } from "../../lib/leaks/words.ts";

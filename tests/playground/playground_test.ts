@@ -39,7 +39,7 @@ import { strip } from "../../playground/editor/strip.ts";
 import { EXCHANGES } from "../../playground/editor/exchanges.ts";
 import { distance, onTheWay } from "../../playground/views/geometry.ts";
 import { layOut } from "../../playground/views/layout.ts";
-import { placeOf } from "../../playground/views/message_place.ts";
+import { messagePosition } from "../../playground/views/message_place.ts";
 import {
   groupsOf,
   linksOf,
@@ -918,7 +918,7 @@ Deno.test("a delayed message goes on from where it was, also if it is delayed ag
   };
   const partOf = () => {
     const message = flying.find((one) => one.m === m)!;
-    const { x } = placeOf(
+    const { x } = messagePosition(
       { ...message, src: "n0", dest: "n1" },
       nowMs,
       { ...layout, places },

@@ -3,10 +3,10 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { maelstromServices } from "../../lib/maelstrom/services.ts";
 import { type Fault, TestNetwork } from "../../lib/runner/network.ts";
 import { Random } from "../../lib/util/random.ts";
-import { VirtualTime } from "./virtual_time.ts";
+import { ManualScheduler } from "./manual_scheduler.ts";
 
 function setUp(meanMs = 0) {
-  const time = new VirtualTime();
+  const time = new ManualScheduler();
   const faults: Fault[] = [];
   /** The lines that n1 gets, and their times in ms. */
   const got: [number, string][] = [];

@@ -6,7 +6,7 @@ import { Nemesis } from "../../lib/runner/nemesis.ts";
 import { TestNetwork } from "../../lib/runner/network.ts";
 import { Random } from "../../lib/util/random.ts";
 import { testCommand } from "../support/test_command.ts";
-import { VirtualTime } from "./virtual_time.ts";
+import { ManualScheduler } from "./manual_scheduler.ts";
 
 function optionsOf(args: string, seed = 1) {
   return { ...testCommand(args.split(" ")).options, seed };
@@ -20,7 +20,7 @@ const FIELDS: Record<string, object> = {
 };
 
 /** Starts clients, by default those of a counter. Node n1 answers for all nodes, after 5 ms. */
-function startLoad(args: string, time = new VirtualTime()) {
+function startLoad(args: string, time = new ManualScheduler()) {
   const options = optionsOf(`-w g-counter --node-count 2 ${args}`);
   const random = new Random(1, "test");
   const network = new TestNetwork(options.nodeIds, {
@@ -63,7 +63,7 @@ Deno.test("load: the rate holds, timers don't pile up, and any node may reply", 
 });
 
 /** Time whose timers fire late. */
-class LateTime extends VirtualTime {
+class LateTime extends ManualScheduler {
   readonly #lateUs: number;
 
   constructor(lateUs: number) {
@@ -121,7 +121,7 @@ Deno.test("load: each client sends the final read once, even at rate 0", async (
 });
 
 function startNemesis(args: string, seed: number) {
-  const time = new VirtualTime();
+  const time = new ManualScheduler();
   const calls: string[] = [];
   const nemesis = new Nemesis(
     optionsOf(args, seed),

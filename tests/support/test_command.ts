@@ -1,12 +1,12 @@
 /** Reads command lines of `gyre test` for tests that start no program. */
 import { assert } from "@std/assert";
-import { requestOf } from "../../lib/commands/challenges/words.ts";
+import { requestOf } from "../../lib/commands/challenges/arguments.ts";
 import {
-  TEST,
   type TestCommand,
   testCommandOf,
 } from "../../lib/commands/test_options.ts";
 import { givenValues, parseFlags } from "../../lib/util/command_line.ts";
+import { TEST } from "../../lib/commands/test_flags.ts";
 
 /** Reads arguments without `--bin`. It doesn't look for the program, so it needs no permission. */
 export function testCommand(args: readonly string[]): TestCommand {

@@ -12,7 +12,7 @@ import type {
   TaskResult,
 } from "./command.ts";
 
-/** @throws {UsageError} The run has shown that an argument is wrong. */
+/** @throws {UsageError} An argument turned out to be wrong during the run. */
 export async function attempt<Options>(
   { run }: Pick<ChallengeCommand<Flags, Options>, "run">,
   task: Task<Options>,

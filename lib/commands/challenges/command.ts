@@ -1,6 +1,9 @@
 /**
- * The interface of the commands that take challenges:
- * command line → request → task → result → verdict, row or JSON.
+ * The interface that `gyre test`, `gyre sim` and `gyre leaks` implement.
+ *
+ * A command line is split into one request per challenge. The command prepares
+ * a task for each request, and runs it. The result is printed as a verdict, as
+ * a row of a table, or as JSON.
  */
 import type {
   CommandResult,
@@ -11,33 +14,49 @@ import type { Build } from "../build.ts";
 
 /** The part of a command line that concerns one challenge and one program. */
 export interface Request<T extends Flags> {
-  /** Its `positionals` have no challenges, and its `--bin` names the program. */
+  /**
+   * The parsed arguments, with the challenges removed from `positionals`, and
+   * `--bin` set to the chosen program.
+   */
   parsed: Arguments<T>;
   challenge: string | undefined;
-  /** The arguments that ask for only this. They are for printed and stored commands. */
+  /**
+   * The arguments that would run just this challenge and program. Gyre uses
+   * them in the commands that it prints and stores.
+   */
   args: readonly string[];
 }
 
-/** The surroundings in which a task is prepared. */
+/** The functions that a command can use while it prepares a task. */
 export interface Workshop {
-  /** Prints a line after the command's name, once for all challenges. */
+  /**
+   * Prints a warning, prefixed with the command's name. If several challenges
+   * cause the same warning, it is printed once.
+   */
   warn(text: string): void;
   build: Build;
 }
 
-/** The surroundings in which a task runs. */
+/** Connects a running task to the terminal and to the other tasks. */
 export interface RunContext {
   /** Adds a line to stderr. */
   note(line: string): void;
-  /** Replaces the description of the present step. */
+  /** Updates the progress line. */
   progress(text: string): void;
   /** Aborts when the user interrupts. */
   signal: AbortSignal;
-  /** Whether other runs may replace the link `store/latest`. */
+  /**
+   * Whether the task is a row of a table. If so, it must not point the user to
+   * `store/latest`, because other rows replace that link.
+   */
   isRow: boolean;
-  /** Reports that the nodes have ended, and that the rest takes seconds in which `signal` can't abort. */
+  /**
+   * Call this after the nodes have exited if seconds of synchronous work
+   * follow. `signal` can't fire during that work, so Gyre stops intercepting
+   * Ctrl-C.
+   */
   blocks?(): void;
-  /** The number of the task's own core, from 0, if it has one. */
+  /** The index of the CPU core that is reserved for this task, if any. */
   core?: number | undefined;
   /** Reports that the nodes have started, so that their load on the machine can be measured. */
   started(): void;
@@ -51,16 +70,31 @@ export type Needs = "cpu-time" | "core" | "machine";
 
 /** A checked request, whose program is built. */
 export interface Task<Options> {
-  /** Another thread gets a copy, so they must be plain data, unless the task needs the machine. */
+  /**
+   * The input of the command's `run`. It is copied to a worker thread, so it
+   * must be plain data, unless `needs` is "machine".
+   */
   options: Options;
   needs: Needs;
-  /** The number of processes that it starts, if it mostly waits. */
+  /**
+   * The number of node processes that the task starts. It limits how many tasks
+   * run at once.
+   */
   processes?: number;
-  /** It runs this often, until a result is not valid. The default is 1. */
+  /**
+   * How many times to run the task (default: 1). The first result that isn't
+   * valid ends the repeats.
+   */
   count?: number;
-  /** The grade if an error of Gyre or of the system ends it. */
+  /**
+   * The grade to report if an error in Gyre or the operating system ends the
+   * task.
+   */
   errorGrade: Grade;
-  /** The interval of progress lines if stderr is no terminal, in ms. By default there are none. */
+  /**
+   * The time between progress lines when stderr is not a terminal, in ms. By
+   * default, none are printed in that case.
+   */
   logMs?: number | undefined;
 }
 
@@ -72,12 +106,15 @@ export interface TaskResult<Options> extends CommandResult {
 /** A command that takes challenges. */
 export interface ChallengeCommand<T extends Flags, Options> {
   line: CommandLine<T>;
-  /** The command that starts Gyre, for a shell. A project's task `sim` has none. */
+  /**
+   * The shell command that starts Gyre, for suggesting next steps. It is
+   * undefined when a project's `sim` task runs the search directly.
+   */
   gyre?: string | undefined;
   /** Returns further lines after the verdict of a single test. */
   closingLines?: ((result: CommandResult) => string[]) | undefined;
   exitCodes: Readonly<Record<Grade, number>>;
-  /** The challenges that it can run, if not all. */
+  /** The challenges that the command supports (default: all). */
   ids?: readonly string[];
   /** Whether a bare number after the options goes to the program, as in Maelstrom. */
   passesNumbersOn?: boolean;

@@ -1,11 +1,17 @@
-/** Picks the program for a challenge by its name. In doubt, it picks none. */
+/**
+ * Picks the program for a challenge by its file name, or none if the choice is
+ * unclear.
+ */
 import { extname } from "node:path";
 import type { Found } from "../../runtimes/programs.ts";
-import { type Name, nameOf } from "./names.ts";
+import { type PathClues, pathCluesOf } from "./path_clues.ts";
 
-export type NamedFile = Found & Name;
+export type NamedFile = Found & PathClues;
 
-/** A program, or else the files that may be meant. */
+/**
+ * The chosen program, if there is a clear one, and the files that the user
+ * might mean.
+ */
 export interface Picked {
   program: string | undefined;
   candidates: string[];
@@ -19,8 +25,9 @@ export function withNames(
   folder: string,
 ): NamedFile[] {
   return found.map((file) => {
-    const name = nameOf(file.path, folder);
-    // A name with further words may be that of a helper, so the script must look like a node.
+    const name = pathCluesOf(file.path, folder);
+    // A script with extra words in its name may be a helper, so trust the name
+    // only if the script reads its input, as a node does.
     const mayBeHelper = !name.isPlain && file.ignoresInput === true;
     return { ...file, ...name, isDoubtful: name.isDoubtful || mayBeHelper };
   })
@@ -30,13 +37,14 @@ export function withNames(
 }
 
 /** Whether a file's name fits a challenge. */
-export function fits({ numbers, ids }: Name, id: string): boolean {
+export function fits({ numbers, ids }: PathClues, id: string): boolean {
   return ids.length > 0 ? ids.includes(id) : numbers.includes(id[0]!);
 }
 
 export function pickProgram(id: string, files: readonly NamedFile[]): Picked {
   const programs = files.filter(({ kind }) => kind === "program");
-  // Beside a program in another language, a script is more likely its tool than a later part.
+  // If a program in another language fits the challenge, a script next to it is
+  // more likely a helper tool than a solution.
   const rivals = programs.filter((one) => fits(one, id) && !one.isDoubtful);
   const scripts = files.filter(({ kind, path, isTool }) =>
     kind === "script" && !isTool &&
@@ -54,20 +62,22 @@ export function pickProgram(id: string, files: readonly NamedFile[]): Picked {
 }
 
 function pickAmong(id: string, files: readonly NamedFile[]): Picked {
-  // With 04-broadcast or 07-x beside it, 04 alone doesn't mean challenge 4.
-  const isCounted = ({ numberedIn }: Name) =>
+  // In a folder that also contains 04-broadcast or 07-x, the programs are
+  // numbered in sequence, so a bare 04 doesn't mean challenge 4.
+  const isCounted = ({ numberedIn }: PathClues) =>
     files.some((one) => one.onlyCounts && one.numberedIn === numberedIn);
   const fitting = files.filter((one) => fits(one, id));
   const sure = fitting.filter((one) =>
     !one.isDoubtful && (one.hasWorkload || !isCounted(one))
   );
-  const isExact = ({ ids }: Name) => ids.includes(id);
+  const isExact = ({ ids }: PathClues) => ids.includes(id);
   const best = [
     isExact,
     ({ kind }: Found) => kind === "program",
     winsTies,
   ].reduce(preferring, sure);
-  // Beside kafka-5b, kafka is the earlier part or the later one, but not both.
+  // Next to kafka-5b, a plain "kafka" could solve 5a or 5c, but hardly both.
+  // Use it for the earlier part, and report the later one as unclear.
   const [taken] = files.flatMap(({ ids, isDoubtful }) => isDoubtful ? [] : ids)
     .filter((other) => other[0] === id[0]).sort();
   const isUnclear = !sure.some(isExact) && taken! < id && taken !== `${id[0]}a`;
@@ -77,7 +87,11 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
   };
 }
 
-/** TypeScript and projects for the JVM give way to an equal rival, such as the JavaScript that was compiled from them. */
+/**
+ * Whether a file is preferred when several fit equally well. TypeScript files
+ * and JVM projects lose such ties, for example to JavaScript compiled from
+ * them.
+ */
 export function winsTies({ path, isDeclared }: Found): boolean {
   return isDeclared ? /\.[cm]?js$/.test(path) : !/\.[cm]?ts$/.test(path);
 }

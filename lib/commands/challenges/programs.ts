@@ -17,14 +17,17 @@ import {
   withNames,
 } from "./pick_program.ts";
 
-/** The most files that an error names of those that Gyre can't start. */
+/** The maximum number of files that the error "Gyre can't start …" lists. */
 const MAX_FOREIGN = 3;
 
 /**
- * Prepares the program for a single challenge. It picks one only if the folder's own tools can't.
+ * Finds the program for a single challenge, and passes it to `prepare`. If the
+ * folder's build tool has a default program, that one is used. Otherwise Gyre
+ * picks one by its name.
  *
- * @param prepare Throws {@linkcode NotOneProgram} for source with several programs.
- * @throws {UsageError} The program is unclear.
+ * @param prepare Throws {@linkcode NotOneProgram} if the source contains
+ * several programs.
+ * @throws {UsageError} It is unclear which program the user means.
  */
 export async function withProgramFor<Task>(
   id: string | undefined,
@@ -40,7 +43,8 @@ export async function withProgramFor<Task>(
   if (!isChallenge) return await prepare(withoutChallenge(bin, files, warn));
   const picked = pickNamed(id, files);
   const { program, candidates } = picked;
-  // A compiler overlooks the files of other languages.
+  // If the matching files are in a language that Gyre doesn't compile, building
+  // the folder would ignore them.
   const isOverlooked = candidates.length > 0 && !candidates.some(sourceAt);
   if (sourceAt(bin) && (!isOverlooked || isProgram(files))) {
     try {
@@ -69,7 +73,10 @@ export async function withProgramFor<Task>(
   return await prepare(program);
 }
 
-/** Without a challenge, no name can decide, so the folder must have a main program. */
+/**
+ * Returns the folder's main program. Without a challenge, Gyre can't pick one
+ * by its name.
+ */
 function withoutChallenge(
   bin: string,
   files: readonly NamedFile[],
@@ -84,11 +91,14 @@ function withoutChallenge(
   );
 }
 
-/** The programs of a table. */
+/** The programs chosen for several challenges. */
 export interface Programs {
   /** The program for each challenge, in their order. */
   picks: Picked[];
-  /** The files that no row names, although they are programs or fit a challenge without one. */
+  /**
+   * The files to list as "Not run": programs that no challenge uses, and files
+   * named after a challenge that has no program.
+   */
   others: string[];
 }
 
@@ -107,7 +117,8 @@ export function programsFor(
 ): Programs {
   const files = withNames(programsIn(bin), bin);
   const hasNames = ids.some((id) => pickProgram(id, files).candidates[0]);
-  // The user has named the program, or a folder whose compiler knows the one for these challenges.
+  // Use --bin as it is if no file is named after these challenges, and it is
+  // either a program or a folder whose compiler can choose one.
   const isBin = !hasNames && (files.length === 0 || isProgram(files) ||
     sourceAt(bin) && !named.includes("all"));
   const main = mainProgramOf(files);
@@ -117,7 +128,8 @@ export function programsFor(
     if (isBin) return { program: bin, candidates: [bin] };
     if (named.includes(id) || isForAll) return pickNamed(id, files);
     const picked = pickProgram(id, files);
-    // Naming a module would not help: the main program imports it.
+    // Don't suggest a module, which can't run by itself. Suggest the main
+    // program, which imports it.
     const isModule = files.some(({ path, kind }) =>
       kind === "module" && path === picked.candidates[0]
     );
@@ -147,13 +159,17 @@ function pickNamed(id: string, files: readonly NamedFile[]): Picked {
   const picked = pickProgram(id, files);
   const only = mainProgramOf(files);
   if (picked.program || picked.isForeign || !only) return picked;
-  // A program without a challenge of its own may import the files that have one.
+  // If the main program isn't named after a challenge, it may import the files
+  // that are, so those don't compete with it.
   const hasRival = only.numbers.length > 0 &&
     files.some((other) => other !== only && fits(other, id));
   return hasRival ? picked : { program: only.path, candidates: [only.path] };
 }
 
-/** Returns a folder's only program, or the one that its manifest names. The others must not be named after challenges. */
+/**
+ * Returns a folder's only program, or the one that its manifest names. Returns
+ * `undefined` if another program there is named after a challenge.
+ */
 function mainProgramOf(files: readonly NamedFile[]): NamedFile | undefined {
   const programs = programsOf(files);
   const [main, second] = [

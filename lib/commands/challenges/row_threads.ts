@@ -29,13 +29,16 @@ export interface RowRunner<Options> {
   end(): void;
 }
 
-/** A thread for each slot. Each starts with its first task. */
+/**
+ * Keeps one worker thread per slot, and starts it when the slot gets its first
+ * task.
+ */
 export class RowThreads<Options> implements RowRunner<Options> {
   readonly #command: string;
   readonly #threads = new Map<number, Thread>();
   readonly #listeners = new Map<number, (report: Report | Error) => void>();
 
-  /** @param command Its name, such as "gyre test". */
+  /** @param command The command's name, such as "gyre test". */
   constructor(command: string) {
     this.#command = command;
   }

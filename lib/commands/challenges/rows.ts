@@ -31,7 +31,7 @@ interface Work<Options> {
   left: number;
   /** The options of the next run, if it repeats a failure. */
   retry?: Options | undefined;
-  /** Whether another row has run beside it. */
+  /** Whether another row ran at the same time. */
   hasShared?: boolean;
 }
 
@@ -40,7 +40,10 @@ type Run<Options> = (
   context: RunContext,
 ) => Promise<TaskResult<Options>>;
 
-/** Sets the result of each row, unless the user interrupts before its start. */
+/**
+ * Runs the rows, and sets their results. If the user interrupts, rows that
+ * haven't started get no result.
+ */
 export async function runRows<Options>(
   tasks: ReadonlyMap<Row, Task<Options>>,
   given: RowsContext<Options>,
@@ -74,7 +77,10 @@ export async function runRows<Options>(
   }
 }
 
-/** Runs a row. If it fails beside others and a delay could explain that, it gets no result yet. */
+/**
+ * Runs one row. If it fails while other rows are running, and a busy machine
+ * could be the reason, its result stays unset so that it is repeated alone.
+ */
 async function play<Options>(
   work: Work<Options>,
   { view, signal, onEnded, rows }: RowsContext<Options> & { rows: Row[] },

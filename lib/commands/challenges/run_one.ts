@@ -14,7 +14,7 @@ import { interruptibly } from "../../process/system/interrupt.ts";
 import { attempt } from "./attempt.ts";
 import type { ChallengeCommand, Request, Task } from "./command.ts";
 import { withProgramFor } from "./programs.ts";
-import { withProgram } from "./words.ts";
+import { withProgram } from "./arguments.ts";
 
 /** Returns the grade of the last run. */
 export async function runOne<T extends Flags, Options>(

@@ -20,7 +20,7 @@ import { RowThreads } from "./row_threads.ts";
 import { runRows } from "./rows.ts";
 import { type EndedRow, jsonOf, type Row, tableLines } from "./table.ts";
 import { viewOf } from "./table_view.ts";
-import { leadingChallenges, requestFor, withProgram } from "./words.ts";
+import { leadingChallenges, requestFor, withProgram } from "./arguments.ts";
 
 /** The grades from the best to the worst. */
 const RANKS: readonly Grade[] = [
@@ -88,7 +88,11 @@ export async function runTable<T extends Flags, Options>(
   return RANKS.findLast((grade) => grades.includes(grade)) ?? "valid";
 }
 
-/** An unsolved challenge counts only if the user has named it. */
+/**
+ * Creates the row for a challenge. A challenge without a program affects the
+ * exit code only if the user asked for it by its id, or if Gyre found
+ * candidates but couldn't choose one.
+ */
 function rowOf(
   id: string,
   picked: Picked,
@@ -119,8 +123,9 @@ function rowOf(
 }
 
 /**
- * Builds all programs before the first one runs, because a compiler would slow the runs down.
- * A row whose program can't start gets its result.
+ * Builds all programs before the first one runs, because a compiler would slow
+ * the runs down. If a program can't be built or started, its row gets a result
+ * immediately instead of a task.
  */
 async function prepareRows<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,

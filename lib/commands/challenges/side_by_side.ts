@@ -17,7 +17,7 @@ export interface Room {
   cores: number;
   /** The largest number of jobs at once. */
   maxJobs: number;
-  /** No job starts after it has aborted. */
+  /** Once this signal aborts, no more jobs start. */
   signal: AbortSignal;
 }
 
@@ -50,6 +50,7 @@ export async function sideBySide<J extends Job>(
     if (running.size > 1) others().forEach(({ job }) => onShared(job));
     if (job.needs === "cpu-time") await Promise.race([started.promise, ended]);
   }
-  await Promise.allSettled(all); // no process may outlive an error
+  // Let every job stop its processes before rethrowing the first error.
+  await Promise.allSettled(all);
   await Promise.all(all);
 }

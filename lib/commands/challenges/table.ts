@@ -6,22 +6,32 @@ import {
 } from "../../report/terminal/command_result.ts";
 import { coloured } from "../../report/terminal/verdict_colour.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
+import { alignColumns } from "../../util/columns.ts";
 
 /** A challenge, and its result. */
 export interface Row {
   id: string;
   program: string | undefined;
-  /** It is missing until the row has ended. */
+  /** Undefined until the row has finished. */
   result?: CommandResult | undefined;
   /** Whether the result doesn't count: the challenge is unsolved, and the user hasn't named it. */
   isOptional?: boolean;
-  /** A failure beside other rows that is not confirmed: the row's repeat has passed, or has not ended. */
+  /**
+   * A failure that occurred while other rows were running, and that repeating
+   * the row alone hasn't confirmed: the repeat passed, or hasn't finished.
+   */
   unconfirmed?: CommandResult | undefined;
-  /** Whether other rows may be the reason for its unanswered requests. */
+  /**
+   * Whether the load from other rows may explain this row's unanswered
+   * requests.
+   */
   mayBeDelayed?: boolean | undefined;
-  /** The first row that has failed with the same error of a node. Only that row prints it. */
+  /**
+   * The first row in which a node had the same error. Only that row prints the
+   * error.
+   */
   sameErrorAs?: Row | undefined;
-  /** The verdict for programs, if nothing has run. */
+  /** The `verdict` in the JSON output, for a row that never ran. */
   verdict?: "no-program" | "ambiguous" | "not-started";
   candidates?: readonly string[];
 }
@@ -30,10 +40,10 @@ export type EndedRow = Row & { result: CommandResult };
 
 /** Returns the start of each row's line: its challenge and its program, in columns. */
 export function labelsOf(rows: readonly Row[]): string[] {
-  const width = Math.max(...rows.map(({ program = "" }) => program.length));
-  return rows.map(({ id, program }) =>
-    `${id.padEnd(4)}${program?.padEnd(width + 3) ?? ""}`
+  const cells = rows.map(({ id, program }) =>
+    program === undefined ? [id] : [id, `${program}   `]
   );
+  return alignColumns(cells, { gap: "", widths: [4], keepsPadding: true });
 }
 
 export function summaryOfRow(row: EndedRow): string {
@@ -46,7 +56,10 @@ export function summaryOfRow(row: EndedRow): string {
     : result.summary;
 }
 
-/** Returns the table, then the details of failures, then the notes of passes. */
+/**
+ * Returns the table, followed by the details of the failed rows, and then by
+ * the notes of the rows that passed.
+ */
 export function tableLines(rows: readonly EndedRow[], gyre?: string): string[] {
   const table = labelsOf(rows).map((label, i) => {
     const row = rows[i]!;

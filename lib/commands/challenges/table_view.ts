@@ -1,4 +1,4 @@
-/** Shows on stderr how far the rows of a table are. */
+/** Shows the progress of a table's rows on stderr. */
 import process from "node:process";
 import { StatusLine } from "../../report/terminal/status_line.ts";
 import { coloured } from "../../report/terminal/verdict_colour.ts";
@@ -8,14 +8,21 @@ import { labelsOf, type Row, summaryOfRow } from "./table.ts";
 const UPDATE_MS = 200;
 
 export interface TableView {
-  /** Lets a function print lines that stay. */
+  /**
+   * Calls `write` to print permanent output, which progress updates won't
+   * overwrite.
+   */
   print(write: () => void): void;
-  /** @param logMs The interval of progress lines in a log. */
+  /**
+   * @param logMs The time between progress lines if stderr is not a terminal.
+   */
   began(row: Row, logMs?: number): void;
   progress(row: Row, text: string): void;
-  /** The row has a result, or a failure that waits for its repeat. */
+  /**
+   * Called when a row has its result, or has failed and will be repeated alone.
+   */
   ended(row: Row): void;
-  /** Removes everything that doesn't stay. */
+  /** Erases the progress display. */
   close(): void;
 }
 
@@ -26,7 +33,10 @@ export function viewOf(rows: readonly Row[]): TableView {
 
 const WILL_REPEAT = "did not pass beside others, so it will run again alone";
 
-/** A line for the start and for the end of each row. */
+/**
+ * The view for files and pipes. It prints a line when a row starts, and another
+ * when it ends.
+ */
 class TableLog implements TableView {
   readonly #lines = new Map<Row, StatusLine>();
 
@@ -60,7 +70,7 @@ type Terminal = Pick<NodeJS.WriteStream, "columns" | "rows"> & {
   write(text: string): unknown;
 };
 
-/** The whole table, which a terminal overwrites in place. */
+/** The view for terminals. It redraws the whole table in place. */
 export class LiveTable implements TableView {
   readonly #rows: readonly Row[];
   readonly #terminal: Terminal;
@@ -126,14 +136,18 @@ export class LiveTable implements TableView {
 
   #replace(lines: readonly string[]): void {
     const up = this.#height > 0 ? `\x1b[${this.#height}A` : "";
-    // Clearing the screen first would push it into the history of some terminals.
+    // Overwrite line by line. If the screen were cleared first, some terminals
+    // would copy it to their scrollback.
     const text = lines.map((line) => `${line}\x1b[K\n`).join("");
     this.#terminal.write(`\r${up}${text}\x1b[J`);
     this.#height = lines.length;
   }
 }
 
-/** A summary may quote a node's output. Control characters and wide ones would shift the lines. */
+/**
+ * Replaces control characters and wide characters, which would break the
+ * layout. They can occur because a summary may quote a node's output.
+ */
 function printable(text: string): string {
   return text.replace(/[^ -~\u00a0-\u052f…]/gu, "?");
 }

@@ -1,4 +1,6 @@
-/** The thread of a table's rows: runs their tasks, one after the other. */
+/**
+ * The entry point of a worker thread that runs rows of a table, one at a time.
+ */
 import { joinParent } from "../../search/threads.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";

@@ -8,8 +8,9 @@ import { type Files, readFiles, unpack } from "../../process/files.ts";
 import { IS_PACKAGE, LIB } from "../../util/installation.ts";
 
 /**
- * The contents of the package. `files` in a checkout's `package.json` has more: npm
- * installs a git URL with unchanged docs, which link to source files.
+ * The paths that the package contains. The list `files` in a checkout's
+ * `package.json` is longer: when npm installs from a git URL, the docs keep
+ * their links to source files, so those files are needed too.
  */
 export const CONTENTS: readonly string[] = [
   ...["dist/npm", "docs", "templates"],
@@ -23,8 +24,9 @@ const LINK = /\[([^[\]]*)\]\((?![a-z]+:)([^)#]+)[^)]*\)/g;
 /** Reads the package from its installation, or from a checkout that has built it. */
 export function readPackage(root: string, version: string): Files {
   const text = readFileSync(join(root, "package.json"), "utf8");
-  // A checkout's manifest has a script that builds the package, and no version:
-  // with one, Deno before 2.9 takes a link to the checkout for an npm package.
+  // Drop the checkout's build script, and add the version. The checkout's
+  // manifest can't have a version, because Deno before 2.9 would then mistake a
+  // link to the checkout for an npm package.
   const { scripts: _, name, ...others } = JSON.parse(text);
   const fields = { name, version, ...others, files: CONTENTS };
   const manifest = JSON.stringify(fields, null, 2);
@@ -33,7 +35,10 @@ export function readPackage(root: string, version: string): Files {
   return files.set("package.json", Buffer.from(`${manifest}\n`));
 }
 
-/** Turns the docs' links to other files into text. */
+/**
+ * Replaces links in the docs with plain text if their targets are not in the
+ * package.
+ */
 function unlinkMissing(files: Files): void {
   const paths = [...files.keys()];
   for (const page of paths.filter((path) => path.endsWith(".md"))) {

@@ -1,7 +1,7 @@
 /** The flags of `gyre sim`, for both engines. */
 import { LOG_LEVELS } from "../../node/options.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
-import type { SearchPlan } from "../../search/search.ts";
+import type { SearchPlan } from "../../search/plan.ts";
 import { FAULT_KINDS } from "../../sim/mod.ts";
 import { SCENARIOS } from "../../sim/scenarios/scenarios.ts";
 import {
@@ -18,7 +18,7 @@ import {
 import { quoted } from "../../util/shell.ts";
 import type { Request } from "../challenges/command.ts";
 import { COMMANDS } from "../commands.ts";
-import { TEST, type TestTrait } from "../test_options.ts";
+import { TEST, type TestTrait } from "../test_flags.ts";
 
 /** The limits of a search, unless the user sets one. */
 const DEFAULT_SEEDS = 500;
@@ -57,14 +57,19 @@ type Trait =
 const SHOWS_RUN = ["not-with-bin", "needs-one-seed", "not-repeated"] as const;
 const IN_DIAGRAM = ["not-with-bin", "needs-diagram", "not-repeated"] as const;
 
-/** The flags that mean different things to the engines have no parser here. */
+/**
+ * The flags that `gyre sim` adds to those of `gyre test`, or redefines. A flag
+ * whose meaning depends on the engine is parsed later, so it has no parser
+ * here.
+ */
 const OWN_FLAGS = {
   bin: { ...TEST.flags.bin, section: "What to run" },
   node: {
     value: "FILE",
     help:
       'a node of Gyre\'s library: FILE exports a function "setUp", and may export "workload". Without --bin and --node, Gyre\'s own nodes run',
-    repeat: "last", // a project's task has one already
+    // Lets the user override the --node that a project's sim task passes.
+    repeat: "last",
   },
   workload: {
     short: "w",
@@ -250,7 +255,10 @@ const OWN_FLAGS = {
   },
 } as const satisfies Flags<Trait>;
 
-/** The other flags of `gyre test`. Its own help describes them. */
+/**
+ * The flags inherited from `gyre test`. Their help is removed, because
+ * `gyre test --help` describes them.
+ */
 const TEST_FLAGS = Object.fromEntries(
   Object.entries<Flag>(TEST.flags).filter(([name]) => !(name in OWN_FLAGS))
     .map(([name, { help: _, ...flag }]) => [name, flag]),
@@ -300,7 +308,10 @@ export function seedsOf(
     : { firstSeed, seeds: seeds ?? 1, maxMs: Infinity };
 }
 
-/** Throws if a flag with a trait was given. `problem` follows its name. */
+/**
+ * Throws the usage error "--FLAG PROBLEM" if the user gave a flag that has
+ * `trait`.
+ */
 export function refuse({ given }: Parsed, trait: Trait, problem: string): void {
   const [name] = withTrait<Trait>(FLAGS, trait, given);
   if (name !== undefined) throw new UsageError(`--${name} ${problem}`);

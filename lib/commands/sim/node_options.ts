@@ -2,7 +2,7 @@
 import { appendFileSync, statSync } from "node:fs";
 import type { NodeSettings } from "../../search/nodes/engine.ts";
 import { replayed } from "../../search/nodes/plan.ts";
-import type { SearchPlan } from "../../search/search.ts";
+import type { SearchPlan } from "../../search/plan.ts";
 import { FAULT_KINDS } from "../../sim/mod.ts";
 import { SCENARIOS } from "../../sim/scenarios/scenarios.ts";
 import {
@@ -11,7 +11,7 @@ import {
   UsageError,
   withTrait,
 } from "../../util/command_line.ts";
-import { CHALLENGE } from "../challenges/words.ts";
+import { CHALLENGE } from "../challenges/arguments.ts";
 import { NO_WORDS } from "../test_options.ts";
 import {
   listOrNone,
@@ -22,13 +22,16 @@ import {
   SIM,
   type SimRequest,
 } from "./flags.ts";
-import { addedFaults, challengeOf, testOf } from "./test_flags.ts";
+import { addedFaults, challengeOf, testOf } from "./shared_flags.ts";
 
 const SHRINK_SECONDS = 30;
 /** The number of seeds without a challenge, unless the user sets a limit. */
 const SEEDS = 100;
 const WORKLOADS = Object.keys(SCENARIOS);
-/** The faults that a seed may choose, and one that must be named. */
+/**
+ * The values of `--faults`. A seed never chooses "wipe" unless the user asks
+ * for it.
+ */
 const FAULTS = [...FAULT_KINDS, "wipe"] as const;
 
 /**
@@ -181,7 +184,10 @@ function hintFor(argument: string): string {
   return isFault ? ": separate faults by commas, without spaces" : "";
 }
 
-/** Fails before a long run instead of after it. */
+/**
+ * Checks that an output file is writable, so that the user learns of a problem
+ * before a long run rather than after it.
+ */
 function checkWritable(name: string, file: string | undefined): void {
   try {
     if (file === undefined) return;
@@ -200,7 +206,8 @@ async function checkReplay(
   link: string,
   node: string | undefined,
 ): Promise<void> {
-  if (node !== undefined) { // no error, because a project's task always has it
+  // Only warn, because a project's sim task always passes --node.
+  if (node !== undefined) {
     console.error(
       "gyre sim: --node is ignored: --replay runs the link's nodes",
     );

@@ -7,7 +7,7 @@ import type { Cut } from "../../search/engine.ts";
 import { drawRun, type RunSpace } from "../../search/programs/draw_run.ts";
 import { CUT_FLAGS, faultsOf } from "../../search/programs/engine.ts";
 import { NOT_IN_REAL_TIME } from "../../search/real_time/engine.ts";
-import type { SearchPlan } from "../../search/search.ts";
+import type { SearchPlan } from "../../search/plan.ts";
 import { numberIn, UsageError, withTrait } from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
 import type { Source } from "../../runtimes/runtime.ts";
@@ -20,7 +20,7 @@ import {
   SIM,
   type SimRequest,
 } from "./flags.ts";
-import { addedFaults, challengeOf, testOf } from "./test_flags.ts";
+import { addedFaults, challengeOf, testOf } from "./shared_flags.ts";
 
 const SHRINK_SECONDS = 45;
 const REQUESTS = numberIn({ min: 1, max: 100_000 });

@@ -13,26 +13,35 @@ import {
   RealTimeEngine,
 } from "../../search/real_time/engine.ts";
 import { Runs } from "../../search/real_time/runs.ts";
-import type { SearchPlan } from "../../search/search.ts";
+import type { SearchPlan } from "../../search/plan.ts";
 import { Workers } from "../../search/workers.ts";
 import { build } from "../build.ts";
 import type { RunContext, Workshop } from "../challenges/command.ts";
 import type { SimRequest } from "./flags.ts";
 import { programSearchOf } from "./program_options.ts";
 
-/** The wait before the final requests of a run that only looks for data races, in ms. Timers fire in it. */
+/**
+ * The wait before the final requests of a run that only looks for data races,
+ * in ms. It gives the nodes' timers a chance to fire.
+ */
 const RACE_RECOVERY_MS = 1000;
 
 /** A search, ready to start. */
 export interface Prepared {
   plan: SearchPlan;
   workers: Pick<Workers<unknown>, "size" | "end">;
-  /** Returns the engine, or the reason why the nodes can't be loaded. It adds a function for each thing to clean up. */
+  /**
+   * Returns the engine, or the reason why the nodes can't be loaded. The caller
+   * must later call the functions that this adds to `cleanUps`.
+   */
   start(
     context: RunContext,
     cleanUps: (() => void)[],
   ): Promise<Engine | { refusal: string }> | Engine;
-  /** Returns an engine that detects data races, if the first can't. */
+  /**
+   * Returns a second engine that detects data races, if the one from `start`
+   * can't.
+   */
   forRaces?(context: RunContext): Promise<Engine | undefined>;
 }
 
@@ -61,7 +70,7 @@ export async function forProgram(
   const workers = new Workers<Task>("search/programs/worker", stallSeconds);
   const forRaces = async (context: RunContext) => {
     if (!source || !isWebAssembly(test.bin) || plan.seeds === 1) return;
-    // Without this build, the verdict names data races as not checked.
+    // If this build fails, the verdict lists data races under "Not checked".
     const bin = await build(source, "real-time-search", context.note).catch(
       () => {},
     );
@@ -75,7 +84,7 @@ export async function forProgram(
   const start = ({ note }: RunContext) =>
     new ProgramEngine(space, playIn(workers), async () => {
       if (!source?.compiler.needsDebugForLines) return undefined;
-      // Without this build, the verdict names functions instead of lines.
+      // If this build fails, the verdict names functions instead of lines.
       return await build(source, "debugger", note).catch(() => undefined);
     });
   return { plan, workers, start, forRaces };

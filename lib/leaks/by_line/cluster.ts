@@ -1,4 +1,7 @@
-/** A cluster with probes that plays equal rounds. */
+/**
+ * Runs a cluster through rounds of requests, and measures its memory with a
+ * probe in each node.
+ */
 import type { Operation } from "../../checkers/history.ts";
 import { maelstromServices } from "../../maelstrom/services.ts";
 import { topology } from "../../maelstrom/topology.ts";
@@ -26,9 +29,14 @@ export type Measurement = Omit<
 
 /** With this delay between nodes, a node gets a value from its client before any peer can send it. */
 const PEER_DELAY_US = 10_000;
-/** Requests that arrive together cost less real time. */
+/**
+ * Reads are sent in batches of this size, which takes less real time than
+ * sending them one by one.
+ */
 const READS_AT_ONCE = 4;
-/** The longest wait for the probes, and the interval of checks for them. */
+/**
+ * How long to wait for the probes' reports, and how often to check for them.
+ */
 const REPORT_MS = 10_000;
 const CHECK_MS = PROBE_POLL_MS + 100;
 
@@ -38,7 +46,10 @@ export class Cluster {
   readonly #probes: Probes;
   readonly #network: TestNetwork;
   readonly #processes: Processes;
-  /** The nodes, and the peer that the workload plays. */
+  /**
+   * The ids of the nodes, plus that of the workload's simulated peer, if it has
+   * one.
+   */
   readonly #allIds: readonly string[];
   readonly #serviceIds: readonly string[];
   readonly #clients = new Map<string, string>();
@@ -125,8 +136,9 @@ export class Cluster {
   }
 
   /**
-   * Runs steps of this cluster. Its virtual time stands still between two calls, while
-   * another cluster runs.
+   * Lets this cluster's virtual time advance while `steps` runs. Between calls,
+   * the time is frozen, so that the cluster doesn't run on while another one is
+   * in use.
    */
   async use<T>(steps: (cluster: Cluster) => Promise<T>): Promise<T> {
     this.#release?.();
@@ -191,16 +203,21 @@ export class Cluster {
     return await this.measure();
   }
 
-  /** Returns `undefined` if a node has no probe, or that doesn't answer. */
+  /**
+   * Asks all probes for a report. Returns `undefined` if a node has no probe,
+   * or its probe doesn't answer.
+   */
   async measure(): Promise<Measurement | undefined> {
     const { time } = this.#machine;
     const probes = this.#probes;
     const nodes = this.#options.nodeIds
       .map((node): [string, NodeProcess] => [node, this.#processes.get(node)!]);
-    // The probe of a wrapper says nothing of the program that it starts. If Gyre can't
-    // name that program, a probe that answers is the best evidence of its language.
+    // A node may be a wrapper script that starts the real program, and the
+    // wrapper's probe can't see that program's memory. So wait for the probe of
+    // the program's runtime. If Gyre doesn't know the runtime, accept any
+    // probe.
     const hasReported = ([node, process]: [string, NodeProcess]) => {
-      // A program that Gyre has built is no wrapper.
+      // A program that Gyre built from source can't be a wrapper.
       const named = this.#options.source
         ? undefined
         : process.coverage?.()?.runtime;
@@ -265,7 +282,9 @@ export class Cluster {
     }
   }
 
-  /** Stops the nodes while time passes. */
+  /**
+   * Suspends the nodes while the clock advances, so that their timeouts expire.
+   */
   async #pause(ms: number): Promise<void> {
     const { nodeIds } = this.#options;
     for (const node of nodeIds) this.#processes.signal(node, "SIGSTOP");

@@ -1,4 +1,4 @@
-/** Turns the answers to the three questions into a verdict. */
+/** Combines the results of the scenarios in `QUESTIONS` into a verdict. */
 import type { Site } from "../../runtimes/runtime.ts";
 import type { LeakOptions } from "../sample.ts";
 import type {
@@ -74,7 +74,9 @@ export function resultOf(
       : [];
     return { verdict, samples, byLine: { ...byLine, lingering, data } };
   }
-  // Without loss, a library's few callbacks may be beside the point.
+  // If the leak comes from lost messages, blame a leaky library at any growing
+  // site. Otherwise blame it only at the first site, since its few callbacks
+  // may be unrelated to the leak.
   const library = sites.slice(0, leaking.question === "lost" ? undefined : 1)
     .map(leakyLibraryOf).find(Boolean);
   const [, last] = spanOf(leaking.samples);
@@ -124,7 +126,8 @@ function grownSites({ samples, judgement }: Inquiry): GrownSite[] {
       },
     };
   }).filter(({ bytes }) => bytes > 0);
-  // A goroutine, a task, a thread or a callback is mostly what keeps the other memory.
+  // List goroutines, tasks, threads and callbacks first: they are usually what
+  // keeps the other memory alive.
   const waits = ({ unit, file }: Site) => unit && file ? 1 : 0;
   return sites.sort((x, y) => waits(y) - waits(x));
 }
@@ -132,7 +135,8 @@ function grownSites({ samples, judgement }: Inquiry): GrownSite[] {
 /** Returns the sites that have grown both with and without loss, the largest first. */
 function dataSites(samples: readonly LineSample[]): GrownSite[] {
   const [from, to] = spanOf(samples);
-  // The smallest data is a pointer for each request. Less is a buffer that has grown.
+  // Stored data takes at least one pointer per request. Smaller growth is just
+  // a buffer that was enlarged.
   const least = 2 *
     Math.max(floorOf(samples), THRESHOLDS.bytesPerEvent * requestsOf(to, from));
   return Object.entries(to.live).map(([id, { site }]) => {
@@ -156,7 +160,10 @@ function stuckSites({ samples }: Inquiry): GrownSite[] {
   ).map(([, { site, ...amounts }]) => ({ ...site, ...amounts }));
 }
 
-/** Such a leak doesn't grow, but the workload forbids it. */
+/**
+ * Returns the verdict for memory that is freed eventually, but later than the
+ * workload allows.
+ */
 function lingeringLeak({ sites: [first] }: Lingering): Leak {
   return {
     verdict: "leak",
@@ -193,19 +200,25 @@ function leakOf(
   };
 }
 
-/** Returns the kind of event that the growth follows. */
+/**
+ * Decides whether the memory grows with lost messages, with requests, or with
+ * time.
+ */
 function causeOf(
   { question, judgement, samples }: Inquiry,
   sites: readonly GrownSite[],
   lost: number,
 ): Pick<Leak, "per" | "needsLoss"> {
   if (question === "lost") {
-    // The growth of a site that may be data is an excess over the run without loss already.
+    // Check only sites that can't hold data. For the others, the growth in the
+    // run without loss has been subtracted already.
     const [first] = sites as [GrownSite];
     const isInBothRuns = isNeverData(first) &&
       first.withoutLoss!.bytes >= THRESHOLDS.most * first.bytes;
     if (isInBothRuns) return { per: "request" };
-    // Nodes that wait for good send nothing more that could get lost.
+    // If no more messages are being lost, the growth comes from requests. An
+    // earlier loss may have blocked the nodes forever, so that they stopped
+    // sending.
     const [before, last] = samples.filter(({ isQuiet }) => !isQuiet).slice(-2);
     return lostOf(last!, before!).count > 0
       ? { per: "message" }
@@ -227,7 +240,7 @@ function passOf(inquiries: readonly Inquiry[]): NoLeak | NoVerdict {
   const samplesOf = (wanted: Question) =>
     inquiries.find(({ question }) => question === wanted)?.samples ?? [];
   const healthy = samplesOf("healthy").at(-1);
-  // Nodes that have stopped working keep nothing, which proves nothing.
+  // Nodes that have stopped answering don't grow either, so that is not a pass.
   if (healthy && healthy.replies < THRESHOLDS.most * healthy.requests) {
     return { verdict: "unknown", reason: "too-few" };
   }

@@ -1,4 +1,7 @@
-/** Plays the rounds of one question until it has an answer. */
+/**
+ * Runs one scenario of `QUESTIONS`, round by round, until it is clear whether
+ * memory leaks in it.
+ */
 import { isTooLarge, type LeakOptions } from "../sample.ts";
 import { failureOf, type Lingering, type NoVerdict } from "../verdict.ts";
 import type { Cluster } from "./cluster.ts";
@@ -16,7 +19,7 @@ import { entriesOf, judge, type Judgement } from "./rule.ts";
 import { type LineSample, type Question, siteOf } from "./samples.ts";
 import { deadlineOf, THRESHOLDS } from "./thresholds.ts";
 
-/** The surroundings of an {@linkcode Inquiry}. */
+/** The functions that an {@linkcode Inquiry} needs from its caller. */
 export interface InquiryContext {
   /** Starts a new cluster. */
   open(): Promise<Cluster>;
@@ -29,7 +32,9 @@ export class Inquiry {
   readonly question: Question;
   readonly samples: LineSample[] = [];
   judgement: Judgement = judge([]);
-  /** Whether the leak of a run with fewer nodes has shown again. */
+  /**
+   * Whether this inquiry has reproduced a leak that was found with fewer nodes.
+   */
   hasConfirmed = false;
   lingering: Lingering | undefined;
   readonly #options: LeakOptions;
@@ -41,7 +46,10 @@ export class Inquiry {
     this.#options = options;
   }
 
-  /** Returns the reason if the whole run must end. */
+  /**
+   * Runs the scenario. Returns a reason if a problem must end the other
+   * scenarios too.
+   */
   async run(context: InquiryContext): Promise<NoVerdict | undefined> {
     const { question, samples } = this;
     const { load, nodeIds, spent } = this.#options;
@@ -85,7 +93,8 @@ export class Inquiry {
       this.hasConfirmed = state === "steady" && sites.some(context.isKnownLeak);
       if (this.hasConfirmed) break;
     }
-    // In real time, such a long deadline already looks like a leak.
+    // Look for memory that is freed very late. This is needed only in virtual
+    // time: in real time, such memory is already reported as a leak.
     if (control && this.#options.pace && this.judgement.state === "clear") {
       this.lingering = await findLingering(cluster, samples, usual);
     }
@@ -101,8 +110,10 @@ export class Inquiry {
       return { count: Math.max(1, rounds), isQuiet: false };
     }
     if (state !== "steady") return undefined;
-    // A deadline that counts ticks expires only while the nodes run, and growth with
-    // time shows in a table only if the length of the run doubles.
+    // The quiet rounds must cover a whole deadline, because a timeout that
+    // counts ticks doesn't advance while the nodes are suspended. To detect
+    // growth over time, they must also double the run's length, because hash
+    // tables grow in jumps.
     const count = Math.max(
       Math.ceil(deadlineOf(this.#options) / lengthOf(round)),
       this.question === "lost" ? quarter : rounds,
@@ -110,7 +121,10 @@ export class Inquiry {
     return { count, isQuiet: true };
   }
 
-  /** Whether a table with a limit has had its chance to reach that, as far as the machine and the time allow. */
+  /**
+   * Whether steady growth has lasted long enough to rule out a table with a
+   * size limit, or as long as the machine and the time limit allow.
+   */
   #hasGrownEnough(): boolean {
     const { sites } = this.judgement;
     const [before, last] = this.samples.slice(-2) as [LineSample, LineSample];
@@ -122,7 +136,8 @@ export class Inquiry {
       files: 2 * files,
     };
     if (hasNoLimit || isTooLarge(doubled)) return true;
-    // Entries with a deadline must have had the time to slow the growth down.
+    // Entries that expire also grow steadily at first. Run until their expiry
+    // would have slowed the growth noticeably.
     const flatMs = 2 * deadlineOf(this.#options) / (1 + THRESHOLDS.speed.least);
     if (last.ms < flatMs) return false;
     return entriesOf(sites, before) >= this.#options.tableLimit ||
@@ -132,7 +147,9 @@ export class Inquiry {
   #hasTimeToDouble(): boolean {
     const start = this.#spent[0]!;
     const [a, b, c] = this.#spent.slice(-3) as [number, number, number];
-    // Rounds get slower if the nodes send all their data in each message.
+    // Estimate the cost of the next doubling. It can be more than twice that of
+    // the last one, for example if the nodes send all their data in each
+    // message.
     const next = (c - b) * Math.max(2, (c - b) / (b - a) || 0);
     return c + next - start <= THRESHOLDS.timeShare * (1 - start);
   }

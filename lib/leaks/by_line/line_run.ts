@@ -1,4 +1,7 @@
-/** Asks the three questions of a program with a probe, each with clusters of its own. */
+/**
+ * Checks a program that has a probe, by running each scenario of `QUESTIONS` on
+ * fresh clusters.
+ */
 import { nodeErrorOf } from "../../report/analysis/node_error.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { SetUpFailure } from "../../runner/set_up.ts";
@@ -22,7 +25,7 @@ export class LineRun {
   readonly #inquiries: Inquiry[] = [];
   readonly #meter: Meter = new Meter();
   #log: readonly string[] = [];
-  /** Those of the latest cluster that had any. */
+  /** The node errors of the latest cluster that had any. */
   #errors: NodeErrors | undefined;
 
   constructor(
@@ -40,15 +43,16 @@ export class LineRun {
     return this.#inquiries.find(({ judgement }) => judgement.state === "leak");
   }
 
-  /** Whether the leak that {@linkcode run} was given has shown again. */
+  /** Whether this run has reproduced the leak passed to {@linkcode run}. */
   get hasConfirmed(): boolean {
     return this.#inquiries.some(({ hasConfirmed }) => hasConfirmed);
   }
 
   /**
-   * Runs the nodes. No process outlives it.
+   * Runs the scenarios, and stops all nodes before returning.
    *
-   * @param suspect The leak of a run with fewer nodes. This run ends when it shows again.
+   * @param suspect A leak found with fewer nodes. The run ends as soon as it
+   * reproduces that leak.
    * @throws {MachineError}
    */
   async run(suspect?: Inquiry): Promise<LeakResult> {
@@ -57,14 +61,16 @@ export class LineRun {
     let isEnded = false;
     this.#abandoned.then(resolve);
     promise.then(() => isEnded = true);
-    // Real time is mostly idle, so its questions run side by side.
+    // In real time, the nodes are mostly idle, so the scenarios run
+    // concurrently.
     const asked: Promise<void>[] = [];
     for (const question of this.#questions(suspect?.question)) {
       if (isEnded) break;
       const inquiry = new Inquiry(question, this.#options);
       this.#inquiries.push(inquiry);
       asked.push(this.#ask(inquiry, suspect?.judgement.sites ?? []));
-      // The first leak in this order is the one that explains most.
+      // A leak ends the run only after the earlier scenarios have finished,
+      // because a leak in one of those would explain more.
       const turn = Promise.all(asked).then(() => {
         const { judgement, hasConfirmed } = inquiry;
         if (judgement.state === "leak" || hasConfirmed) resolve(undefined);
@@ -120,7 +126,8 @@ export class LineRun {
       if (!(error instanceof SetUpFailure)) throw error;
       resolve(failureOf(error.message));
     } finally {
-      await opening?.catch(() => {}); // the race has reported that
+      // Wait for a cluster that is still opening, so that it gets closed too.
+      await opening?.catch(() => {});
       this.#log = clusters[0]?.log ?? [];
       this.#errors = clusters.map(({ errors }) => errors).find(nodeErrorOf) ??
         this.#errors;

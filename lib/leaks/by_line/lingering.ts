@@ -1,4 +1,8 @@
-/** Measures how long the memory of lost messages stays. With a very long deadline, it stops growing, but is hardly freed. */
+/**
+ * Measures how long nodes keep the memory for a lost message. With a very long
+ * timeout, memory stops growing and so isn't a leak, but the user should still
+ * hear about it.
+ */
 import { noCounts } from "../sample.ts";
 import type { GrownSite, Lingering } from "../verdict.ts";
 import type { Cluster } from "./cluster.ts";
@@ -10,15 +14,23 @@ import { THRESHOLDS } from "./thresholds.ts";
 
 const DEADLINE_MS = THRESHOLDS.deadlineMs.virtual;
 const RUNNING_MS = PHASE_MS.busy + PHASE_MS.idle;
-/** Each wait adds this share to the time so far, which sets the precision. */
+/**
+ * Each wait lasts this fraction of the time since the last loss, so the result
+ * is about that precise.
+ */
 const STEP = 0.05;
-/** Sampled sizes vary by chance, but don't fall to this share. */
+/**
+ * Memory counts as freed once less than this fraction is left. Sampling noise
+ * alone doesn't cause such a drop.
+ */
 const NEARLY_GONE = 0.25;
 
 /**
- * Waits in virtual time until that memory has gone, for at most as long as the samples took.
+ * Waits in virtual time until the memory for lost messages is freed, but at
+ * most about as long as it took to collect the samples.
  *
- * @param round The round of the samples, which have shown no leak.
+ * @param round The round that produced the samples. They must have shown no
+ * leak.
  */
 export async function findLingering(
   cluster: Cluster,
@@ -36,7 +48,7 @@ export async function findLingering(
     objects: (live[id]?.objects ?? 0) - (last.control![id]?.objects ?? 0),
     bytes: (live[id]?.bytes ?? 0) - (last.control![id]?.bytes ?? 0),
   });
-  // A probe that samples counts no objects.
+  // A sampling probe reports only bytes, not numbers of objects.
   const quantityOf = (id: string) =>
     last.live[id]!.objects > 0 ? "objects" : "bytes";
   const amountOf = (id: string, live: Live) =>
@@ -45,7 +57,10 @@ export async function findLingering(
     .filter((id) =>
       lost > 0 && amountOf(id, last.live) >= least[quantityOf(id)]
     );
-  /** Returns the sites whose memory has nearly gone meanwhile, each with the share that is left. */
+  /**
+   * Lets time pass. Returns the sites whose memory was freed meanwhile, each
+   * with the fraction that is left.
+   */
   const wait = async (phases: number, pauseMs: number) => {
     const { live = last.live } =
       await cluster.use((one) =>
@@ -59,7 +74,8 @@ export async function findLingering(
     left = left.filter((id) => !gone.some((one) => one.id === id));
     return gone;
   };
-  // A backlog, or a deadline that counts ticks, needs nodes that run.
+  // First let the nodes run without pauses. A backlog doesn't drain while they
+  // are suspended, and a timeout that counts ticks doesn't expire.
   if (left.length > 0) await wait(DEADLINE_MS / RUNNING_MS, 0);
   const roundMs = lengthOf(round) + round.length * DEADLINE_MS;
   const sites: GrownSite[] = [];
@@ -69,7 +85,8 @@ export async function findLingering(
     const pauseMs = Math.round(STEP * fromMs) - RUNNING_MS;
     for (const { id, share } of await wait(1, pauseMs)) {
       sites.push({ ...last.live[id]!.site, ...excessOf(id, last.live) });
-      // The entries expire at an even rate, so the rest needs a little longer.
+      // Entries expire at a constant rate, so extrapolate to the time when the
+      // remaining ones will be gone.
       stayMs = (fromMs + cluster.sinceLossMs) / 2 / (1 - share);
     }
   }

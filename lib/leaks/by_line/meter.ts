@@ -1,4 +1,4 @@
-/** Measures what takes the real time of a run in virtual time. */
+/** Measures where a run in virtual time spends its real time. */
 import type { Effort } from "../verdict.ts";
 
 export type Activity = "start" | "rounds" | "reports";
@@ -20,7 +20,7 @@ export class Meter {
     if (part === "timers") this.effort.wakeUps++;
   }
 
-  /** Adds virtual time that nodes have played. */
+  /** Records that some nodes have run for `ms` of virtual time. */
   ran(nodes: number, ms: number): void {
     this.effort.nodeSeconds += nodes * ms / 1000;
   }

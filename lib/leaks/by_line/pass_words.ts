@@ -17,8 +17,8 @@ import { THRESHOLDS } from "./thresholds.ts";
 const MAX_DATA_SITES = 2;
 
 /**
- * @param withLoss The samples of the question on lost messages.
- * @param unchecked The blind spots of the workload.
+ * @param withLoss The samples of the scenario "lost".
+ * @param unchecked The bugs that this workload can't reveal.
  */
 export function passLines(
   { messages, smallestLeak }: NoLeak,
@@ -62,12 +62,18 @@ export function passLines(
   ];
 }
 
-/** The time is only rough if the probe samples, and so counts no objects. */
+/**
+ * Formats how long memory is kept. A sampling probe, which counts no objects,
+ * is less precise, so its result gets only one significant digit.
+ */
 export function stayText({ stayMs, sites: [first] }: Lingering): string {
   return `about ${rounded(stayMs / 1000, first!.objects > 0 ? 2 : 1)} s`;
 }
 
-/** Describes the run whose services didn't answer, if it has found anything out. */
+/**
+ * Describes the extra run in which services didn't answer, if it lost some
+ * requests and found no leak.
+ */
 function serviceLines({ withSilentServices }: ByLine): string[] {
   const { verdict, lost = 0, lingering } = withSilentServices ?? {};
   if (verdict?.verdict !== "no-leak" || lost === 0) return [];
@@ -124,7 +130,11 @@ function blindSpotsOf(run: ByLine, loses: boolean): string[] {
   ];
 }
 
-/** States the smallest leak that would have shown. It is larger for RPCs if most lost messages are heartbeats. */
+/**
+ * States the smallest leak per lost message that the run would have detected.
+ * If most lost messages weren't RPCs, as with heartbeats, it also states the
+ * higher figure per RPC.
+ */
 function sensitivityText(
   bytes: number,
   samples: readonly LineSample[],

@@ -1,4 +1,8 @@
-/** The probes in the nodes of one cluster. Each node gets those of all runtimes, as its program may be a wrapper. */
+/**
+ * Installs the memory probes in a cluster's nodes, and collects their reports.
+ * Each node gets the probes of all runtimes, because a wrapper script may start
+ * a program in any language.
+ */
 import {
   appendFileSync,
   mkdtempSync,
@@ -23,7 +27,10 @@ import {
   probeLineOf,
 } from "../../runtimes/shared/probe.ts";
 
-/** The memory of one site in all nodes. A probe that only samples counts no objects. */
+/**
+ * The live memory of one site, summed over all nodes. `objects` is 0 if the
+ * probe only samples allocations.
+ */
 export interface Held {
   site: Site;
   objects: number;
@@ -46,15 +53,21 @@ export function idOf(site: Site): string {
 }
 
 export class Probes {
-  /** The sums of the reports since the last request. */
+  /** The memory that the probes have reported since the last call of `ask`. */
   live: Record<string, Held> = {};
-  /** For each node, the runtimes that have completed such a report. */
+  /**
+   * For each node, the runtimes whose probes have finished their report since
+   * `ask`.
+   */
   readonly reported: Map<string, string[]> = new Map();
-  /** The last error of a probe since that request. */
+  /** The last error that a probe has reported since `ask`. */
   failure: string | undefined;
   /** The command that starts a node: the user's, or one that a probe needs in its place. */
   readonly command: NodeCommand;
-  /** Deno loads a probe without permissions only by its real path, and `TMPDIR` on a Mac is below a link. */
+  /**
+   * The folder for the probes' files. Without permissions, Deno loads a probe
+   * only by its real path, and on macOS `TMPDIR` contains a symbolic link.
+   */
   readonly #folder: string = realpathSync(
     mkdtempSync(join(tmpdir(), "gyre-probes-")),
   );
@@ -97,7 +110,10 @@ export class Probes {
     };
   }
 
-  /** Asks the probes that look at a file for a new report. */
+  /**
+   * Clears the previous reports, and requests new ones by appending to the file
+   * that probes poll.
+   */
   ask(): void {
     this.live = {};
     this.reported.clear();
@@ -107,7 +123,9 @@ export class Probes {
 
   add(reported: Site, objects: number, bytes: number): void {
     if (!(bytes > 0)) return;
-    // Only a dependency's share of a line is worth a site of its own.
+    // Merge all allocations of a line into one site, except those inside a
+    // dependency or a leaky library, which are kept apart by the called
+    // function.
     const { calls: _, ...line } = reported;
     const site = line.dependency || leakyLibraryOf(reported) ? reported : line;
     const held = this.live[idOf(site)] ??= { site, objects: 0, bytes: 0 };

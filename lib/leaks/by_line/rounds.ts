@@ -1,26 +1,33 @@
-/** The rounds of each question. */
+/** Defines the requests and message loss in one round of each scenario. */
 import type { LeakLoad } from "../../maelstrom/test_workload.ts";
 import type { Question } from "./samples.ts";
 
-/** A part of a round. Its numbers of requests are those of all nodes together. */
+/** A part of a round. Its request counts are totals for the whole cluster. */
 export interface Phase {
-  /** Whether all messages between nodes get lost, or else those to services. */
+  /**
+   * Whether all messages between nodes are lost. With `silencesServices`,
+   * requests to services are lost instead.
+   */
   loses: boolean;
-  /** Replaces the time for which the nodes stop, in ms. */
+  /**
+   * How long the nodes are suspended in virtual time, in ms. The default is
+   * `THRESHOLDS.deadlineMs.virtual`.
+   */
   pauseMs?: number;
   /** The number of requests with new data. */
   writes?: number;
   /** Whether all nodes get each new value at the same moment. */
   writesToAll?: boolean;
-  /** The number of requests that add nothing to remember. */
+  /** The number of requests that add no data. */
   reads?: number;
 }
 
 export type Round = readonly Phase[];
 
 /**
- * A phase has its requests in the first part. In virtual time, the nodes then stop until
- * their deadlines have expired, which also makes each slow timer fire in each phase.
+ * The durations of a phase's two parts. Requests are sent in the busy part. In
+ * virtual time, the nodes are suspended between the parts until their timeouts
+ * have expired, so even slow timers fire in every phase.
  */
 export const PHASE_MS = { busy: 2000, idle: 1000 } as const;
 
@@ -52,7 +59,10 @@ export function withoutRequests(round: Round): Round {
   return round.map(({ loses }) => ({ loses }));
 }
 
-/** Returns the time for which the nodes run in a round. */
+/**
+ * Returns the duration of a round in ms, not counting the time for which the
+ * nodes are suspended.
+ */
 export function lengthOf(round: Round): number {
   return round.length * (PHASE_MS.busy + PHASE_MS.idle);
 }

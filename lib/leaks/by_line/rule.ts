@@ -1,7 +1,10 @@
 /**
- * Decides from the samples of one question whether a site leaks. The samples come after 1,
- * 2, 4, 8, … equal rounds, and deadlines expire in each round. So a leak keeps its speed,
- * while memory that depends on the busiest moment stops growing.
+ * Decides from the samples of one scenario whether a site leaks. A site is a
+ * place that holds memory, usually a line of code.
+ *
+ * Samples are taken after 1, 2, 4, 8, … identical rounds, and timeouts expire
+ * in every round. A leak therefore grows by the same amount per round, while
+ * memory that depends only on the peak load levels off.
  */
 import { leakyLibraryOf } from "./probes.ts";
 import {
@@ -20,17 +23,27 @@ export type Judgement =
   & { sites: string[] }
   & (
     | { state: "clear" }
-    /** The sites grow with loss, but others lack as much: data has moved, or is missing beside a leak. */
+    /**
+     * The sites grow with loss, but other sites hold correspondingly less.
+     * Either data is allocated elsewhere, or there is a leak and data is
+     * missing too.
+     */
     | { state: "like-data" }
-    /** Nothing grows, but the nodes have lost too few messages to prove it. */
+    /** Nothing grows, but too few messages were lost to rule out a leak. */
     | { state: "too-few" }
-    /** The samples don't tell yet. */
+    /** More samples are needed. */
     | { state: "open" }
     /** The growth has just stopped, or has just begun with a jump. A few more rounds show whether a leak goes on. */
     | { state: "level" }
-    /** The sites grow in proportion to the rounds. Quiet rounds must show that this is no backlog. */
+    /**
+     * The sites grow in proportion to the rounds. Rounds without requests must
+     * still rule out a backlog.
+     */
     | { state: "steady" }
-    /** `follows` is missing if the quiet rounds don't tell. */
+    /**
+     * The sites leak. `follows` says what drives the growth, if the rounds
+     * without requests revealed that.
+     */
     | { state: "leak"; follows: "requests" | "time" | undefined }
   );
 
@@ -76,7 +89,10 @@ function steadyAt(samples: readonly LineSample[]): string[] {
   });
 }
 
-/** Returns the sites that were steady once, and haven't stopped. A small leak may grow too little to count in one step. */
+/**
+ * Returns the sites that grew steadily earlier, and are still growing. This
+ * keeps track of a small leak whose latest step was below the threshold.
+ */
 function stillRising(samples: readonly LineSample[]): string[] {
   const speedAt = (id: string, count: number) =>
     speedOf([id], samples[count - 2]!, samples[count - 1]!);
@@ -85,27 +101,36 @@ function stillRising(samples: readonly LineSample[]): string[] {
       speedAt(id, samples.length) > THRESHOLDS.little * speedAt(id, count)
     )
   );
-  // A site that only swings below an earlier level has stopped.
+  // A site counts as still growing only if it is larger than in all earlier
+  // samples.
   return [...new Set(rising)].filter((id) =>
     samples.slice(0, -1)
       .every((earlier) => gainOf([id], earlier, samples.at(-1)!) > 0)
   );
 }
 
-/** Whether a site has jumped by more than a table does. That is mostly code that runs for the first time. */
+/**
+ * Whether a site has grown by a larger factor than resizing a table explains.
+ * That usually means that its code ran for the first time.
+ */
 function isNew(id: string, from: LineSample, to: LineSample): boolean {
   const before = from.live[id]?.bytes ?? 0;
   return to.live[id]!.bytes > THRESHOLDS.speed.most * before;
 }
 
-/** Returns the messages or RPCs of which the nodes have lost too few for a pass, if any. */
+/**
+ * Checks that enough messages and RPCs were lost to justify a pass. If not,
+ * returns the actual and the required number.
+ */
 export function lackOf(
   samples: readonly LineSample[],
 ): { count: number; needed: number; areRpcs: boolean } | undefined {
   const [first, last] = [samples[0]!, samples.at(-1)!];
   const since = (name: "unanswered" | "delivered" | "rpcs") =>
     last[name] - first[name];
-  // In an outage, nodes may have given up. With new data, all messages could get lost.
+  // Require a minimum only if the nodes send messages that can be lost. In the
+  // scenario "lost", any message between nodes shows that. In an outage, only
+  // recent ones do, because the nodes may have given up retrying.
   const hasTraffic = last.question === "lost"
     ? since("unanswered") + since("delivered") > 0
     : last.unanswered > samples.at(-2)!.unanswered;
@@ -126,9 +151,15 @@ export function lackOf(
 /** The growth since the sample before. */
 interface Growth {
   sites: string[];
-  /** Whether other sites lack as much, as if data had arrived in another way and were allocated in another line. */
+  /**
+   * Whether other sites hold correspondingly less than in the run without loss.
+   * The growth may then be data that arrived by another route, and was
+   * allocated on another line.
+   */
   mayHaveMoved: boolean;
-  /** Whether that lack is more than chance. */
+  /**
+   * Like `mayHaveMoved`, but counting only differences that exceed the noise.
+   */
   hasMoved: boolean;
 }
 
@@ -137,9 +168,11 @@ function growthAt(samples: readonly LineSample[]): Growth {
   const gain = (id: string) => gainOf([id], from, to);
   const mayBeData = (id: string) => !isNeverData(siteOf(id, to)!);
   const floor = floorOf(samples);
-  // Other messages, such as heartbeats, excuse no callbacks of a leaky library.
+  // For a leaky library, base the threshold on lost RPCs alone. Otherwise many
+  // heartbeats would raise it, and hide the leaked callbacks.
   const libraryFloor = floorOf(samples, to.rpcs || eventsOf(to));
-  // A site that only returns to an earlier level varies with the moment of the measurement.
+  // A site must exceed all its earlier samples. If it only returns to an
+  // earlier size, it is just fluctuating.
   const sites = Object.keys(to.live)
     .filter((id) =>
       samples.slice(0, -1).every((earlier) =>
@@ -163,7 +196,11 @@ function growthAt(samples: readonly LineSample[]): Growth {
   };
 }
 
-/** Returns the smallest growth that counts at the last sample, in bytes. It is meant for the second half of the run. */
+/**
+ * Returns the threshold in bytes below which growth is ignored. It applies to
+ * the second half of the run, which is the usual distance between the last two
+ * samples.
+ */
 export function floorOf(
   samples: readonly LineSample[],
   events: number = eventsOf(samples.at(-1)!),
@@ -177,21 +214,29 @@ export function floorOf(
   return Math.max(whole / 2, sampledFloorOf(samples));
 }
 
-/** A probe that samples also counts the code of functions that run for the first time. A larger program has more of those. */
+/**
+ * Returns the noise threshold of a sampling probe, or 0 for other probes. A
+ * sampling probe also counts the code of functions that run for the first time,
+ * so the threshold rises with the program's initial size.
+ */
 function sampledFloorOf([first]: readonly LineSample[]): number {
   const isSampled = Object.values(first!.live)
     .some(({ site, objects }) => objects === 0 && !site.variable);
   return isSampled ? THRESHOLDS.noise * Math.sqrt(first!.bytes) : 0;
 }
 
-/** Returns the difference that a site may have by chance, in bytes. */
+/** Returns how many bytes a site's size may vary by chance. */
 function noiseOf(id: string, sample: LineSample): number {
   const held = sample.live[id];
   const sampled = held?.objects === 0 ? held.bytes : 0;
   return THRESHOLDS.noise * Math.sqrt(Math.max(sampled, dataOf(id, sample)));
 }
 
-/** A table with the same data may be twice as large in one run. It then has more bytes, but no more objects. */
+/**
+ * Returns the growth in bytes that a table's spare capacity can explain. With
+ * the same data, a table may be twice as large in one run as in the other. It
+ * then has more bytes, but no more objects.
+ */
 function slackOf(id: string, from: LineSample, to: LineSample): number {
   const isCounted = to.live[id]!.objects > 0;
   const hasMoreObjects =
@@ -209,14 +254,19 @@ function speedOf(
   return gainOf(ids, from, to) / (to.rounds - from.rounds);
 }
 
-/** Rounds without requests show whether a backlog drains, and what the growth follows. */
+/**
+ * Judges steadily growing sites after rounds without requests. A site that
+ * shrank was a backlog. For the others, these rounds show whether requests or
+ * time drive the growth.
+ */
 function afterQuiet(samples: readonly LineSample[]): Judgement {
   const { little, speed } = THRESHOLDS;
   const { sites: steady } = judge(samples.slice(0, -1));
   const [b, c, quiet] = samples.slice(-3) as Three;
   const drained = steady
     .filter((id) => gainOf([id], c, quiet) < -little * gainOf([id], b, c));
-  // The table of a backlog keeps its capacity.
+  // If a backlog has drained, ignore tables too: they keep their capacity when
+  // they are emptied.
   const sites = drained.length === 0
     ? steady
     : steady.filter((id) => !drained.includes(id) && !isTable(id, c));
@@ -230,7 +280,11 @@ function afterQuiet(samples: readonly LineSample[]): Judgement {
   return { state: "leak", sites, follows };
 }
 
-/** Whether a site's objects say nothing about its entries. That is so for all sites of a probe that samples. */
+/**
+ * Whether a site consists of large blocks, such as hash tables, so that its
+ * number of objects doesn't reveal its number of entries. All sites of a
+ * sampling probe are treated this way.
+ */
 function isTable(id: string, sample: LineSample): boolean {
   const { unit, variable } = siteOf(id, sample) ?? {};
   const objects = levelOf(id, sample, "objects");

@@ -1,9 +1,14 @@
-/** The measurements of a question, and the amounts that follow from them. */
+/** The samples that probes produce, and the quantities derived from them. */
 import type { Site } from "../../runtimes/runtime.ts";
 import type { Counts, Sample } from "../sample.ts";
 import { leakyLibraryOf, type Live } from "./probes.ts";
 
-/** Does something grow in a healthy cluster, remain for each lost message, or grow in an outage? */
+/**
+ * The three scenarios in which Gyre looks for leaks. Each asks a question.
+ * "healthy": does memory grow without faults or new data? "lost": do lost
+ * messages leave memory behind? "outage": does memory grow while the network
+ * stays down?
+ */
 export const QUESTIONS = ["healthy", "lost", "outage"] as const;
 export type Question = typeof QUESTIONS[number];
 
@@ -18,7 +23,10 @@ export interface LineSample extends Sample {
   /** The number of requests with new data. */
   writes: number;
   live: Live;
-  /** For the question "lost": the same run without loss. */
+  /**
+   * In the scenario "lost", the memory of a control cluster that gets the same
+   * requests but loses no messages.
+   */
   control?: Live;
 }
 
@@ -33,7 +41,10 @@ export function siteOf(id: string, sample: LineSample): Site | undefined {
   return (sample.live[id] ?? sample.control?.[id])?.site;
 }
 
-/** Returns the level of a site. If it may be data, that is its excess over the run without loss. */
+/**
+ * Returns the size of a site. If the site may hold data, its size in the run
+ * without loss is subtracted.
+ */
 export function levelOf(
   id: string,
   sample: LineSample,
@@ -42,7 +53,10 @@ export function levelOf(
   return (sample.live[id]?.[quantity] ?? 0) - dataOf(id, sample, quantity);
 }
 
-/** Returns the amount of a site that the run without loss needs, too. */
+/**
+ * Returns how much of a site counts as legitimate data: its size in the run
+ * without loss, or 0 if it can't hold data.
+ */
 export function dataOf(
   id: string,
   { control }: LineSample,
@@ -52,7 +66,10 @@ export function dataOf(
   return held && !isNeverData(held.site) ? held[quantity] : 0;
 }
 
-/** Returns the rise of the level of some sites. */
+/**
+ * Returns the total increase of {@linkcode levelOf} for some sites between two
+ * samples.
+ */
 export function gainOf(
   ids: readonly string[],
   from: LineSample,
@@ -83,7 +100,10 @@ export function hasLostMessages(samples: readonly LineSample[]): boolean {
   return samples.some(({ unanswered }) => unanswered > 0);
 }
 
-/** Returns the number of events so far that may each leave something behind. */
+/**
+ * Counts the events so far that could each have leaked something: lost messages
+ * in the scenario "lost", if there are any, and otherwise requests.
+ */
 export function eventsOf(sample: LineSample): number {
   return sample.question === "lost" && sample.unanswered || sample.requests;
 }

@@ -1,14 +1,17 @@
-/** The growing sites in the text of a verdict. */
+/** Formats the growing sites for a verdict. */
 import { basename } from "node:path";
 import { sourceLine } from "../../report/text/source_line.ts";
-import { table } from "../../report/text/thread_lines.ts";
 import type { Site } from "../../runtimes/runtime.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import type { GrownSite } from "../verdict.ts";
 import { leakyLibraryOf } from "./probes.ts";
+import { indentedTable } from "../../util/columns.ts";
 
 export const MAX_SITES = 5;
-/** Larger objects are tables, whose number says little. */
+/**
+ * Objects above this average size are probably tables, so their size is shown
+ * instead of their number.
+ */
 const MAX_OBJECT_BYTES = 1000;
 
 /**
@@ -39,13 +42,14 @@ export function siteTable(
   }
   const rest = lines.size - MAX_SITES;
   return [
-    ...table(
+    ...indentedTable(
       [...lines.values()].slice(0, MAX_SITES).map((site, i) => [
-        placeOf(site),
+        siteLocation(site),
         codeOf(site),
         growthOf(site) +
         (i === 0 && after ? ` after ${after}` : "") +
-        // The cause names a leaky library. Only a line in the library's own function needs a mark.
+        // The verdict's "Cause" line already names a leaky library, so repeat
+        // it only for a site in one of the library's own functions.
         (site.dependency && (site.name || !leakyLibraryOf(site))
           ? `, inside ${dependencyOf(site)}`
           : ""),
@@ -55,24 +59,30 @@ export function siteTable(
   ];
 }
 
-/** Leaves out the entries of a table whose callbacks have a site of their own. */
+/**
+ * Drops the site for a table's entries if the callbacks in that table are also
+ * reported, so that the leak isn't listed twice.
+ */
 export function withoutRepeats(sites: readonly GrownSite[]): GrownSite[] {
   return sites.filter((site) =>
     !site.variable || site.unit ||
     !sites.some((one) =>
       one.unit && one.variable === site.variable &&
-      placeOf(one) === placeOf(site)
+      siteLocation(one) === siteLocation(site)
     )
   );
 }
 
-export function placeOf({ file, line, name }: Site): string {
+export function siteLocation({ file, line, name }: Site): string {
   return file
     ? [basename(file), line ?? []].flat().join(":")
     : name ?? "the process";
 }
 
-/** Returns the text of a site's line, or the function that starts there. */
+/**
+ * Returns the code to show for a site: its variable, its function, or the text
+ * of its line.
+ */
 function codeOf({ file, line, name, variable }: Site): string {
   if (variable !== undefined) return variable;
   if (file === undefined) return "";
@@ -99,7 +109,8 @@ export function nextStep(sites: readonly GrownSite[]): string[] {
       "Gyre shows where the tasks were started: look for a task that never ends, or a handle that is kept.",
     ];
   }
-  // A parser allocates memory that its caller keeps, and a client may keep its own.
+  // Either side may hold the memory: a parser returns what it allocates to its
+  // caller, while an RPC client may keep it.
   return [
     site?.dependency
       ? `The memory was allocated inside ${
@@ -109,14 +120,16 @@ export function nextStep(sites: readonly GrownSite[]): string[] {
   ];
 }
 
-/** Java's probe knows only the classes of objects. */
+/**
+ * Whether a site is just a class name, which is all that Java's probe reports.
+ */
 function isClass({ file, name, variable }: Site): boolean {
   return name !== undefined && file === undefined && variable === undefined;
 }
 
 /** Names a site's dependency and its function, such as "Runtime::call of maelstrom-node". */
 function dependencyOf({ calls, dependency = "" }: Site): string {
-  // The function of a leaky library comes with its path.
+  // Strip the Go package path or Rust module path from the function's name.
   const name = calls?.replace(/^.*\/\w+\.\(\*(\w+)\)/, "$1").replace(
     /^([a-z_]+::)+/,
     "",

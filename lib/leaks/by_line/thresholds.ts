@@ -1,41 +1,88 @@
-/** All numbers that decide a verdict by line, each with its reason. */
+/**
+ * The thresholds for judging a program that has a probe, each with its reason.
+ */
 import type { LeakOptions } from "../sample.ts";
 
 export const THRESHOLDS = {
-  /** A longer deadline can look like a leak. Real time must wait for it, so it allows less. */
+  /**
+   * How long Gyre waits for a node's timeouts to expire. A longer timeout can
+   * look like a leak. The wait is shorter in real time, where the user has to
+   * sit through it.
+   */
   deadlineMs: { virtual: 120_000, real: 60_000 },
-  /** A table with a limit of this many entries is no leak. `--table-limit` changes it. */
+  /**
+   * A table that stops growing at this many entries is not a leak.
+   * `--table-limit` overrides this.
+   */
   tableLimit: 10_000,
-  /** A question may spend this share of the remaining time on reaching that limit. The quiet rounds and the confirmation need the rest. */
+  /**
+   * The fraction of the remaining time that a scenario may spend on reaching
+   * `tableLimit`. The rest is needed for the rounds without requests, and for
+   * confirming the leak with all nodes.
+   */
   timeShare: 0.4,
-  /** The losses that a pass needs. */
+  /** How much must have been lost before Gyre reports "No leak". */
   lost: {
-    /** Tables grow in jumps, so fewer may leave no trace. */
+    /**
+     * The minimum number of lost messages. Tables grow in jumps, so fewer may
+     * cause no visible growth.
+     */
     messages: 300,
-    /** If some lost messages are RPCs, heartbeats can't stand in for those. */
+    /**
+     * The minimum number of lost RPCs, if there are any. Lost heartbeats don't
+     * count, because they have no callbacks that could leak.
+     */
     rpcs: 100,
-    /** A probe that samples needs enough messages to show a leak of the smallest callback. */
+    /**
+     * The size of the smallest callback. With a sampling probe, enough messages
+     * must be lost for a leak of this size per message to exceed the noise.
+     */
     bytesEach: 50,
   },
-  /** Nodes that haven't lost that many messages after this many rounds get no verdict. */
+  /**
+   * If too few messages have been lost after this many rounds, Gyre gives up
+   * without a verdict.
+   */
   rounds: 128,
 
-  /** Growth counts from this many bytes for each lost message or request. The smallest leak is twice as large: a pointer. */
+  /**
+   * Growth counts if it reaches this many bytes per lost message or request.
+   * That is half of the smallest possible leak, one 8-byte pointer per event.
+   */
   bytesPerEvent: 4,
-  /** It always counts from this many bytes for each node and round. Less may be a log entry for an election. */
+  /**
+   * Growth also counts if it reaches this many bytes per node and round,
+   * however many events there were. Less may be legitimate, such as a log entry
+   * for each election.
+   */
   bytesPerRound: 200,
-  /** Sampled sizes, and the data of two runs, differ by chance by up to this many times their square root. */
+  /**
+   * A size of n bytes may vary by `noise` × √n by chance. This applies to
+   * sampled sizes, and to comparing the data of two runs.
+   */
   noise: 32,
   /** A thread or an open file counts as this many bytes, so that one for each node and round is a leak. */
   handleBytes: 512,
-  /** A larger object is a table, whose number of entries is unknown. */
+  /**
+   * An object of at least this size is assumed to be a table with an unknown
+   * number of entries.
+   */
   objectBytes: 1000,
 
-  /** A leak keeps its speed from one measurement to the next. Tables grow in jumps, so the bounds are wide. */
+  /**
+   * Growth is steady if its rate changes between samples by a factor within
+   * these bounds. They are wide because tables grow in jumps.
+   */
   speed: { least: 0.6, most: 4 },
-  /** A share that explains an amount: of growth that has moved or that both runs have, and of requests with a reply. */
+  /**
+   * The fraction that counts as "most", for example in "most of the growth also
+   * occurs without loss" or "most requests got a reply".
+   */
   most: 1 / 2,
-  /** A smaller share of a site's growth is no change: neither a backlog that drains, nor growth that goes on. */
+  /**
+   * A change below this fraction of a site's earlier growth is negligible. It
+   * counts neither as a draining backlog nor as continued growth.
+   */
   little: 1 / 8,
 
   /** If each node sends more messages than this in a round, the run would be too slow to give a verdict. */

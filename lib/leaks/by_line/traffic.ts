@@ -1,11 +1,14 @@
-/** Counts the messages of a cluster, and notices a storm. */
+/**
+ * Counts the messages of a cluster, and detects a storm: a round with too many
+ * messages to measure.
+ */
 import type { SentMessage } from "../../runner/network.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { asksForReply, type Counts, noCounts } from "../sample.ts";
 import type { Flow, Storm } from "../verdict.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
-/** The flows of a storm come from this many of its last messages. */
+/** The description of a storm is based on this many of its last messages. */
 const LAST_MESSAGES = 1000;
 
 export class Traffic {

@@ -1,4 +1,4 @@
-/** The evidence of a run with probes. */
+/** The text of the verdict for a program that has a probe. */
 import { probeAdvice } from "../../runtimes/runtimes.ts";
 import { listed } from "../../util/listed.ts";
 import { amount, counted, rounded } from "../amounts.ts";
@@ -101,7 +101,7 @@ function uncheckedIn(
   ];
 }
 
-/** Says how far a run without a verdict has come. */
+/** Describes the partial findings of a run without a verdict. */
 function openLines({ reason }: NoVerdict, run: Run): string[] {
   const { question, sites, cleared, samplesOf } = run;
   if (reason === "like-data") {
@@ -235,7 +235,10 @@ function withoutLossText([first, ...others]: readonly GrownSite[]): string {
   }.`;
 }
 
-/** Says what the growth follows. Only the code shows its cause. */
+/**
+ * Says whether the growth depends on requests or on time. The measurements
+ * can't tell why it does.
+ */
 function followsText({ per }: Leak, { question, samplesOf }: Run): string {
   if (per === undefined) {
     return "The run doesn't show whether it follows requests or time.";

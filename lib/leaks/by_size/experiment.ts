@@ -1,4 +1,7 @@
-/** One node whose peers are silent. Maelstrom's services answer it. */
+/**
+ * Runs a single node whose peers never answer, and samples its size.
+ * Maelstrom's services do answer.
+ */
 import { maelstromServices } from "../../maelstrom/services.ts";
 import { topology } from "../../maelstrom/topology.ts";
 import type { Operation } from "../../checkers/history.ts";
@@ -17,16 +20,29 @@ import {
 } from "../sample.ts";
 
 const FIRST_REQUESTS = 8;
-/** The node gets no further requests for this long. Its messages in the second half decide their rate. */
+/**
+ * After its first requests, the node gets none for this long. The number of
+ * messages that it sends in the second half of this period sets the rate of
+ * later requests.
+ */
 const QUIET_MS = 30_000;
-/** A node that sends by itself gets one request for this many messages, within the range of gaps. */
+/**
+ * A node that sends messages on its own gets one request per this many
+ * messages. `GAP_MS` bounds the time between requests.
+ */
 const MESSAGES_PER_REQUEST = 10;
 const GAP_MS = { least: 100, most: 10_000 };
-/** The mean gap for a node that has nothing else to do. */
+/** The mean time between requests for a node that sends nothing on its own. */
 const IDLE_GAP_MS = 10;
-/** Requests that arrive together cost less real time. */
+/**
+ * Requests are sent in bursts, which takes less real time than sending them one
+ * by one.
+ */
 const BURST = { requests: 20, mostMs: 2000 };
-/** Samples are this share of the run apart, and at least `MIN_STEP_MS`. */
+/**
+ * The time between samples, as a fraction of the run so far. It is at least
+ * `MIN_STEP_MS`.
+ */
 const STEP = 1 / 64;
 const MIN_STEP_MS = 100;
 
@@ -105,7 +121,10 @@ export class Experiment {
     return sample;
   }
 
-  /** Stops the node while its timeouts expire. That time is missing in the samples. */
+  /**
+   * Suspends the node so that its timeouts expire. The samples' times don't
+   * include the pause.
+   */
   async pause(ms: number): Promise<void> {
     this.#isPaused = true;
     this.process!.signal("SIGSTOP");

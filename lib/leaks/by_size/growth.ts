@@ -1,7 +1,7 @@
 /** Decides from a run's samples whether a node's memory keeps growing. The rule is the same for all languages. */
 import type { Sample } from "../sample.ts";
 
-/** Three samples between which a resource has grown twice. */
+/** Three samples, each of which uses more of a resource than the one before. */
 export type Growth = readonly [Sample, Sample, Sample];
 
 /** A part of the run in which nothing has grown. */
@@ -13,18 +13,35 @@ export interface Plateau {
 }
 
 const MB = 1e6;
-/** A shorter run can't tell a leak from callbacks with a long deadline. */
+/**
+ * The minimum length of a run. A shorter one can't distinguish a leak from
+ * callbacks with a long timeout.
+ */
 const MIN_MS = 240_000;
-/** Warming up can make a large heap up to this many times as large. */
+/**
+ * Memory must grow by at least this factor to count as a leak, because a
+ * runtime's warm-up can explain less.
+ */
 const WARM_UP = 4;
-/** A small heap can gain this much in one doubling of the run before it is first collected. */
+/**
+ * Memory must also grow by this much in the second half of the run. A small
+ * heap can gain that much before its first garbage collection.
+ */
 const MIN_LEAKED = 6 * MB;
-/** The free space in a heap that can hide a leak: a share of the memory, and at least Go's. */
+/**
+ * Free space in the heap can hide a leak. It is estimated as this fraction of
+ * the memory, but at least `MIN_FREE`, the free space in a small Go heap.
+ */
 const FREE_SHARE = 1 / 5;
 const MIN_FREE = 3 * MB;
-/** Runtimes start a few threads when they first need them. */
+/**
+ * A plateau may gain this many threads, because runtimes start a few on demand.
+ */
 const SPARE_THREADS = 2;
-/** The number of windows in each doubling of the run's length. */
+/**
+ * Samples are grouped into time windows. This many windows cover one doubling
+ * of the run's length.
+ */
 const WINDOWS = 4;
 
 /** Finds growth that has continued, without slowing down much, while the run became four times as long. */
@@ -36,12 +53,16 @@ export function lastingGrowth(samples: readonly Sample[]): Growth | undefined {
   const isLarge = c.bytes >= WARM_UP * samples[0]!.bytes && last >= MIN_LEAKED;
   // A leak adds twice as much in each doubling. Tables grow in jumps, so the bounds are wide.
   const continues = before <= last && before >= last / 8;
-  // Garbage comes and goes, so it never keeps the memory above its earlier peaks.
+  // Uncollected garbage rises and falls. Only a leak lifts even the latest
+  // minimum above all early peaks.
   const isNew = samples.every(({ ms, bytes }) => ms > a.ms || bytes < c.bytes);
   return isLarge && continues && isNew ? [a, b, c] : undefined;
 }
 
-/** Finds a plateau at the end of the run. It covers more than a doubling, in which any growing table has to jump. */
+/**
+ * Finds a plateau at the end of the run. It must cover more than the second
+ * half, because a steadily growing table resizes at least once in that time.
+ */
 export function plateauOf(samples: readonly Sample[]): Plateau | undefined {
   if (samples.at(-1)!.ms < MIN_MS) return undefined;
   const floors = Array.from(

@@ -19,15 +19,25 @@ import {
 
 /** "No leak" needs a run that would have shown a leak of this many bytes for each message. */
 const MAX_HIDDEN = 64;
-/** A node that sends less often to its peers than once for this many requests has as good as stopped. */
+/**
+ * A node counts as silent if it sends its peers less than one RPC per this many
+ * requests.
+ */
 const MAX_REQUESTS_PER_MESSAGE = 10;
-/** Such a node is watched at most this long. */
+/** The longest time for which a silent node is watched. */
 const MAX_SILENT_MS = 3.6e6;
-/** Threads and files are too scarce to wait for timeouts. After this many more, a pause lets the timeouts expire. */
+/**
+ * A node could run out of threads or files before its timeouts release them. So
+ * once it has gained this many, Gyre suspends it until the timeouts have
+ * expired.
+ */
 const MORE_HANDLES = 600;
 const PAUSE_MS = 300_000;
 const AFTER_PAUSE_MS = 100;
-/** Two runs are alike if one has this share of the other's usage and growth. */
+/**
+ * The run without requests resembles the first run if it reaches this fraction
+ * of that run's usage and growth.
+ */
 const ALIKE = 0.75;
 
 /** A resource that keeps growing. */
@@ -41,7 +51,10 @@ export class SizeRun {
   readonly #onSample: (sample: Sample) => void;
   readonly #abandoned: Deferred<NoVerdict>;
 
-  /** @param abandoned Ends the run early. A leak that it has found stands. */
+  /**
+   * @param abandoned Resolving it ends the run early. A leak that was already
+   * found is still reported.
+   */
   constructor(
     options: LeakOptions,
     onSample: (sample: Sample) => void,
@@ -53,7 +66,7 @@ export class SizeRun {
   }
 
   /**
-   * Runs the node. No process outlives it.
+   * Runs the node, and stops it before returning.
    *
    * @throws {MachineError}
    */
@@ -92,7 +105,10 @@ export class SizeRun {
     return { verdict, ...record, library };
   }
 
-  /** Starts a node for a function, and ends it afterwards, or when the run can't go on. */
+  /**
+   * Starts a node, and passes it to `use`. Stops the node when `use` finishes
+   * or the run is abandoned.
+   */
   async #play<T>(repeats: boolean, use: (node: Experiment) => Promise<T>) {
     const { promise, resolve } = this.#abandoned;
     const failed = (failure: string) => resolve(failureOf(failure));
@@ -123,7 +139,11 @@ export class SizeRun {
 
   async #watch(node: Experiment): Promise<Growing | NoLeak | NoVerdict> {
     const first = await this.#step(node);
-    /** For threads and files: the samples after the latest pauses, each with more than the one before, and the count that starts the next pause. */
+    /**
+     * Tracks threads and files. `stairs` has the samples taken after recent
+     * pauses, each higher than the one before. Reaching `limit` triggers the
+     * next pause.
+     */
     const handles = (["threads", "files"] as const).map((resource) => (
       { resource, stairs: [first], limit: first[resource] + MORE_HANDLES }
     ));
@@ -145,7 +165,8 @@ export class SizeRun {
           ? after[resource] + MORE_HANDLES
           : 2 * sample[resource];
       }
-      // A pause empties a correct node. Filling up again must not count as growth.
+      // A correct node frees its pending callbacks after a pause, and then
+      // accumulates new ones. That must not count as a leak.
       const growth = lastingGrowth(node.samples);
       if (growth && growth[0].ms >= 2 * pausedAtMs) {
         return { resource: "bytes", growth };
@@ -159,7 +180,10 @@ export class SizeRun {
   async #blame({ resource, growth }: Growing): Promise<Leak["per"]> {
     const [from, middle, to] = growth;
     const { found } = await this.#play(false, async (node) => {
-      /** Runs as far as `b`. Divides the gains since `a` by those of the first run. */
+      /**
+       * Runs until the time of `b`. Returns the usage, and the increases since
+       * `a`, as fractions of those in the first run.
+       */
       const compare = async (a: Sample, b: Sample) => {
         let end: Sample;
         do end = await this.#step(node); while (end.ms < b.ms);
@@ -169,7 +193,8 @@ export class SizeRun {
         const level = end[resource] / b[resource];
         return { level, growth: share(resource), rpcs: share("rpcs") };
       };
-      // If the runs are alike halfway, the rest can be saved. Otherwise the end decides, where warming up is over.
+      // If the runs are alike halfway, skip the rest. Otherwise compare their
+      // second halves, which the warm-up doesn't distort.
       const half = await compare(from, middle);
       return Math.min(half.level, half.growth) > ALIKE
         ? half

@@ -1,4 +1,7 @@
-/** The evidence of a run that has measured the size of one node. */
+/**
+ * The text of the verdict for a program without a probe, which is judged by the
+ * size of one node.
+ */
 import { probeAdvice } from "../../runtimes/runtimes.ts";
 import { amount, counted, duration, NOUNS, rounded } from "../amounts.ts";
 import type { Sample } from "../sample.ts";

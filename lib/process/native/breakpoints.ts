@@ -47,7 +47,7 @@ export class Breakpoints {
   }
 
   /** Returns the place of a thread that has stopped at one of them. */
-  placeOf(thread: Tracee): LockPlace {
+  lockPlaceOf(thread: Tracee): LockPlace {
     const { path: file, lockSites } = this.executable;
     const stack = stackOf(thread, this.executable, this.#offset);
     return { file, site: lockSites.flat().indexOf(stack[0]!), stack };

@@ -82,7 +82,7 @@ export class Scheduler {
     if (tasks.threads.length === 1) return;
     const breakpoints = thread.process.breakpoints!;
     const { action, ns = 0 } = this.#experiment.atLock(
-      breakpoints.placeOf(thread),
+      breakpoints.lockPlaceOf(thread),
       breakpoints.executable.runtime?.name,
     ) ?? {};
     if (action === "hold") thread.heldUntilNs = clock.ns + ns;

@@ -9,7 +9,7 @@ import { all } from "../../runtimes/runtimes.ts";
 import { type AnyCause, isRisk } from "../text/cause_lines.ts";
 import { causesOfTest, problemsOf } from "./test_causes.ts";
 
-/** The largest number of a cause's messages that are marked. */
+/** The maximum number of a cause's messages that a replay marks. */
 const MAX_MESSAGES = 20;
 /** The causes that lie in a node's use of a key-value store. */
 export const STORE_CAUSES: readonly AnyCause["kind"][] = [
@@ -19,15 +19,18 @@ export const STORE_CAUSES: readonly AnyCause["kind"][] = [
   "null-stored",
 ];
 
-/** The behaviour by which one node shows a failure. */
+/** The behaviour that a replay looks for to tell whether a node fails again. */
 export type Symptom =
-  /** It ends with this error, or prints this line. */
+  /** The node crashes with this error, or prints this invalid line. */
   | { kind: "crash" | "misprint"; text: string }
-  /** It sends the same marked messages and replies. */
+  /** The node sends the marked messages and replies again. */
   | { kind: "messages" }
-  /** It doesn't answer a marked request. */
+  /** The node doesn't answer a marked request. */
   | { kind: "silence" }
-  /** It sends a value to a peer no more often than in the run. */
+  /**
+   * The node makes no more attempts to send `value` to `dest` than in the
+   * stored run.
+   */
   | { kind: "withheld"; value: unknown; dest: string };
 
 export interface Blame {
@@ -38,9 +41,15 @@ export interface Blame {
   operations: readonly number[];
   /** The messages of the cause, by their numbers in `messages.jsonl`. */
   messages: readonly number[];
-  /** It is missing if one node can't show the failure, as with a reply that was only late. */
+  /**
+   * Undefined if replaying one node can't reproduce the failure, for example if
+   * a reply was merely late.
+   */
   symptom?: Symptom | undefined;
-  /** Whether the failure needs an order of threads, which a replay doesn't control. */
+  /**
+   * Whether the failure depends on thread scheduling, which a replay doesn't
+   * control.
+   */
   isRace?: boolean;
 }
 
@@ -67,7 +76,11 @@ export function blameOf(
   return blame && { ...blame, ...isRace && { isRace } };
 }
 
-/** Returns the first cause that concerns the failed operations, unless a crash or wrong output comes first. */
+/**
+ * Returns the first cause that concerns the failed operations. Returns
+ * `undefined` if a node crashed or printed invalid output, since that takes
+ * priority.
+ */
 export function mainCauseOf(result: TestResult): AnyCause | undefined {
   const { faults, pipeEvents } = result;
   if (faults.length > 0 || pipeEvents.some(({ e }) => e === "exit")) {
@@ -76,7 +89,8 @@ export function mainCauseOf(result: TestResult): AnyCause | undefined {
   const causes = causesOfTest(result).filter((one) =>
     !isRisk(one) && !one.isUnrelated
   );
-  // A node may send many messages, and fail for another reason.
+  // Prefer any other cause to a message storm, which may be unrelated to the
+  // failure.
   return causes.find(({ kind }) => kind !== "storm") ?? causes[0];
 }
 
@@ -84,7 +98,10 @@ function nodeAt(node: string, atMs: number): Blame {
   return { node, atMs, operations: [], messages: [] };
 }
 
-/** With `--strict`, a hint fails a run that is valid. */
+/**
+ * Blames the node of the first hint, for a valid run that fails because of
+ * `--strict`.
+ */
 function ofHint({ hints: [hint], history }: TestResult): Blame | undefined {
   const { operations = [] } = hint ?? {};
   const first = history.find(({ index }) => index === operations[0]);
@@ -146,7 +163,8 @@ function ofCause(result: TestResult): Blame | undefined {
   if (["circle", "storm", "undelivered", "late-input", "slow"].includes(kind)) {
     return blame;
   }
-  // The messages don't show where a missing value got stuck, so its way starts at the node that accepted it.
+  // The messages don't show where the missing value got stuck, so start with
+  // the node that accepted it from the client.
   const add = problem && missingAddition({ problem, history: result.history });
   if (add) {
     return {
@@ -160,7 +178,10 @@ function ofCause(result: TestResult): Blame | undefined {
   return { ...blame, symptom: { kind: isSilence ? "silence" : "messages" } };
 }
 
-/** The cause names the node that lacks a value. Unless the value had reached it, a sender is to blame. */
+/**
+ * Assigns the blame for a missing value. The cause names the node that lacks
+ * the value, but if the value never reached that node, a sender is at fault.
+ */
 function ofValue(
   { kind, node: dest, value, messages, operations }: ValueCause,
   result: TestResult,
@@ -178,7 +199,8 @@ function ofValue(
   const senders = new Set(
     result.messages.flatMap((one) => one.dest === dest ? one.src : []),
   );
-  // A node that has the value, and sends other messages there, should have passed it on.
+  // Blame a node that had the value and sent other messages to `dest`: it
+  // should have passed the value on.
   const sender = holders.length === 1
     ? origin
     : holders.find((id) => senders.has(id));
@@ -202,7 +224,10 @@ function ofLastMessage(result: TestResult): Blame | undefined {
     : nodeAt(node, (last?.sentUs ?? 0) / 1000);
 }
 
-/** An uncaught error comes first, unless the messages prove a mistake that is independent of it. */
+/**
+ * Moves the blame to a thread's uncaught error, unless the messages prove an
+ * independent mistake.
+ */
 function withThreadError(
   blame: Blame | undefined,
   result: TestResult,

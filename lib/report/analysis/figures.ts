@@ -41,7 +41,8 @@ export function figuresOf(
     history.filter((entry) => entry.status === status);
   const succeeded = having("ok");
   const operations = requestsOf(history);
-  // A failed commit counts for its poll.
+  // A Kafka poll and its commit count as one operation, which fails if the
+  // commit does.
   const [fail, info] = [having("fail").length, having("info").length];
   return {
     operations,

@@ -10,17 +10,24 @@ import { evidenceLines, seconds } from "../text/cause_lines.ts";
 import { shown } from "../text/cause_words.ts";
 import { stacksLines } from "../text/thread_lines.ts";
 
-/** The messages of a request are searched for this long after it, in ms. */
+/**
+ * Messages sent up to this long after a request are searched for the reason why
+ * it hung, in ms.
+ */
 const FOLLOWED_MS = 5000;
 
-/** Describes the first such request, its messages and the node's stacks. Returns no lines if there is none. */
+/**
+ * Describes the first unanswered request that no fault explains, with its
+ * messages and the node's stacks. Returns no lines if there is none.
+ */
 export function hangLines(result: TestResult): string[] {
   const { history, faults, stacks = [] } = result;
   // A node whose output is ignored only seems to be stuck, and so may its peers.
   if (faults.some(({ kind }) => kind === "invalid-output")) return [];
   const stacksOf = ({ entries }: Unanswered) =>
     stacks.find(({ node }) => node === entries[0]!.node);
-  // Before the final requests, the nodes had time to release their locks.
+  // Final requests follow a recovery period. If a thread still waits for a lock
+  // after that, an earlier fault is no excuse.
   const hasRecovered = history.some(({ final }) => final);
   const found = unansweredOf(result).find((one) =>
     !one.isExcused ||

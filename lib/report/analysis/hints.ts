@@ -15,38 +15,43 @@ export const MAX_SHOWN = 5;
 /** The maximum length of a line that a node printed. */
 export const MAX_LINE = 300;
 
-/** The line of a search whose partitions had no effect. */
+/** The note for a search in which no partition dropped a message. */
 export const NOTHING_CUT =
   "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.";
 
-/** Returns the hints of a valid test. A second line of a hint quotes a node's output. */
-export function hintsOf(result: TestResult): string[] {
+/** The lines of a hint: a sentence, and then any evidence, such as a node's output. */
+export type Hint = readonly string[];
+
+/** Returns the hints that show a mistake in a valid test. They fail it with `--strict`. */
+export function hintsOf(result: TestResult): Hint[] {
   return [
-    ...rejectionsOf(result.faults).map((lines) => lines.join("\n")),
-    ...causesOfTest(result).map((cause) => hintOf(cause, seconds)),
-    ...checkHints(result),
-    ...asHint(raceLines(result)),
-  ];
+    ...rejectionsOf(result.faults),
+    ...causesOfTest(result).map((cause) => [hintOf(cause, seconds)]),
+    ...checkHints(result).map((text) => [text]),
+    unindented(raceLines(result)),
+  ].filter((hint) => hint.length > 0);
 }
 
-/** Returns the hints that prove no mistake, so that they don't fail a strict test, by their kind. */
-export function cautionsOf(result: TestResult): Map<string, string> {
+/**
+ * Returns the hints that are only warnings, by kind. They don't prove a
+ * mistake, so they don't fail a test even with `--strict`.
+ */
+export function cautionsOf(result: TestResult): Map<string, Hint> {
   const hang = hangLines(result);
   const kinds = {
-    heldBack: heldBackHints(result),
+    heldBack: heldBackHint(result),
     threadError: result.threadError
       ? [threadErrorText(result.threadError)]
       : [],
-    stuck: hang.length > 0 ? [hang.join("\n")] : blockedHints(result),
+    stuck: hang.length > 0 ? hang : blockedHint(result),
   };
-  return new Map(
-    Object.entries(kinds).flatMap(([kind, [text]]) =>
-      text ? [[kind, text]] : []
-    ),
-  );
+  return new Map(Object.entries(kinds).filter(([, hint]) => hint.length > 0));
 }
 
-/** Says if the nodes of one or more valid runs seem to keep their writes to themselves. */
+/**
+ * Returns a hint if the nodes of one or more valid runs don't seem to replicate
+ * their writes.
+ */
 export function replicationHints(exercised: Exercised): string[] {
   return exercised.lacksReplication
     ? [
@@ -56,26 +61,24 @@ export function replicationHints(exercised: Exercised): string[] {
 }
 
 /** Shows the blocked threads of a node that left a final request unanswered. */
-function blockedHints({ stacks = [], history }: TestResult): string[] {
+function blockedHint({ stacks = [], history }: TestResult): Hint {
   const blocked = stacks.find(({ node, waits }) =>
     waits.length > 0 &&
     history.some((one) => one.node === node && one.final && one.unanswered)
   );
-  return blocked === undefined
-    ? []
-    : asHint(waitLines(blocked)).map((hint) =>
-      `${blocked.node} may be stuck, as it left a request unanswered. ${hint}`
-    );
+  if (blocked === undefined) return [];
+  const [heading, ...rows] = unindented(waitLines(blocked));
+  return [
+    `${blocked.node} may be stuck, as it left a request unanswered. ${heading}`,
+    ...rows,
+  ];
 }
 
-/** Joins a heading and its indented lines. */
-function asHint(lines: readonly string[]): string[] {
-  return lines.length === 0
-    ? []
-    : [lines.map((line) => line.trim()).join("\n")];
+function unindented(lines: readonly string[]): string[] {
+  return lines.map((line) => line.trim());
 }
 
-function heldBackHints({ heldBack }: TestResult): string[] {
+function heldBackHint({ heldBack }: TestResult): Hint {
   if (heldBack === undefined) return [];
   const { src, dest, body: { type } } = heldBack;
   return [
@@ -95,7 +98,10 @@ export function rejectionsOf(faults: readonly Fault[]): string[][] {
   });
 }
 
-/** Returns the first problem of each stricter check, and last reads without a result. */
+/**
+ * Returns the first problem found by each check that is stricter than
+ * Maelstrom's, and a hint if final reads failed.
+ */
 function checkHints({ hints, history }: TestResult): string[] {
   const texts = hints.filter(({ check }, i) =>
     hints.findIndex((other) => other.check === check) === i

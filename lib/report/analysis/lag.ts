@@ -4,14 +4,23 @@ import type { Lag } from "../../runner/lag.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 
-/** Smaller delays change the figures no more than chance does. */
+/**
+ * Delays up to these limits affect the figures no more than random variation
+ * does.
+ */
 const TOLERATED: Lag = { share: 0.03, longestMs: 60 };
-/** Without latencies or limits, only the number of requests matters, and only roughly. */
+/**
+ * The looser limits for a verdict that shows no latencies. There, only the
+ * approximate number of requests matters.
+ */
 const TOLERATED_FOR_COUNTS: Lag = { share: 0.1, longestMs: Infinity };
-/** The nodes were delayed too, by an unknown time. So a clear miss must be this many times its limit. */
+/**
+ * When Gyre lags, the nodes are delayed too, by an unknown amount. A figure
+ * must then be this many times its limit to count as a miss.
+ */
 const CLEAR_MISS = 1.5;
 
-/** A run in which Gyre was late. */
+/** A run in which Gyre's timers fired late because it lacked CPU time. */
 export interface LateRun extends Lag {
   /** The number of requests before the final ones, and the number that the rate asks for. */
   sent: number;
@@ -41,8 +50,9 @@ export function lateRunOf(
 }
 
 /**
- * Whether a figure misses its limit although Gyre was late. On a free machine, the nodes' own
- * traffic may have slowed Gyre down, and that must not excuse them.
+ * Whether a figure is so far over its limit that Gyre's lag can't explain it.
+ * This applies only if the machine was otherwise idle: then the nodes' own
+ * traffic probably caused the lag, which must not excuse them.
  */
 export function isClearMiss(
   figure: keyof Limits,

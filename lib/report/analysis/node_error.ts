@@ -1,10 +1,10 @@
-/** A node's own error in a run that did not pass. */
+/** Finds and describes the crash or uncaught error of a node. */
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { seconds } from "../text/cause_lines.ts";
 import type { NodeError } from "../terminal/command_result.ts";
 
-/** A longer error keeps this many characters at each end. */
+/** The number of characters to keep at each end of a long error. */
 const KEPT = 300;
 
 /** Returns the error that has ended a node, or else one of its threads. */
@@ -17,9 +17,11 @@ export function nodeErrorOf(
 }
 
 /**
- * Shows the uncaught error of a thread, unless it is also that of a crash.
+ * Describes a thread's uncaught error, unless the same error is reported as a
+ * crash.
  *
- * @param hasClock Whether the verdict has other times to compare it with.
+ * @param hasClock Whether to include the error's time, which helps only if the
+ * verdict shows other times.
  */
 export function threadErrorLines(
   { threadError: error, pipeEvents }: NodeErrors,
@@ -39,7 +41,10 @@ export function threadErrorText(
   }: ${shortened(text)}`;
 }
 
-/** Keeps both ends of a long error, as its place is at one of them. */
+/**
+ * Cuts out the middle of a long error, because its source location may be at
+ * either end.
+ */
 function shortened(text: string): string {
   return text.length > 2 * KEPT
     ? `${text.slice(0, KEPT)}…${text.slice(-KEPT)}`

@@ -1,4 +1,7 @@
-/** Finds nodes that stalled. A timeline has no line for what did not happen, so it needs these. */
+/**
+ * Finds periods in which a node stalled. A timeline lists only events, so a
+ * stall would otherwise be invisible in it.
+ */
 import type { TestResult } from "../../runner/result.ts";
 
 /** The shortest silence that counts, in µs. */

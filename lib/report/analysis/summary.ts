@@ -21,7 +21,10 @@ export interface ChosenChallenge {
   changed: readonly string[];
 }
 
-/** The parts of a command line that are no options of the run. */
+/**
+ * The settings that affect how a test is graded and reported, but not how it
+ * runs.
+ */
 export interface Grading {
   /** The arguments of `gyre test`. */
   args: readonly string[];
@@ -35,7 +38,7 @@ export interface Grading {
 /** A figure, compared with the limit of a challenge. */
 export interface CheckedLimit {
   figure: keyof Limits;
-  /** It is missing if it could not be measured. */
+  /** Undefined if the figure could not be measured. */
   value: number | undefined;
   limit: number;
   met: boolean;
@@ -48,7 +51,7 @@ export interface Summary {
   /** The command line, for a shell. */
   command: string;
   seed: number;
-  /** The day on which its virtual time started, if it ran in that. */
+  /** The date on which the virtual clock started; undefined in real time. */
   date: string | undefined;
   workload: string;
   challenge: ChosenChallenge | undefined;
@@ -60,7 +63,7 @@ export interface Summary {
   /** The reason why the test ended early. */
   failure: string | undefined;
   findings: readonly Finding[];
-  /** The thread switch that a failure of `gyre sim` needs. */
+  /** The thread switch that triggers the failure, if `gyre sim` found one. */
   threadSwitch?: TestResult["threadSwitch"];
   /** The first outputs of nodes that Maelstrom doesn't accept. */
   rejectedOutput: readonly Fault[];
@@ -69,16 +72,22 @@ export interface Summary {
   /** The reason why a valid run proves less than it should. */
   gap?: Gap | undefined;
   figures: Figures;
-  /** The messages behind the figures. Runs of earlier versions lack them. */
+  /**
+   * A breakdown of the messages, which explains the figures. Runs stored by
+   * earlier versions lack it.
+   */
   traffic?: TrafficFigures;
   limits: readonly CheckedLimit[];
   /** Gyre's own delays, if they were long enough to change the figures. */
   late?: LateRun | undefined;
-  /** It is set if only doubtful limits keep a valid run from passing. */
+  /**
+   * Set if the run would have passed except for missed limits that are all
+   * `doubtful`.
+   */
   undecided?: true | undefined;
   /** The duration of the whole test. */
   durationMs: number;
-  /** Its duration in virtual time, if it ran in that. */
+  /** The test's duration on the virtual clock; undefined in real time. */
   virtualMs: number | undefined;
 }
 
@@ -99,7 +108,8 @@ export function summaryOf(
   const hints = isValid ? hintsOf(result) : [];
   const official = limitsOf(challenge, options);
   const checked = isValid ? official : undefined;
-  // The few requests of a short run give no figures.
+  // A short run has too few requests for meaningful figures, so lag doesn't
+  // matter.
   const late = result.isShort
     ? undefined
     : lateRunOf(result, options, wasFree, isValid && isSet);
@@ -121,8 +131,9 @@ export function summaryOf(
     rejectedOutput: result.faults.slice(0, MAX_REJECTED),
     hints: isValid
       ? [
-        ...hints,
-        ...cautionsOf(result).values(),
+        ...[...hints, ...cautionsOf(result).values()].map((lines) =>
+          lines.join("\n")
+        ),
         ...replicationHints(new Exercised().add(result)),
       ]
       : [],

@@ -10,10 +10,16 @@ import type { TestResult } from "../../runner/result.ts";
 import { eventsOf } from "../../runner/trace.ts";
 import type { AnyCause } from "../text/cause_lines.ts";
 
-/** The number of messages that are searched if a valid test gives no reason to read all. */
+/**
+ * In a valid test with unremarkable traffic, only this many messages are
+ * searched for risks.
+ */
 const SEARCHED = 20_000;
 
-/** The verdict and the report page show the same causes. */
+/**
+ * Caches the causes of each result, because the verdict and the report both
+ * need them.
+ */
 const explained = new WeakMap<TestResult, AnyCause[]>();
 
 /** Returns the number of messages between nodes, and with services, per request. */
@@ -37,7 +43,9 @@ export function problemsOf({ findings, outcome }: TestResult): Finding[] {
 export function causesOfTest(result: TestResult): AnyCause[] {
   if (!explained.has(result)) {
     const { causes = explainTest(result), isShort, outcome } = result;
-    // Shrinking raises the number of messages per request without limit.
+    // Shrinking removes requests but not background messages, so a short run
+    // can look like a storm. Report a storm there only if the run has no
+    // verdict.
     const hasRatio = !isShort || outcome === "unknown";
     explained.set(
       result,
@@ -60,7 +68,8 @@ function isUnrelated(
   const operations = result.history.filter(({ index }) =>
     problem?.operations?.includes(index)
   );
-  // A flood delays all replies, whatever their values.
+  // Messages that circulate endlessly delay all replies, so they can explain a
+  // missing reply whatever values they carry.
   const isLate = operations[0]?.unanswered && kind === "circle";
   if (problem === undefined || operations.length === 0 || isLate) return false;
   const name = nameIn(message!);
@@ -72,7 +81,11 @@ function isUnrelated(
     );
 }
 
-/** Explains a reply that was rejected because its client had gone. The trace is complete up to that line. */
+/**
+ * Explains a reply that was rejected because its client had timed out. It uses
+ * only the messages up to that reply, because the node's later output was
+ * ignored.
+ */
 function overdueCauses(result: TestResult): AnyCause[] {
   const { history, messages, messageCount, causedFaults, faults } = result;
   const { goneClient: dest, nodes, atUs: sentUs = 0, line = "" } = faults[0] ??
@@ -84,7 +97,8 @@ function overdueCauses(result: TestResult): AnyCause[] {
   try {
     trace = eventsOf([...before, overdue], causedFaults);
   } catch {
-    return []; // a fault has only the start of a long line
+    // A long rejected line is stored truncated, and can't be parsed.
+    return [];
   }
   const isTruncated = messages.length < messageCount;
   const subject = subjectOf({ findings: [], history, trace, isTruncated });
@@ -116,8 +130,9 @@ function explainTest(result: TestResult): AnyCause[] {
   const findings = problemsOf(result);
   const { nodes: [node] = [], operations: [operation] = [] } = findings[0] ??
     {};
-  // Once a node's output is ignored, missing messages prove nothing. Other wrong
-  // output is the reason for the replies that it loses.
+  // Don't look for other causes if bad output explains the failure. After an
+  // invalid line, the node's output is ignored, so missing messages prove
+  // nothing. Other bad output explains failures of the same node or operation.
   const isRejected = faults.some(({ kind, nodes, operations }) =>
     kind === "invalid-output" ||
     (kind === "misread-output"

@@ -1,4 +1,7 @@
-/** The messages behind a test's figures: their types, and the paths of the values. */
+/**
+ * Breaks a test's messages down by type, and traces how values spread, to
+ * explain the test's figures.
+ */
 import { type MessageType, TypeCounts } from "../../explain/message_types.ts";
 import { type Route, Spread } from "../../explain/spread.ts";
 import { isClient, isInternal } from "../../explain/traffic.ts";
@@ -9,16 +12,24 @@ import type { TestResult } from "../../runner/result.ts";
 const MAX_TYPES = 20;
 
 export interface TrafficFigures {
-  /** The number of operations in the time of these messages. A short run of `gyre sim` has none. */
+  /**
+   * The number of operations in the analysed period. Undefined for a short run
+   * of `gyre sim`.
+   */
   operations?: number;
-  /** It is set if only the start of the run was kept: the time at which that ends. */
+  /**
+   * The end of the analysed period, if only the run's first messages were kept.
+   */
   untilMs?: number;
   types: MessageType[];
   /** The number of messages without those to and from services. */
   betweenNodes: number;
   /** Whether the values of a set were found in the messages. It is missing if they were not looked for. */
   hasValues?: boolean;
-  /** The values whose time to reach all nodes is the median, and the maximum. */
+  /**
+   * The routes of the values that took the median and the longest time to reach
+   * all nodes.
+   */
   typical?: Route | undefined;
   slowest?: Route | undefined;
 }
@@ -34,7 +45,8 @@ export function trafficOf(
   const untilMs = isCut ? (messages.at(-1)?.sentUs ?? 0) / 1000 : Infinity;
   const counts = new TypeCounts(nodes);
   const spread = new Spread(history, nodes);
-  // A node that restarts forgets its values.
+  // Don't trace values if nodes were restarted, because a restarted node
+  // forgets the values it had.
   const follows = isSet && spread.isPossible &&
     !causedFaults.some(({ kind }) => kind === "kill" || kind === "crash");
   for (const message of setUp.concat(messages)) {

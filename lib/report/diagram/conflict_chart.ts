@@ -1,7 +1,7 @@
 /** Draws operations on a register as bars, from their requests to their replies. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { clientOf } from "../../explain/traffic.ts";
-import { nameOf } from "../text/cause_words.ts";
+import { registerOperationText } from "../text/cause_words.ts";
 import { FAILED } from "./message_colours.ts";
 import { escape } from "../pages/html.ts";
 
@@ -51,7 +51,9 @@ function barOf(
     fail: `, refused: ${error}`,
     info: ", outcome unknown",
   };
-  const label = `operation ${index}: ${nameOf(entry)}${end[status]}`;
+  const label = `operation ${index}: ${registerOperationText(entry)}${
+    end[status]
+  }`;
   const [x, anchor] = from < WIDTH / 2 ? [from, "start"] : [to, "end"];
   const colour = isWrong ? FAILED : "#1f6fb4";
   return `<text x="0" y="${y + 13}">${

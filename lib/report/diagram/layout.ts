@@ -105,7 +105,7 @@ export interface Note {
   colour: string;
 }
 
-/** Texts on lanes. */
+/** Annotations that are drawn on individual lanes, at the same height. */
 export interface LaneTexts {
   y: number;
   texts: [lane: string, text: string][];
@@ -307,7 +307,8 @@ export class Layout {
 
   #layOut(): void {
     const row = this.dense ? 4 : 9;
-    // Earlier texts on the lanes are repeated at the top.
+    // Leave room at the top to repeat the lanes' annotations from before the
+    // drawn time span.
     const isWritten = this.events.some(({ e }, i) =>
       e === "note" && i < this.first
     );

@@ -1,10 +1,15 @@
 /** The colours of messages in diagrams and in the playground. */
 
-/** An indefinite error. */
+/** The colour of an indefinite error, after which the outcome is unknown. */
 export const FAILED = "#d93025";
-/** A definite error. */
+/**
+ * The colour of a definite error, which means that the request had no effect.
+ */
 export const REFUSED = "#b06000";
-/** Message types, in order. They differ from each other, and from the red and green of callbacks. */
+/**
+ * The palette for message types. Its colours are distinct from each other, and
+ * from the red and green bars of RPCs.
+ */
 export const COLOURS: readonly string[] = [
   "#1f6fb4",
   "#b8860b",
@@ -34,7 +39,11 @@ export function baseType(type: string): string {
   return type.replace(/(_ok|Reply)$/, "");
 }
 
-/** Orders the types of requests as the playground and the player colour them. Those of a store have the same colours in all runs. */
+/**
+ * Sorts request types into the order in which the playground and the player
+ * assign colours. Key-value requests come first, so that they have the same
+ * colours in every run.
+ */
 export function inColourOrder(types: readonly string[]): string[] {
   const hasKeys = types.some((type) => type === "write" || type === "cas");
   return [...new Set([...hasKeys ? ["read", "write", "cas"] : [], ...types])];

@@ -15,6 +15,7 @@ import {
   type Span,
   TEXT_PX,
 } from "./layout.ts";
+import { escape } from "../pages/html.ts";
 
 /** The width of a bar's column. */
 const SLOT = 5;
@@ -34,7 +35,7 @@ const BARS: Record<string, readonly [colour: string, text: string]> = {
 
 /** The distance of a lost message's cross from its receiver, in px. */
 const LOST_BEFORE = 14;
-/** The reasons of losses at the receiver. */
+/** The reasons for a loss which mean that the receiver wasn't running. */
 const ABSENT: ReadonlySet<string | undefined> = new Set([
   "down",
   "starting",
@@ -177,7 +178,7 @@ export class Drawing {
       }
       const part = `<g transform="translate(${x} ${
         4 + rows * 18
-      })">${mark}<text x="28">${escape(text)}</text></g>`;
+      })">${mark}<text x="28">${escapeXml(text)}</text></g>`;
       x += wide;
       return part;
     });
@@ -218,7 +219,7 @@ export class Drawing {
     const spans = lines.map((line, i) =>
       `<tspan x="12" y="${
         round(y - 3 - (lines.length - 1 - i) * LINE_HEIGHT)
-      }">${escape(line)}</tspan>`
+      }">${escapeXml(line)}</tspan>`
     );
     return `<line x1="8" y1="${round(y)}" x2="${this.#layout.width - 8}" y2="${
       round(y)
@@ -228,7 +229,8 @@ export class Drawing {
   }
 
   #drawLanes(from: number, to: number): string[] {
-    // A long diagram is read in parts: repeat the names.
+    // Repeat the lanes' names, so that readers of a long diagram needn't scroll
+    // back to the top.
     const again: string[] = [];
     for (let y = from + 1200; y < to - 200; y += 1200) {
       again.push(...this.#drawNames(round(y)));
@@ -246,9 +248,9 @@ export class Drawing {
   #drawNames(y: number): string[] {
     return [...this.#layout.lanes].map(([id, x]) =>
       `<text data-lane="${
-        escape(id)
+        escapeXml(id)
       }" x="${x}" y="${y}" text-anchor="middle" font-size="${NAME_PX}" font-weight="700" fill="#202124" paint-order="stroke" stroke="#fff" stroke-width="4">${
-        escape(id)
+        escapeXml(id)
       }</text>`
     );
   }
@@ -256,7 +258,7 @@ export class Drawing {
   #drawTexts({ y, texts }: LaneTexts) {
     const spans = texts.map(([id, text]) =>
       `<tspan x="${this.#layout.lanes.get(id)}" y="${round(y - 2)}">${
-        escape(text)
+        escapeXml(text)
       }</tspan>`
     );
     return `<text text-anchor="middle" font-weight="700" fill="#202124" paint-order="stroke" stroke="#fff" stroke-width="4">${
@@ -268,13 +270,14 @@ export class Drawing {
     const x = this.#layout.lanes.get(node)!;
     const place = `y="${round(fromY)}" height="${
       round(Math.max(1.5, toY - fromY))
-    }"><title>${escape(title)}</title></rect>`;
+    }"><title>${escapeXml(title)}</title></rect>`;
     if (kind === "crash" || kind === "pause") {
       return `<rect x="${x - 5}" width="10" fill="#5f6368" opacity="${
         kind === "crash" ? 0.6 : 0.3
       }" ${place}`;
     }
-    // Bars without room before the next lane overlap.
+    // If there are more bars than fit before the next lane, the extra ones
+    // overlap.
     const room = Math.max(0, Math.floor((this.#layout.laneGap - 14) / SLOT));
     const left = x + 5 + Math.min(slot, MAX_SLOTS, room) * SLOT;
     return `<rect x="${left}" width="3" fill="${BARS[kind]![0]}" ${place}`;
@@ -291,7 +294,7 @@ export class Drawing {
       end === "recv" ? ` marker-end="url(#a${colour.slice(1)})"` : ""
     }`;
     const title = `<title>${
-      escape(
+      escapeXml(
         `${t} ms: message ${m} ${src} to ${dest}${
           end === "lost"
             ? `, lost: ${why}`
@@ -370,7 +373,7 @@ function label(
   }" font-size="${LABEL_PX}" fill="${colour}"${
     right ? "" : ' text-anchor="end"'
   } paint-order="stroke" stroke="#fff" stroke-width="2.5">${
-    escape(text)
+    escapeXml(text)
   }</text>`;
 }
 
@@ -388,9 +391,8 @@ function round(value: number): number {
   return Math.round(value * 10) / 10;
 }
 
-function escape(text: string): string {
-  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;")
-    .replaceAll(">", "&gt;").replaceAll('"', "&quot;")
+function escapeXml(text: string): string {
+  return escape(text).replaceAll(">", "&gt;")
     // Control characters are not allowed in XML, not even escaped.
     .replace(/[^\P{Cc}\n\t]/gu, "?");
 }

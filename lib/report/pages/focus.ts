@@ -9,15 +9,15 @@ const MAX_LANES = 6;
 /** The largest number of messages in a diagram. */
 const MAX_MESSAGES = 200;
 
-/** The place of a test's first problem, or of its first hint. */
+/** The time, participants and messages of a test's first problem or hint. */
 export interface Focus {
   /** The time of its first event, in ms. */
   startMs: number;
   /** The nodes, clients and services involved. */
   lanes: string[];
-  /** The messages between them that show it, in order. */
+  /** The messages between those lanes that show the problem, in order. */
   messages: SentMessage[];
-  /** The number of further messages that show it. */
+  /** The number of relevant messages that don't fit in the diagram. */
   leftOut: number;
   /** The faults, as far as they concern the lanes and the time of the messages. */
   faults: CausedFault[];
@@ -54,7 +54,11 @@ export function focusOf(result: TestResult): Focus {
   };
 }
 
-/** Chooses the nodes, then the ends of the first node's messages, then those of the others. */
+/**
+ * Chooses up to `MAX_LANES` lanes: first the given nodes, then those that
+ * exchange messages with the first node, and then the other senders and
+ * receivers.
+ */
 function lanesOf(
   nodes: readonly string[],
   messages: readonly SentMessage[],
@@ -70,7 +74,10 @@ function lanesOf(
   return lanes;
 }
 
-/** Cuts a fault down to some lanes; none if it doesn't concern them. */
+/**
+ * Restricts a fault to the given lanes. Returns an empty array if it affects
+ * none of them.
+ */
 function within(fault: CausedFault, lanes: readonly string[]): CausedFault[] {
   const isLane = (id: string) => lanes.includes(id);
   const nodes = fault.nodes.filter(isLane);

@@ -1,4 +1,4 @@
-/** The frame of the pages about tests. */
+/** The HTML skeleton and styles that all report pages share. */
 
 const STYLE =
   `body{font:15px/1.5 system-ui,sans-serif;max-width:960px;margin:2em auto;padding:0 1em;overflow-wrap:anywhere}

@@ -1,4 +1,4 @@
-/** The report of a test: one HTML file that needs no other. */
+/** Renders the report of a test as one self-contained HTML file. */
 import { diagram } from "../diagram/diagram.ts";
 import type { OperationStatus } from "../../checkers/history.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -19,7 +19,7 @@ export interface ReportContext {
   nodeIds: readonly string[];
   /** The verdict's lines. */
   verdict: readonly string[];
-  /** By node: the end of its log. */
+  /** The end of each node's log, by node id. */
   logs: Readonly<Record<string, string>>;
   /** The log lines for the player. */
   logLines?: readonly LogLine[];
@@ -29,9 +29,15 @@ export interface ReportContext {
 const WIDTH = 900;
 const HEIGHT = 200;
 const LEFT = 60;
-/** The largest number of requests in a chart. Others are left out evenly. */
+/**
+ * The maximum number of points in the latency chart. With more requests, it
+ * shows every nth one.
+ */
 const MAX_POINTS = 5000;
-/** The smallest number of requests in a chart, and of seconds in that of throughput. */
+/**
+ * Charts are drawn only with at least `MIN_POINTS` requests. The throughput
+ * chart also needs a test of at least `MIN_SECONDS`.
+ */
 const MIN_POINTS = 10;
 const MIN_SECONDS = 2;
 /** The colour of an operation. */

@@ -51,7 +51,10 @@ function rowOf({ workload, time, results }: ListedRun): string {
   }</td>${cells}<td><a href="${url}?files">files</a></td></tr>`;
 }
 
-/** Reads a run's command line. Every stored run has one, unlike separate fields. */
+/**
+ * Extracts the table's columns from a run's command line. `results.json` has no
+ * separate fields for the program and the kind of run.
+ */
 function factsOf(
   command: string,
 ): Record<"program" | "kind" | "challenge", string> {
@@ -108,7 +111,10 @@ function leakCells({ verdict, text, seed }: StoredLeaks): string {
   ].join("");
 }
 
-/** The values come from a file, so they may have any type. */
+/**
+ * Renders a table cell. The arguments are converted to strings, because they
+ * come from a file and may have any type.
+ */
 function cell(value: unknown, style: string, title = ""): string {
   const [classes, tip, text] = [style, title, value].map((one) =>
     escape(String(one))

@@ -21,7 +21,10 @@ const TYPES: Readonly<Record<string, string>> = {
   ".png": "image/png",
   ".svg": "image/svg+xml",
 };
-/** Other host names are refused: a web site could point its own name at 127.0.0.1. */
+/**
+ * The accepted `Host` headers. Refusing others prevents DNS rebinding, in which
+ * a website points its own name at 127.0.0.1.
+ */
 const LOCAL = /^(127\.0\.0\.1|localhost)(:\d+)?$/;
 
 /** Sends the list of runs, a file, or the entries of a directory. */

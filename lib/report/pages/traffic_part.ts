@@ -1,4 +1,7 @@
-/** The part of a report that explains its figures, and draws the way of the slowest value. */
+/**
+ * The section of a report that explains its figures, and draws the route of the
+ * slowest value.
+ */
 import type { Route } from "../../explain/spread.ts";
 import { escape } from "./html.ts";
 import type { TrafficFigures } from "../analysis/traffic_figures.ts";

@@ -22,7 +22,7 @@ const BATCH = 1 << 18;
 export interface RunHeader {
   e: "run";
   format: number;
-  /** The number of further lines. */
+  /** The number of lines after the header, for detecting a truncated file. */
   events?: number;
   nodes: readonly string[];
   challenge?: string | undefined;
@@ -30,7 +30,10 @@ export interface RunHeader {
   program?: NodeCommand | undefined;
   /** The node that the failure points to. Runs of earlier versions lack it. */
   blame?: Blame | undefined;
-  /** The numbers of messages and log lines beyond the limits, and of log lines that only repeat a message. */
+  /**
+   * Counts what the file omits: messages and log lines beyond the size limits,
+   * and `echoes`, which are log lines that only repeat a message.
+   */
   leftOut: { messages: number; logs: number; echoes: number };
 }
 
@@ -39,14 +42,20 @@ export interface StoredMessage extends Envelope {
   m: number;
   /** The time of each arrival, in ms. */
   arrived: number[];
-  /** The position of its first arrival among all arrivals. Several may have the same time. */
+  /**
+   * The sequence number of the message's first arrival. It orders arrivals that
+   * have the same time.
+   */
   turn?: number;
   lost?: string;
   /** The operation that a client's request starts. */
   op?: number;
 }
 
-/** A further line of the file. `t` is in ms since the first request. `until` is `null` if a fault never ended. */
+/**
+ * A line after the header. `t` is in ms since the first request. `until` is
+ * `null` if a fault never ended.
+ */
 export type StoredEvent =
   & { t: number }
   & (
@@ -58,7 +67,10 @@ export type StoredEvent =
 type WithoutTimes<Each> = Each extends Fault ? Omit<Each, "at" | "until">
   : never;
 
-/** An event that is no message, and the number of messages before it among those of the same time. */
+/**
+ * An event other than a message, with the number of messages sent before it.
+ * That number places it among messages that have the same time.
+ */
 type Between = readonly [event: StoredEvent, sent: number];
 
 export function writeMessages(
@@ -100,7 +112,10 @@ export function writeMessages(
   }
 }
 
-/** Yields the events as a reader of the file gets them, without the messages before a time. */
+/**
+ * Yields the events that the file would contain, without writing it. Messages
+ * sent before `fromMs` are skipped.
+ */
 export function* storedEvents(
   result: TestResult,
   logs: TimedLogs,
@@ -151,7 +166,10 @@ function eventsBetween(
   return events.sort(([a, aSent], [b, bSent]) => a.t - b.t || aSent - bSent);
 }
 
-/** The body is copied as text. That is fast, and keeps its numbers exact. */
+/**
+ * Formats a message as a line of the file. The body is copied as text, which is
+ * fast and keeps its numbers exact.
+ */
 function messageLine(
   { sentUs, arrivedUs, againUs, turn, lost, line }: SentMessage,
   m: number,

@@ -1,8 +1,14 @@
-/** `results.edn`: the keys of Maelstrom's file that scripts read, with its nesting and line breaks. */
+/**
+ * Formats `results.edn`. It has the keys that users' scripts read from
+ * Maelstrom's file, with the same nesting and line breaks.
+ */
 import { POINTS } from "../analysis/figures.ts";
 import type { Summary } from "../analysis/summary.ts";
 
-/** A map with keywords as keys. Its strings are EDN already. */
+/**
+ * An EDN map with keywords as keys. String values are written as they are, so
+ * they must be valid EDN.
+ */
 interface EdnMap {
   [keyword: string]: EdnMap | string | number | undefined;
 }

@@ -1,4 +1,7 @@
-/** The directory of a test's files, in the place where Maelstrom has them. */
+/**
+ * Creates and reads the directories of runs in `store/`, which has the same
+ * layout as Maelstrom's.
+ */
 import {
   closeSync,
   existsSync,
@@ -25,7 +28,10 @@ import type { Summary } from "../analysis/summary.ts";
 
 /** Maximum length of a node's log in the report, in bytes. */
 const MAX_LOG = 100_000;
-/** The number of operations in one write. The whole history may exceed the longest string. */
+/**
+ * The number of operations per write. A whole history may exceed the maximum
+ * length of a string.
+ */
 const BATCH = 200;
 
 /** The contents of `results.json`. */
@@ -34,7 +40,10 @@ export interface StoredResults extends Summary {
   text: readonly string[];
 }
 
-/** The colour of each verdict of `gyre leaks`. */
+/**
+ * Maps each verdict of `gyre leaks` to the grade that sets its colour and exit
+ * code.
+ */
 export const LEAK_GRADES = {
   "leak": "invalid",
   "no-leak": "valid",
@@ -107,7 +116,10 @@ export function createStore(workload: string, parent = ""): Store {
   return { directory, shown: () => isLatest() ? latest : directory };
 }
 
-/** Creates a folder that is named after the present time, and returns its name. Runs may start in the same ms. */
+/**
+ * Creates a folder named after the current time, and returns its name. If
+ * another run has taken that name, it tries the next millisecond.
+ */
 function createRunFolder(parent: string): string {
   mkdirSync(parent, { recursive: true });
   for (let ms = Date.now();; ms++) {
@@ -123,7 +135,10 @@ function createRunFolder(parent: string): string {
   }
 }
 
-/** Makes a link, in place of an earlier one, if that is possible. */
+/**
+ * Creates or replaces a link. Failures are ignored, because some file systems
+ * have no links.
+ */
 function link(path: string, target: string): void {
   succeeds(() => unlinkSync(path));
   const folder = resolve(dirname(path), target);
@@ -224,7 +239,10 @@ export function isLeaks(
   return "kind" in results && results.kind === "leaks";
 }
 
-/** Returns the latest stored test of the same challenge with figures to compare: a valid one, in which Gyre was on time. */
+/**
+ * Returns the latest stored test of the same challenge whose figures are fit
+ * for comparison: it was valid, and Gyre didn't lag.
+ */
 export function lastRun(
   { workload, challenge, limits }: Summary,
   store = "store",

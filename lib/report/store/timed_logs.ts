@@ -3,11 +3,17 @@ import type { TestResult } from "../../runner/result.ts";
 import { repeatsMessage } from "../text/event_words.ts";
 import type { LogLine } from "../text/timeline.ts";
 
-/** The number of lines that are kept, and of their characters. Later ones are only counted. */
+/**
+ * Limits on the stored lines and their total length. Lines beyond them are only
+ * counted.
+ */
 const MAX_LINES = 500_000;
 const MAX_CHARACTERS = 50_000_000;
 
-/** Keeps the lines that add something to the messages. `node-logs/` has all lines. */
+/**
+ * Collects log lines, except those that only repeat a message. The complete
+ * logs are in `node-logs/`.
+ */
 export class TimedLogs {
   readonly lines: LogLine[] = [];
   /** The number of lines that only repeat a message. */
@@ -30,7 +36,10 @@ export class TimedLogs {
   }
 }
 
-/** Makes the times of log lines count from a test's first request, as those of its messages do. */
+/**
+ * Shifts the times of log lines so that the test's first request is at 0, as it
+ * is for messages.
+ */
 export function countFrom(
   { startUs = 0 }: TestResult,
   lines: readonly LogLine[],

@@ -20,9 +20,12 @@ export interface CommandResult {
   directory?: string | undefined;
   /** The command, or the flags to add, that repeat the run. */
   repeat?: string | undefined;
-  /** The place at which to look into a stored run that has failed. */
+  /** The commands to suggest for investigating a failed run. */
   lead?: Lead | undefined;
-  /** The node's own error, which the rows of a table may share. */
+  /**
+   * The crash or uncaught error of a node. A table prints it only once if
+   * several rows have the same one.
+   */
   nodeError?: NodeError | undefined;
   /** An error of Gyre or of the system, for stderr. */
   error?: string;
@@ -35,7 +38,9 @@ export interface NodeError {
   isCrash: boolean;
 }
 
-/** The arguments of the commands that lead from a failure to its bug. */
+/**
+ * The arguments of the commands that Gyre suggests for investigating a failure.
+ */
 export interface Lead {
   /** The arguments with which `gyre sim` looks for a smaller run, if it can. */
   sim?: readonly string[] | undefined;
@@ -85,7 +90,10 @@ export function detailsLines(
   return parts.length > 0 ? [parts.join("    ")] : [];
 }
 
-/** An error that ends a command after its verdict, which must not get lost. */
+/**
+ * An error that occurred while a run was being stored. It carries the result,
+ * so that the verdict can still be printed.
+ */
 export class LateError extends Error {
   readonly result: CommandResult;
 

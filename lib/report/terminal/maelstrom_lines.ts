@@ -5,7 +5,11 @@ import type { CommandResult, Grade } from "./command_result.ts";
 
 const UNKNOWN = "Errors occurred during analysis, but no anomalies found. ಠ~ಠ";
 const INVALID = "Analysis invalid! (ﾉಥ益ಥ）ﾉ ┻━┻";
-/** After a crash, Maelstrom ends with an exception. A script that only looks for failures must not take that for a pass. */
+/**
+ * Maelstrom's last line for each grade. After a crash, Maelstrom prints an
+ * exception instead. Gyre prints the "invalid" line then, so that a script that
+ * looks for it doesn't mistake the crash for a pass.
+ */
 const LAST_LINES: Readonly<Partial<Record<Grade, string>>> = {
   valid: "Everything looks good! ヽ(‘ー`)ノ",
   invalid: INVALID,

@@ -1,4 +1,4 @@
-/** Describes how far a test is. */
+/** Formats the progress line of a running test. */
 import type { TestProgress } from "../../runner/run.ts";
 import { plural } from "../../util/plural.ts";
 

@@ -13,7 +13,10 @@ export class StatusLine {
   /** The latest text, if it has not been printed. */
   #unshown: string | undefined;
 
-  /** @param logMs The interval of lines if stderr is not a terminal. By default there are none. */
+  /**
+   * @param logMs The time between progress lines when stderr is not a terminal.
+   * By default, none are printed in that case.
+   */
   constructor(logMs?: number) {
     this.#intervalMs = process.stderr.isTTY ? TERMINAL_MS : logMs;
   }
@@ -26,13 +29,16 @@ export class StatusLine {
     }
   }
 
-  /** Prints a line that stays. */
+  /** Prints a permanent line, which progress updates won't overwrite. */
   note(line: string): void {
     if (process.stderr.isTTY) process.stderr.write(CLEAR);
     console.error(line);
   }
 
-  /** Clears the line on a terminal. A log gets the latest text. */
+  /**
+   * Clears the line on a terminal. Elsewhere, prints the latest text if it is
+   * still pending.
+   */
   end(): void {
     if (process.stderr.isTTY) process.stderr.write(CLEAR);
     else if (this.#unshown !== undefined) this.#print(this.#unshown);

@@ -12,7 +12,10 @@ const CODES: Readonly<Record<Grade, number>> = {
   interrupted: 33,
 };
 
-/** Colours a line of stdout, unless that is no terminal or `NO_COLOR` is set. */
+/**
+ * Colours a line, unless the output is not a colour terminal or `NO_COLOR` is
+ * set.
+ */
 export function coloured(
   line: string,
   grade: Grade,

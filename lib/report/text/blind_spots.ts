@@ -1,4 +1,7 @@
-/** The line of a passing search on the bugs that it could not see. */
+/**
+ * The "Not checked" line of a search that passed, which lists the kinds of bugs
+ * that it couldn't have found.
+ */
 import { type Coverage, LOCK_COVERAGES } from "../../runtimes/runtime.ts";
 import { RUNTIMES } from "../../runtimes/runtimes.ts";
 import { listed } from "../../util/listed.ts";
@@ -18,10 +21,12 @@ export function joinCoverage(
 }
 
 /**
- * Names each blind spot, and the way to check it. No short run shows a leak.
+ * Lists each kind of bug that the search couldn't find, and how to check for
+ * it. Leaks are always listed, because short runs can't reveal them.
  *
- * @param forNative The change after which virtual time could run native programs, if it can't.
- * @param unchecked The blind spots of the workload.
+ * @param forNative Advice on how to make native programs run in virtual time,
+ * if they can't on this machine.
+ * @param unchecked The bugs that this workload can't reveal.
  */
 export function blindSpotLine(
   search: Coverage,

@@ -39,7 +39,10 @@ const SYNC =
   "seq-kv may return old values: before each read, write a value that no node has written before to a spare key, such as the node's id with a counter";
 const LIBRARY_SYNC = "seq-kv may return old values: read with { sync: true }";
 const LOSSY = "lww-kv loses writes: use lin-kv";
-/** Each has a test in which a node follows it, and passes. */
+/**
+ * The advice for each kind of cause. For each entry, a test checks that a node
+ * which follows the advice passes.
+ */
 const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
   "value-lost":
     "wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that",
@@ -74,13 +77,18 @@ export function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }
 
-/** Returns the lines for the causes of a run that did not pass. Their evidence is left out if the run `hasTimeline`. */
+/**
+ * Returns the lines for the causes of a run that did not pass. With
+ * `hasTimeline`, the evidence is omitted, because the caller prints a full
+ * timeline.
+ */
 export function causeLines(
   causes: readonly AnyCause[],
   timeOf: TimeFormat,
   { hasTimeline = false, usesLibrary = false } = {},
 ): string[] {
-  // The bare operations belong to the problem above them.
+  // A cause of the kind "operations" has no heading, so it must come first,
+  // directly below the problem that it illustrates.
   const rank = ({ kind }: AnyCause) => kind === "operations" ? 0 : 1;
   return causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) => {
     const { kind } = cause;
@@ -120,7 +128,9 @@ function fixOf(
   const isOfStore = kind === "overwrite" || kind === "stale-read";
   if (isOfStore && first!.dest === "lww-kv") return LOSSY;
   if (kind === "stale-read" && usesLibrary) return LIBRARY_SYNC;
-  // Slower retries would only hide an error, and replies to replies are no retries.
+  // The usual advice for a storm is to retry less. It doesn't apply if the
+  // requests get errors, which it would only hide, or if the nodes are replying
+  // to replies.
   const isFed = second?.body.type === "error" ||
     first?.body.in_reply_to != null;
   return kind === "storm" && isFed ? undefined : FIXES[kind];
@@ -221,7 +231,11 @@ export function bodyText(
     : `${type} ${shown(fields, MAX_BODY)}`;
 }
 
-/** Groups the first messages of all links by their fate, and by sender unless all have one receiver. */
+/**
+ * Takes the first message from each sender to each receiver, and groups these
+ * by whether and why they were lost. Different senders share a group only if
+ * all messages have the same receiver.
+ */
 function grouped(messages: readonly TracedMessage[]): TracedMessage[][] {
   const isToOne = new Set(messages.map(({ dest }) => dest)).size === 1;
   const links = new Set<string>();

@@ -16,7 +16,10 @@ export type Phrase = string | { atMs: number } | { text: string; m: number };
 /** The maximum length of a value in a sentence. */
 const MAX_VALUE = 80;
 
-/** A template tag that keeps times and messages apart from the text. */
+/**
+ * A template tag that builds a sentence as phrases, so that a page can turn its
+ * times and messages into links.
+ */
 export function say(
   texts: TemplateStringsArray,
   ...parts: readonly (Phrase | readonly Phrase[] | number)[]
@@ -229,10 +232,10 @@ function aboutConflict(
 ): Phrase[] {
   const { node, f, status, result, error, key, invokedAt } = stuck;
   const did = status === "fail"
-    ? `refused ${nameOf(stuck)} with error ${error}`
+    ? `refused ${registerOperationText(stuck)} with error ${error}`
     : f === "read"
     ? `read ${shown(result)}`
-    : `accepted ${nameOf(stuck)}`;
+    : `accepted ${registerOperationText(stuck)}`;
   const start = say`${node} ${did} for key ${shown(key)} at ${{
     atMs: invokedAt,
   }}`;
@@ -248,15 +251,17 @@ function aboutConflict(
   }
   return before.completedAt < invokedAt
     ? say`${start}, but ${
-      nameOf(before)
+      registerOperationText(before)
     } at ${before.node} had completed before`
     : say`${start}, which fits no order of the concurrent operations, such as ${
-      nameOf(before)
+      registerOperationText(before)
     } at ${before.node}`;
 }
 
 /** Names an operation on a register, such as "the write of 1". */
-export function nameOf({ f, value, result, status }: HistoryEntry): string {
+export function registerOperationText(
+  { f, value, result, status }: HistoryEntry,
+): string {
   if (f === "read") {
     return status === "ok" ? `a read of ${shown(result)}` : "a read";
   }

@@ -11,15 +11,24 @@ import { MAX_LINE } from "../analysis/hints.ts";
 
 /** The date and time at the start of a log line. */
 const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;
-/** The words around a message in a log line that add nothing to it. */
+/**
+ * Matches words such as "received" that commonly surround a logged message, and
+ * add no information.
+ */
 const FILLER =
   /\b(received?|receiving|recv|got|sent|send(ing)?|in|out|from|to|message|msg|request|reply|info|debug|trace|root|__main__|line|input|output|[nc]\d+|\w+-kv)\b|[\W\d]/gi;
-/** A message as JSON, or as a language prints its own types. */
+/** Matches a logged message, either as JSON or in a language's debug format. */
 const MESSAGE = /^\{\S+ \S+ \{|\b(msg_id|in_reply_to|body)\b/i;
-/** Maelstrom's Go library logs each message in this form, so most lines need no other test. */
+/**
+ * Matches the lines in which Maelstrom's Go library logs every message. This is
+ * a fast path for the most common case.
+ */
 const LIBRARY_ECHO =
   /^[\d/]+ [\d:]+ (Received \{\S+ \S+ \{|Sent \{"src":"[^"]*","dest":"[^"]*","body":)/;
-/** A structured log line has a level. */
+/**
+ * Recognizes a structured log entry, which looks like a message but has a
+ * "level" field.
+ */
 const LEVEL = /\blevel\b/i;
 
 export interface Envelope {
@@ -35,7 +44,10 @@ export function preciseSeconds(ms: number): string {
   return `${ms < 0 ? "-" : ""}${digits.slice(0, -3)}.${digits.slice(-3)} s`;
 }
 
-/** Removes control codes. Nodes choose the text, so it must not control the terminal. */
+/**
+ * Removes control characters, so that a node's output can't manipulate the
+ * terminal.
+ */
 export function plainText(text: string): string {
   return /\p{Cc}/u.test(text)
     ? stripVTControlCharacters(text).replace(/\p{Cc}/gu, " ")
@@ -82,7 +94,10 @@ export function rejectionText(node: string, line: string): string {
   }, and is ignored from now on`;
 }
 
-/** Removes control codes from a log line, and the node's own time, as that is not the clock of the run. */
+/**
+ * Removes control characters from a log line. It also removes the node's own
+ * timestamp, which wouldn't match the run's clock.
+ */
 export function logText(line: string): string {
   return plainText(line).replace(STAMP, "");
 }

@@ -2,7 +2,13 @@
 import type { Limits } from "../../maelstrom/challenges.ts";
 import type { CheckedLimit } from "../analysis/summary.ts";
 import type { TrafficFigures } from "../analysis/traffic_figures.ts";
-import { differenceLines, figureLines, lackLines } from "./traffic_lines.ts";
+import {
+  differenceLines,
+  FIGURE_LAYOUT,
+  figureLines,
+  lackLines,
+} from "./traffic_lines.ts";
+import { alignColumns } from "../../util/columns.ts";
 
 /** The name of each figure. */
 export const FIGURE_NAMES: Readonly<Record<keyof Limits, string>> = {
@@ -23,36 +29,38 @@ export function figureText(
 }
 
 /**
- * Compares the figures of a run with their limits.
+ * Returns a table that compares the figures of a run with their limits.
  *
- * @param traffic It explains the figures that miss their limits.
- * @param last The limits of the previous run. Without them, the table lacks that column.
+ * @param traffic Used to explain the figures that miss their limits.
+ * @param last The figures of the previous run. If it is empty, the column "last
+ * run" is omitted.
  */
 export function limitLines(
   limits: readonly CheckedLimit[],
   traffic: TrafficFigures | undefined,
   last: readonly CheckedLimit[],
 ): string[] {
-  const row = (name: string, now: string, before: string, limit: string) =>
-    `  ${name.padEnd(22)}${now.padStart(10)}${
-      last.length > 0 ? before.padStart(11) : ""
-    }${limit.padStart(8)}`;
+  const hasLast = last.length > 0;
+  const [heading, ...rows] = alignColumns([
+    ["", "this run", hasLast ? "last run" : "", "limit"],
+    ...limits.map(({ figure, value, limit }) => {
+      const before = last.find((other) => other.figure === figure)?.value;
+      return [
+        FIGURE_NAMES[figure],
+        figureText(figure, value),
+        hasLast ? figureText(figure, before) : "",
+        limit.toLocaleString("en"),
+      ];
+    }),
+  ], { ...FIGURE_LAYOUT, widths: [22, 10, hasLast ? 11 : 0, 8] });
   const missed = limits.filter(({ met }) => !met);
   return [
-    row("", "this run", "last run", "limit"),
-    ...limits.flatMap((one) => {
-      const { figure, value, limit } = one;
-      const before = last.find((other) => other.figure === figure)?.value;
-      const reasons = traffic && !one.met ? figureLines(figure, traffic) : [];
-      return [
-        row(
-          FIGURE_NAMES[figure],
-          figureText(figure, value),
-          figureText(figure, before),
-          limit.toLocaleString("en"),
-        ) + remarkOn(one),
-        ...reasons.map((line) => `    ${line}`),
-      ];
+    heading!,
+    ...limits.flatMap((one, i) => {
+      const reasons = traffic && !one.met
+        ? figureLines(one.figure, traffic)
+        : [];
+      return [rows[i] + remarkOn(one), ...reasons.map((line) => `    ${line}`)];
     }),
     ...traffic && missed.length > 0
       ? [...differenceLines(missed, traffic), ...lackLines(traffic)]

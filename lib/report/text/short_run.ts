@@ -6,7 +6,7 @@ import type { TestResult } from "../../runner/result.ts";
 import { plural } from "../../util/plural.ts";
 import { causeLines } from "./cause_lines.ts";
 import { preciseSeconds } from "./event_words.ts";
-import { firstMistakeLines } from "./first_mistakes.ts";
+import { beginnerMistakeLines } from "./beginner_mistakes.ts";
 import { MAX_LINE } from "../analysis/hints.ts";
 import { switchLines } from "./switch_lines.ts";
 import {
@@ -24,7 +24,9 @@ export interface ShortRun {
   options: TestOptions;
   result: TestResult;
   logs: readonly LogLine[];
-  /** Lines of its engine, such as a link. */
+  /**
+   * Extra lines that the engine adds to the verdict, such as a playground link.
+   */
   notes?: readonly string[];
 }
 
@@ -58,7 +60,10 @@ export function sizeOfRun({ options, result }: ShortRun): string {
   return sizeText(length, requestCount(history), causedFaults.length);
 }
 
-/** Whether the events of a run without a verdict can explain that. They can't if a program was refused. */
+/**
+ * Whether a timeline would help to explain why a run has no verdict. It
+ * wouldn't if Gyre refused to run the program.
+ */
 export function isWorthShowing(result: TestResult): boolean {
   return result.failure === undefined || result.looping !== undefined ||
     messagesPerRequest(result) >= STORM_PER_REQUEST;
@@ -84,13 +89,13 @@ export function runLines(
     }),
     ...result.threadSwitch ? switchLines(result.threadSwitch) : [],
     ...threadErrorLines(result),
-    ...firstMistakeLines(result),
+    ...beginnerMistakeLines(result),
     ...threadLines(result),
     ...notes,
   ];
 }
 
-/** Returns a line if the smallest run fails in another way than the run that it stems from. */
+/** Returns a note if shrinking has changed the way in which the run fails. */
 export function changeLines(first: TestResult, small: TestResult): string[] {
   return natureOf(first) === natureOf(small) ? [] : [
     `Before shrinking, this seed failed in another way, which may be a second bug: ${
@@ -99,18 +104,37 @@ export function changeLines(first: TestResult, small: TestResult): string[] {
   ];
 }
 
-/** Returns the facts of a failure that don't depend on its values, nodes or operations. */
+/**
+ * Returns a key that identifies the kind of a failure, regardless of the
+ * values, nodes and operations involved.
+ */
 function natureOf(result: TestResult): string {
   const [fault] = result.faults;
   const [finding] = problemsOf(result);
   const { kind, type, keys, values = [] } = fault ?? finding ?? {};
   const exit = result.pipeEvents.find(({ e }) => e === "exit");
   const crash = finding ? "" : exit?.text ?? result.failure ?? "";
-  // A malformed reply is known by its missing fields, and the types of the others.
+  // Two malformed replies count as the same bug if they lack the same fields,
+  // and their other values have the same types.
   const defect = kind === "malformed-reply" &&
     [type, keys, values.map((value) => value === null ? null : typeof value)];
   return JSON.stringify([crash, kind, defect])
     .replace(/0x[\da-f]+|\d+/g, "0");
+}
+
+/** Whether two runs have the same outcome, and the same messages at the same times. */
+export function isSameRun(first: TestResult, second: TestResult): boolean {
+  return first.outcome === second.outcome && firstDifference(first, second) < 0;
+}
+
+/** Returns the index of the first message that differs, or -1. */
+function firstDifference(
+  { messages: a }: TestResult,
+  { messages: b }: TestResult,
+): number {
+  return (a.length < b.length ? b : a).findIndex((_, i) =>
+    a[i]?.line !== b[i]?.line || a[i]?.sentUs !== b[i]?.sentUs
+  );
 }
 
 /** Says that a run is not repeatable, and shows the first message that differs, if a second run differed. */
@@ -118,13 +142,9 @@ export function differenceLines(
   first: TestResult,
   second: TestResult,
 ): string[] {
+  if (isSameRun(first, second)) return [];
   const runs = [first.messages, second.messages] as const;
-  const longer = runs[0].length < runs[1].length ? runs[1] : runs[0];
-  const index = longer.findIndex((_, i) => {
-    const [a, b] = [runs[0][i], runs[1][i]];
-    return a?.line !== b?.line || a?.sentUs !== b?.sentUs;
-  });
-  if (index < 0 && first.outcome === second.outcome) return [];
+  const index = firstDifference(first, second);
   const outcome = second.outcome === "valid"
     ? "passed"
     : `ended with "${problemText(second)}"`;

@@ -1,8 +1,13 @@
-/** The thread switch that a failure needs, in words. */
+/** Describes the thread switch that triggers a failure. */
 import type { SourceFrame, ThreadSwitch } from "../../runner/threads/switch.ts";
-import { placeOf, table } from "./thread_lines.ts";
+import { fileAndLine } from "./thread_lines.ts";
+import { indentedTable } from "../../util/columns.ts";
 
-/** Matches the source of a lock. Gyre also holds goroutines up before channels and atomic operations. */
+/**
+ * Matches a source line that takes a lock, or that is truncated and so might.
+ * Not every switch is at a lock: Gyre also delays goroutines before channel and
+ * atomic operations.
+ */
 const LOCK = /lock|\.(read|write)\(\)|…$/i;
 
 export function switchLines({ unit, place }: ThreadSwitch): string[] {
@@ -14,7 +19,7 @@ export function switchLines({ unit, place }: ThreadSwitch): string[] {
   const step = !code || LOCK.test(code) ? "took a lock" : "used shared state";
   return [
     `Cause: a ${unit} of ${node} was overtaken just before it ${step}.`,
-    ...table(
+    ...indentedTable(
       frames.toReversed().map((frame) => [
         labelOf(frame),
         frame.line ? frame.code ?? frame.name : "",
@@ -27,12 +32,12 @@ export function switchLines({ unit, place }: ThreadSwitch): string[] {
   ];
 }
 
-/** Describes a wait at the place of a switch, for a timeline. */
+/** Describes where a thread was held up, for a line of a timeline. */
 export function waitText({ unit, place }: ThreadSwitch): string {
   const calls = place!.frames.toReversed().map(labelOf).join(" → ");
   return `a ${unit} of ${place!.node} was held up at ${calls || "a lock"}`;
 }
 
 function labelOf(frame: SourceFrame): string {
-  return frame.line ? placeOf(frame) : frame.name;
+  return frame.line ? fileAndLine(frame) : frame.name;
 }

@@ -7,8 +7,9 @@ import type { Stacks } from "../../runner/threads/stacks.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
 import { problemsOf } from "../analysis/test_causes.ts";
+import { indentedTable } from "../../util/columns.ts";
 
-/** The largest number of places at which threads wait that are shown. */
+/** The maximum number of distinct stacks or blocking calls to show. */
 const MAX_PLACES = 8;
 /** The largest number of frames of a stack that are shown. */
 const MAX_FRAMES = 4;
@@ -44,19 +45,21 @@ function stackLines({ node, unit, threads }: Stacks): string[] {
   const stacks = new Map(threads.map((frames) => {
     const rows = frames.slice(0, MAX_FRAMES).map((frame, i) => [
       i === 0 ? "at" : "  from",
-      placeOf(frame),
+      fileAndLine(frame),
       frame.name,
     ]);
     return [rows.join(), rows];
   }));
   const rows = [...stacks.values()].slice(0, MAX_PLACES).flat();
   if (rows.length === 0) return [];
-  return [`The ${unit}s of ${node} were:`, ...table(rows)];
+  return [`The ${unit}s of ${node} were:`, ...indentedTable(rows)];
 }
 
 /**
- * Returns the stacks that matter, starting with the node whose silence is the first problem.
- * Another node may only have waited for the end of a fault, unless it missed a final request.
+ * Returns the stacks of the nodes that seem stuck, starting with the node whose
+ * missing reply is the first problem. In a completed run with faults, other
+ * nodes count only if they missed a final request, since they may just have
+ * been waiting for a fault to end.
  */
 export function stuckNodes(result: TestResult): Stacks[] {
   const { stacks = [], history, causedFaults, failure } = result;
@@ -87,8 +90,8 @@ export function raceLines({ races = [] }: TestResult): string[] {
     `Two accesses in ${race.node} are a data race${
       race.seed === undefined ? "" : `, in seed ${race.seed}`
     }:`,
-    ...table(race.accesses.map(({ isWrite, frame }) => [
-      ...frame ? [placeOf(frame), frame.name] : ["?", "?"],
+    ...indentedTable(race.accesses.map(({ isWrite, frame }) => [
+      ...frame ? [fileAndLine(frame), frame.name] : ["?", "?"],
       isWrite ? "write" : "read",
     ])),
     ...race === (logged.at(-1) ?? races.at(-1)) && notes ? [`  ${notes}`] : [],
@@ -98,7 +101,7 @@ export function raceLines({ races = [] }: TestResult): string[] {
 /** Names the node and the places of a data race. */
 export function raceText({ node, accesses }: Race): string {
   const places = accesses.flatMap(({ frame }) =>
-    frame?.line ? placeOf(frame) : []
+    frame?.line ? fileAndLine(frame) : []
   );
   const where = [...new Set(places)].join(" and ");
   return `${node} has a data race${where && ` at ${where}`}`;
@@ -112,7 +115,7 @@ export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
     (a.frame.line ?? 0) - (b.frame.line ?? 0) || a.call.localeCompare(b.call)
   );
   for (const { frame, call } of sorted) {
-    const cells = [placeOf(frame), frame.name, call];
+    const cells = [fileAndLine(frame), frame.name, call];
     const count = (rows.get(cells.join())?.count ?? 0) + 1;
     rows.set(cells.join(), { cells, count });
   }
@@ -125,7 +128,7 @@ export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
     `${isPartial ? `At least ${length}` : NUMBERS[length - 1] ?? length} ${
       length === 1 ? `${unit} of ${node} ${one}` : `${unit}s of ${node} ${many}`
     }:`,
-    ...table(
+    ...indentedTable(
       [...rows.values()].slice(0, MAX_PLACES).map((
         { cells, count },
       ) => [...cells, count > 1 ? `(${count} ${unit}s)` : ""]),
@@ -134,14 +137,8 @@ export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
   ];
 }
 
-export function placeOf({ file, line }: Pick<Frame, "file" | "line">): string {
+export function fileAndLine(
+  { file, line }: Pick<Frame, "file" | "line">,
+): string {
   return file && line ? `${basename(file)}:${line}` : "?";
-}
-
-/** Aligns the cells of indented rows. */
-export function table(rows: readonly string[][]): string[] {
-  const width = (i: number) => Math.max(...rows.map((row) => row[i]!.length));
-  return rows.map((row) =>
-    `  ${row.map((cell, i) => cell.padEnd(width(i))).join("  ")}`.trimEnd()
-  );
 }

@@ -36,7 +36,10 @@ export interface LogLine {
   atMs: number;
   node: string;
   text: string;
-  /** The number of messages before it, if events may have the same time. */
+  /**
+   * The number of messages sent before this line. It orders events that have
+   * the same time.
+   */
   sent?: number;
   /** Whether it is part of a race report or of stacks, which the timeline leaves out. */
   isDump?: boolean;
@@ -45,30 +48,47 @@ export interface LogLine {
 /** An event of a timeline. */
 interface Step {
   atMs: number;
-  /** Orders the steps of the same time: the number of messages before it. */
+  /**
+   * Breaks ties between steps with the same time. It is the number of messages
+   * sent before this step.
+   */
   order: number;
   text: string;
   /** The node that acted, or that got the request or the fault. */
   node?: string | undefined;
   /** The receiver of a message. */
   dest?: string;
-  /** Steps with the same key repeat each other: exactly, with other values, and between other nodes. */
+  /**
+   * One key for each level of folding. Steps with equal keys are folded
+   * together: at level 0 exact repeats, at level 1 also those with other
+   * values, and at level 2 also those at other nodes.
+   */
   keys: readonly [string, string, string];
-  /** The largest number of exact repeats that are all shown. A race needs two or three equal lines. */
+  /**
+   * A group of up to this many steps isn't folded, because it can take two or
+   * three identical lines to show a race.
+   */
   alike: number;
   weight: number;
-  /** The later steps that it stands for. */
+  /** The later steps that were folded into this one. */
   folded?: Step[];
 }
 
-/** The weights of steps. Evidence is never folded, related steps only if they repeat exactly. */
+/**
+ * The importance of a step. The least important ones are dropped first if a
+ * timeline is too long. Evidence is never folded, and related steps are folded
+ * only if they repeat exactly.
+ */
 const EVIDENCE = 3;
 const RELATED = 2;
 const UNUSUAL = 1;
 const PLAIN = 0;
 /** The largest number of messages of a cause, and of operations of a problem, that count as evidence. */
 const MAX_EVIDENCE = 6;
-/** The largest number of log lines that a node writes in a row, as for a stack trace. */
+/**
+ * The maximum number of lines to show from one burst of logging, such as a
+ * stack trace.
+ */
 const MAX_BURST = 8;
 
 /** Returns at most `most` lines about the events of a run, and one about those that it leaves out. */
@@ -114,7 +134,10 @@ export function timelineOf(
   ];
 }
 
-/** Replaces the steps that repeat each other at a level by the first one. */
+/**
+ * Folds each group of steps that have the same key at `level` into its first
+ * step.
+ */
 function folded(steps: readonly Step[], level: number): Step[] {
   const groups = new Map<string, Step[]>();
   const levelOf = ({ weight }: Step) => weight === RELATED ? 0 : level;
@@ -132,7 +155,8 @@ function folded(steps: readonly Step[], level: number): Step[] {
 function lineOf(step: Step): string {
   const { atMs, text, folded = [] } = step;
   const timeOf = (ms: number) => ms < 0 ? "set-up" : preciseSeconds(ms);
-  // Each kind has its own count and end, so that the line claims nothing for its own nodes that others did.
+  // Count folded steps separately if they involve other nodes or receivers, so
+  // that the line doesn't attribute them to the nodes that it names.
   const kindOf = ({ node, dest }: Step) =>
     node !== step.node
       ? `${dest ? "by" : "at"} other nodes`
@@ -232,7 +256,8 @@ function trafficSteps(result: TestResult): Step[] {
     const asked = operations.get(request!);
     const isSetUp = result.history.length > 0 &&
       (isSetUpClient(src) || isSetUpClient(dest));
-    // The line of a request has its first reply, unless a client did not accept that.
+    // A request's line already shows its first reply. That reply gets its own
+    // line only if the client didn't accept it.
     const isCovered = traffic.at(request)?.reply === m &&
       (!asked || asked.status !== "info" || asked.code !== undefined);
     return isSetUp || isCovered
@@ -241,17 +266,18 @@ function trafficSteps(result: TestResult): Step[] {
   });
 }
 
-/** Returns the operations by the number of their request. */
+/** Maps the index of each client request in `messages` to its operation. */
 export function operationsOf(
   history: readonly HistoryEntry[],
   messages: readonly SentMessage[],
 ): Map<number, HistoryEntry> {
-  // The next operation of each client is its last entry, which is cheap to remove.
+  // Reverse the history, so that pop() returns each client's next operation.
   const waiting = groupBy(history.toReversed(), clientOf);
   const operations = new Map<number, HistoryEntry>();
   messages.forEach(({ src, sentUs }, m) => {
     const entries = waiting.get(src);
-    // In real time, a request leaves a little after its operation has begun. Times are whole µs.
+    // In real time, a request is sent slightly after its operation begins. The
+    // extra half µs allows for rounding.
     if ((entries?.at(-1)?.invokedAt ?? Infinity) < sentUs / 1000 + 0.0005) {
       operations.set(m, entries!.pop()!);
     }

@@ -1,4 +1,7 @@
-/** The words for the messages behind a test's figures. They state facts, and give no advice. */
+/**
+ * Describes the traffic that explains a test's figures. These lines state
+ * facts, and give no advice.
+ */
 import type { MessageType } from "../../explain/message_types.ts";
 import type { Route } from "../../explain/spread.ts";
 import type { Limits } from "../../maelstrom/challenges.ts";
@@ -8,13 +11,23 @@ import { seconds } from "./cause_lines.ts";
 import { plainText } from "./event_words.ts";
 import type { CheckedLimit } from "../analysis/summary.ts";
 import type { TrafficFigures } from "../analysis/traffic_figures.ts";
+import { alignColumns } from "../../util/columns.ts";
 
 const MAX_NAME = 40;
-/** The largest number of nodes that are named for keeping a value, and the least share of its time that each must have. */
+/**
+ * A route names at most this many nodes that delayed its value. Each must
+ * account for at least `KEEPER_SHARE` of the total time.
+ */
 const MAX_KEEPERS = 3;
 const KEEPER_SHARE = 0.05;
-/** A latency below this share of a value's time needs an explanation. */
+/**
+ * If a latency is below this fraction of the time that its value took to reach
+ * all nodes, a note explains the difference.
+ */
 const NEARLY = 0.9;
+
+/** The layout of the tables that compare figures with those of the last run. */
+export const FIGURE_LAYOUT = { indent: "  ", gap: "", alignsRight: true };
 
 /** Returns the lines that explain a figure of a challenge. */
 export function figureLines(
@@ -27,7 +40,10 @@ export function figureLines(
     : routeLines("The slowest value", traffic.slowest);
 }
 
-/** Says why a latency that has missed its limit differs from the time of its value. */
+/**
+ * Explains why a latency that missed its limit differs from the time that the
+ * shown value took to reach all nodes.
+ */
 export function differenceLines(
   missed: readonly CheckedLimit[],
   { typical, slowest }: TrafficFigures,
@@ -47,7 +63,10 @@ export function differenceLines(
     : [];
 }
 
-/** Says why there are no values or routes, if Gyre has looked for them. */
+/**
+ * Returns notes on gaps in the analysis: the values couldn't be found in the
+ * messages, or not all messages were kept.
+ */
 export function lackLines({ hasValues, untilMs }: TrafficFigures): string[] {
   return [
     ...hasValues === false
@@ -60,12 +79,15 @@ export function lackLines({ hasValues, untilMs }: TrafficFigures): string[] {
 }
 
 function typeLines({ types, operations }: TrafficFigures): string[] {
-  const width = Math.max(...types.map((type) => nameOf(type).length));
-  return types.map((type) => {
+  const rows = alignColumns(
+    types.map((type) => [typeLabel(type), amount(type.count, operations)]),
+    { gap: " ", widths: [undefined, 5], alignsRight: true },
+  );
+  return types.map((type, i) => {
     const { count, failed, values, nothingNew = 0 } = type;
     const mean = Number(((values ?? 0) / count).toFixed(1));
     return [
-      `${nameOf(type).padEnd(width)} ${amount(count, operations).padStart(5)}`,
+      rows[i],
       values && `, with ${plural(mean, "value")} each`,
       values && `; ${percent(nothingNew, count)} brought nothing new`,
       failed && `; ${percent(failed, count)} got an error`,
@@ -104,9 +126,9 @@ export function serviceLines(
   const runs = last ? [now, last] : [now];
   const requests = runs.flatMap(({ types }) => types)
     .filter(({ service }) => service);
-  const rows = [...new Set(requests.map(nameOf))].flatMap((name) => {
+  const rows = [...new Set(requests.map(typeLabel))].flatMap((name) => {
     const found = runs.map(({ types }) =>
-      types.find((one) => one.service && nameOf(one) === name)
+      types.find((one) => one.service && typeLabel(one) === name)
     );
     const counts = found.map((type, i) =>
       amount(type?.count ?? 0, runs[i]!.operations, 2)
@@ -120,20 +142,21 @@ export function serviceLines(
   const between = runs.map(({ betweenNodes, operations }) =>
     amount(betweenNodes, operations, 2)
   );
-  return [
+  return alignColumns([
     ["per operation", "this run", ...last ? ["last run"] : []],
     ...rows,
     ["messages between nodes", ...between],
-  ].map(([name, ...cells]) =>
-    `  ${name!.padEnd(22)}${cells.map((cell) => cell.padStart(10)).join(" ")}`
-  );
+  ], { ...FIGURE_LAYOUT, widths: [22, 10, 11] });
 }
 
-function nameOf({ service, type }: MessageType): string {
+function typeLabel({ service, type }: MessageType): string {
   return plainText(service ? `${service} ${type}` : type).slice(0, MAX_NAME);
 }
 
-/** Formats a count per operation. A short run has only the count. */
+/**
+ * Formats a count per operation, or the plain count if there is no number of
+ * operations, as in a short run.
+ */
 function amount(count: number, operations = 0, digits = 1): string {
   if (operations === 0) return String(count);
   const least = 10 ** -digits;
@@ -141,7 +164,7 @@ function amount(count: number, operations = 0, digits = 1): string {
   return count > 0 && mean < least / 2 ? `<${least}` : mean.toFixed(digits);
 }
 
-/** Only none is 0 %, and only all is 100 %. */
+/** Formats a percentage, without ever rounding it to 0 % or 100 %. */
 function percent(part: number, whole: number): string {
   const share = Math.round(100 * part / whole) || 0;
   if (share === 0 && part > 0) return "<1 %";

@@ -10,7 +10,7 @@ import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../util/listed.ts";
 import { causeLines, seconds } from "./cause_lines.ts";
 import type { Figures } from "../analysis/figures.ts";
-import { firstMistakeLines } from "./first_mistakes.ts";
+import { beginnerMistakeLines } from "./beginner_mistakes.ts";
 import { gapText, shownText } from "./gap_words.ts";
 import {
   cautionsOf,
@@ -58,7 +58,7 @@ export function verdictLines(
       ...others.map((line) => `  ${line}`),
       ...causeLines(causesOfTest(result), seconds),
       ...threadErrorLines(result),
-      ...firstMistakeLines(result),
+      ...beginnerMistakeLines(result),
       ...threadLines(result),
       ...result.failure === undefined ? [cost, ...lateLines(summary)] : [],
       ...challengeNotes(summary),
@@ -139,10 +139,15 @@ function headlineOf(
     : passed
     ? "passed"
     : "failed";
-  const sentence = nodeIds.includes(text.split(/[ ':,]/, 1)[0]!)
+  const sentence = capitalized(text, nodeIds);
+  return `Challenge ${challenge.id}, ${title}: ${grade}. ${sentence}`;
+}
+
+/** Capitalizes a text, unless its first word is one of the case-sensitive `ids`. */
+function capitalized(text: string, ids: readonly string[]): string {
+  return ids.includes(text.split(/[ ':,]/, 1)[0]!)
     ? text
     : text.charAt(0).toUpperCase() + text.slice(1);
-  return `Challenge ${challenge.id}, ${title}: ${grade}. ${sentence}`;
 }
 
 /** Says that Gyre's own delays have changed the figures. */
@@ -155,7 +160,10 @@ function lateLines({ late }: Summary): string[] {
     : [];
 }
 
-/** Names the mistakes that pass a workload with duties that no message shows. */
+/**
+ * Returns the "Not checked" line for a workload with requirements that can't be
+ * verified from messages.
+ */
 function uncheckedLines(
   { unchecked }: TestWorkload,
   { workload }: TestOptions,
@@ -178,7 +186,11 @@ function challengeNotes({ challenge, verdict, limits }: Summary): string[] {
   ];
 }
 
-/** Returns the problems. Rejected output comes first: it loses replies. */
+/**
+ * Returns the lines that describe a run's problems. Rejected output comes
+ * before the checkers' findings, because it loses replies and so may have
+ * caused them.
+ */
 export function problemLines(result: TestResult): string[] {
   const { failure, faults, history, warnings } = result;
   const problems = problemsOf(result);
@@ -212,6 +224,8 @@ function listOf(problems: readonly Finding[]): string[] {
   const shown = texts.slice(0, MAX_SHOWN);
   const others = texts.length - shown.length +
     problems.reduce((sum, { unlisted = 0 }) => sum + unlisted, 0);
+  // A text can have several lines: it may list a cycle, or come from a user's
+  // own check. Drop trailing colons, as callers end the first line with a period.
   const lines = shown.flatMap((text) => text.split(/:?\n/));
   return others > 0
     ? [...lines, `and ${plural(others, "other problem")}`]

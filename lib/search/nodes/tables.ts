@@ -12,6 +12,7 @@ import {
 } from "../../sim/mod.ts";
 import { plural } from "../../util/plural.ts";
 import type { Planned } from "./plan.ts";
+import { alignColumns } from "../../util/columns.ts";
 
 const COLUMNS = [
   "seeds",
@@ -247,14 +248,6 @@ function latencyRow(
   return [name, String(count), ...times];
 }
 
-/** Formats a table. The first column is aligned to the left, the others to the right. */
-function table(lines: readonly (readonly string[])[]): string {
-  const widths = lines[0]!.map((_, i) =>
-    Math.max(...lines.map((line) => line[i]!.length))
-  );
-  return lines.map((line) =>
-    line.map((cell, i) =>
-      i === 0 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!)
-    ).join("  ").trimEnd()
-  ).join("\n");
+function table(rows: readonly (readonly string[])[]): string {
+  return alignColumns(rows, { alignsRight: true }).join("\n");
 }

@@ -6,10 +6,10 @@ import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import type { Workload, WorkloadClient } from "../../maelstrom/workload.ts";
 import { type HandledRequest, silenceOf } from "./observed_node.ts";
-import type { Timeline } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
 
 /** The environment of a {@linkcode Client}. */
-export interface ClientWorld extends Timeline {
+export interface ClientWorld extends Scheduler {
   /** Sends a request. */
   request(message: Message): void;
   /** Returns the number of times that a node has started. */

@@ -1,6 +1,6 @@
 /** The messages in flight. */
 import { type Envelope, messageOf } from "./envelope.ts";
-import type { Timeline } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
 import type { Message } from "../../rpc/message.ts";
 
 /** A message in flight, as shown in a {@linkcode Snapshot}. */
@@ -24,7 +24,7 @@ export interface MessageInFlight {
 }
 
 /** The environment of {@linkcode InFlightMessages}. */
-export interface InFlightWorld extends Timeline {
+export interface InFlightWorld extends Scheduler {
   /** Called when a message arrives. */
   arrive(envelope: Envelope, mayGarble: boolean): void;
   /** Called when a message that initializes a node arrives, or the reply to one. */

@@ -12,7 +12,7 @@ import { MemoryJournal } from "../../raft/journal.ts";
 import { type Clock, MAX_DELAY_MS } from "../../util/clock.ts";
 import { type Deferred, deferred } from "../../util/deferred.ts";
 import type { Random } from "../../util/random.ts";
-import type { Timeline } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
 import type { Invariant } from "../../checkers/invariants.ts";
 import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
 import type { Envelope } from "./envelope.ts";
@@ -30,7 +30,7 @@ import {
 import { ProcessTimers } from "./process_timers.ts";
 
 /** The environment of a simulated process. */
-export interface ProcessWorld extends ObserverWorld, Timeline {
+export interface ProcessWorld extends ObserverWorld, Scheduler {
   /** Called when the process starts a turn. The caller must call {@linkcode NodeProcess.endTurn} once all consequences have happened. */
   turn(process: NodeProcess): void;
   /** Sends a message. */

@@ -5,10 +5,10 @@ import type { BytesOptions, FullBytesOptions } from "./bytes_options.ts";
 import type { Envelope } from "./envelope.ts";
 import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
 import type { Random } from "../../util/random.ts";
-import type { Timeline } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
 
 /** The environment of {@linkcode Pipes}. */
-export interface PipesWorld extends Timeline {
+export interface PipesWorld extends Scheduler {
   /** Calls `fn` after a delay in ms on the process's clock. Returns a function that cancels it. */
   setTimer(fn: () => void, delayMs: number): () => void;
   /** Called when there is something to do. */

@@ -4,12 +4,12 @@ import type { NodeProcess } from "../cluster/node_process.ts";
 import type { ActingFault } from "../snapshot.ts";
 import type { Fault } from "../trace/fault.ts";
 import type { Recorder } from "./recorder.ts";
-import type { VirtualTimeline } from "./virtual_scheduler.ts";
+import type { VirtualScheduler } from "./virtual_scheduler.ts";
 
 /** The parts of a simulation that faults act on. */
 export interface FaultyParts {
   /** The simulation's time. */
-  readonly timeline: VirtualTimeline;
+  readonly scheduler: VirtualScheduler;
   /** Records the start and end of each fault. */
   readonly recorder: Recorder;
   /** The network. */
@@ -67,7 +67,7 @@ export class ActiveFaults {
    * @param number The number of a planned fault.
    */
   begin(fault: Fault, number: number = this.#nextNumber++): void {
-    const { timeline, recorder, network, processes } = this.#parts;
+    const { scheduler, recorder, network, processes } = this.#parts;
     this.#active.set(fault, number);
     const { at: _, until, ...details } = fault;
     const fields = JSON.stringify(details).slice(1, -1);
@@ -79,7 +79,7 @@ export class ActiveFaults {
       process?.crash();
     } else if (fault.kind === "pause") processes.get(fault.node)?.pause();
     else this.#adjustProcesses();
-    timeline.at(Math.max(timeline.us, until * 1000), () => this.end(fault));
+    scheduler.at(Math.max(scheduler.us, until * 1000), () => this.end(fault));
   }
 
   /** Ends a fault. Does nothing if it has ended already. */

@@ -15,7 +15,7 @@ import {
   type WorkloadClient,
 } from "../../maelstrom/workload.ts";
 import type { Recorder } from "./recorder.ts";
-import type { VirtualTimeline } from "./virtual_scheduler.ts";
+import type { VirtualScheduler } from "./virtual_scheduler.ts";
 
 /** The number of operations planned at a time. A short event queue is faster. */
 const PLANNED_AT_ONCE = 1000;
@@ -34,7 +34,7 @@ export interface ClientParts {
   /** The simulation's workload. */
   readonly workload: Workload | undefined;
   /** The simulation's time. */
-  readonly timeline: VirtualTimeline;
+  readonly scheduler: VirtualScheduler;
   /** Records operations and violations. */
   readonly recorder: Recorder;
   /** The network. */
@@ -131,7 +131,7 @@ export class Clients {
    * @param random The source of the operations, and of their times, clients and nodes.
    */
   plan(workload: Workload, random: Random): void {
-    const { options, timeline, nodeIds, recoveryMs } = this.#parts;
+    const { options, scheduler, nodeIds, recoveryMs } = this.#parts;
     const { operations, burst, seed, onlyOperations, durationMs, quietMs } =
       options;
     const { clientsPerNode } = options;
@@ -162,13 +162,13 @@ export class Clients {
         const us = Math.floor((index - index % burst) * stepUs) +
           random.int(burst === 1 ? Math.ceil(stepUs) : 1000);
         if (onlyOperations && !onlyOperations.includes(index)) continue;
-        timeline.at(
+        scheduler.at(
           us,
           () => client.ask({ index, operation, node, final: false }),
         );
       }
       if (end < operations) {
-        timeline.at(Math.floor(end * stepUs), () => planFrom(end));
+        scheduler.at(Math.floor(end * stepUs), () => planFrom(end));
       }
     };
     planFrom(0);
@@ -187,7 +187,7 @@ export class Clients {
   }
 
   #create(id: string): Client {
-    const { options, timeline, recorder, incarnation, send } = this.#parts;
+    const { options, scheduler, recorder, incarnation, send } = this.#parts;
     const { workload = NO_WORKLOAD } = this.#parts;
     const { meanMs } = options.network?.latency ?? DEFAULT_LATENCY;
     const defaultMs = workload.timeoutMs?.(meanMs) ?? CLIENT_TIMEOUT_MS;
@@ -198,8 +198,8 @@ export class Clients {
     const client = new Client(
       id,
       {
-        nowUs: () => timeline.us,
-        schedule: (us, fn) => timeline.schedule(us, fn),
+        nowUs: () => scheduler.us,
+        schedule: (us, fn) => scheduler.schedule(us, fn),
         request: (message) => send(seal(message)),
         recorded: (entry) => this.#record(entry),
         numberFollowUp: ({ final, probe }) => {
@@ -233,7 +233,7 @@ export class Clients {
 
   /** Plans probes of the healthy nodes after the faults, until they make progress. */
   #planRecovery(workload: Workload): void {
-    const { options, timeline, nodeIds, healthy, recoveryMs } = this.#parts;
+    const { options, scheduler, nodeIds, healthy, recoveryMs } = this.#parts;
     const fromMs = options.durationMs;
     const window = { at: fromMs, until: fromMs + recoveryMs };
     const probed = nodeIds.filter((node) => healthy.includes(node));
@@ -243,7 +243,7 @@ export class Clients {
     }
     const recovery = new Recovery(
       {
-        after: (ms, fn) => timeline.at(timeline.us + ms * 1000, fn),
+        after: (ms, fn) => scheduler.at(scheduler.us + ms * 1000, fn),
         ask: (node, operation) =>
           clients.get(node)!.ask({
             index: this.#nextIndex++,
@@ -261,10 +261,10 @@ export class Clients {
     );
     this.#recovery = recovery;
     // After the end of all earlier faults.
-    timeline.at(window.at * 1000 + 1, () => {
+    scheduler.at(window.at * 1000 + 1, () => {
       recovery.begin({ away: this.#away(), count: nodeIds.length, ...window });
     });
-    timeline.at(window.until * 1000, () => recovery.end());
+    scheduler.at(window.until * 1000, () => recovery.end());
   }
 
   /** Returns the unhealthy nodes that are down, paused or cut off now. A smaller run may lack their faults. */
@@ -281,7 +281,7 @@ export class Clients {
   #askFinal(workload: Workload, clients: readonly Client[]): void {
     const operations = workload.final?.(this.history) ?? [];
     if (operations.length === 0) return;
-    const { options, timeline, nodeIds } = this.#parts;
+    const { options, scheduler, nodeIds } = this.#parts;
     nodeIds.forEach((node, i) => {
       const client = clients[i % clients.length]!;
       for (const operation of operations) {
@@ -289,16 +289,16 @@ export class Clients {
         client.ask({ index, operation, node, final: true });
       }
     });
-    this.#onceIdle(clients, timeline.us + options.quietMs * 1000, () => {});
+    this.#onceIdle(clients, scheduler.us + options.quietMs * 1000, () => {});
   }
 
   /** Calls a function at a time, or later once all clients are idle. The simulation's end moves back by the same amount. */
   #onceIdle(clients: readonly Client[], atUs: number, fn: () => void): void {
-    const { options, timeline } = this.#parts;
-    timeline.at(atUs, () => {
+    const { options, scheduler } = this.#parts;
+    scheduler.at(atUs, () => {
       if (!clients.some(({ busy }) => busy)) return fn();
       const laterUs = Math.max(1, options.quietMs) * 1000;
-      timeline.endUs += laterUs;
+      scheduler.endUs += laterUs;
       this.#onceIdle(clients, atUs + laterUs, fn);
     });
   }

@@ -17,7 +17,7 @@ import type { SetUp } from "../cluster/set_up.ts";
 import type { SimulationCounts } from "../result.ts";
 import type { Clients } from "./clients.ts";
 import type { Recorder } from "./recorder.ts";
-import type { VirtualTimeline } from "./virtual_scheduler.ts";
+import type { VirtualScheduler } from "./virtual_scheduler.ts";
 
 /** The latest time at which a new node gets its `init`, in ms after its start. */
 const INIT_MS = 50;
@@ -27,7 +27,7 @@ const RESTART_INIT_MS = 1000;
 /** The parts of a simulation that send and receive messages. */
 export interface ConnectedParts {
   /** The simulation's time. */
-  readonly timeline: VirtualTimeline;
+  readonly scheduler: VirtualScheduler;
   /** Records messages and violations. */
   readonly recorder: Recorder;
   /** Decides on latencies and faults. */
@@ -77,10 +77,10 @@ export class Delivery {
 
   /** Records the messages in flight from now on. */
   recordInFlight(): InFlightMessages {
-    const { timeline } = this.#parts;
+    const { scheduler } = this.#parts;
     return this.#inFlight ??= new InFlightMessages({
-      nowUs: () => timeline.us,
-      schedule: (us, fn) => timeline.schedule(us, fn),
+      nowUs: () => scheduler.us,
+      schedule: (us, fn) => scheduler.schedule(us, fn),
       arrive: (envelope, mayGarble) => this.#arrive(envelope, mayGarble),
       arriveSetUp: (envelope) => this.#arriveSetUp(envelope),
     });
@@ -121,12 +121,12 @@ export class Delivery {
 
   /** Sends a request that initializes a node, or its reply. Both always arrive. */
   sendSetUp(envelope: Envelope): void {
-    const { timeline, processes, initRandom } = this.#parts;
+    const { scheduler, processes, initRandom } = this.#parts;
     this.#record(envelope);
     const isRestart = (processes.get(envelope.dest)?.incarnation ?? 1) > 1;
     const us = initRandom.int((isRestart ? RESTART_INIT_MS : INIT_MS) * 1000);
     if (this.#inFlight) return this.#inFlight.depart(envelope, us, false, true);
-    timeline.at(timeline.us + us, () => this.#arriveSetUp(envelope));
+    scheduler.at(scheduler.us + us, () => this.#arriveSetUp(envelope));
   }
 
   /**
@@ -147,13 +147,13 @@ export class Delivery {
 
   #depart(envelope: Envelope, us: number, mayGarble: boolean): void {
     if (this.#inFlight) return this.#inFlight.depart(envelope, us, mayGarble);
-    const { timeline } = this.#parts;
-    timeline.at(timeline.us + us, () => this.#arrive(envelope, mayGarble));
+    const { scheduler } = this.#parts;
+    scheduler.at(scheduler.us + us, () => this.#arrive(envelope, mayGarble));
   }
 
   #latencyUs(src: string, dest: string, isClients: boolean): number {
-    const { network, timeline, recoveredUs } = this.#parts;
-    return network.latencyUs(src, dest, isClients, recoveredUs - timeline.us);
+    const { network, scheduler, recoveredUs } = this.#parts;
+    return network.latencyUs(src, dest, isClients, recoveredUs - scheduler.us);
   }
 
   #measure(src: string, dest: string): void {

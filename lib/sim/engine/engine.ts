@@ -52,7 +52,7 @@ import {
   runAlone,
   UNHANDLED,
 } from "./rejections.ts";
-import { VirtualTimeline } from "./virtual_scheduler.ts";
+import { VirtualScheduler } from "./virtual_scheduler.ts";
 import { UserChecks } from "./user_checks.ts";
 import { findingsOf, outcomeOf } from "./verdict.ts";
 
@@ -71,7 +71,7 @@ type Phase = "requests" | "draining" | "stopping" | "over";
  */
 export class Engine {
   /** The simulation's time and events. */
-  readonly timeline: VirtualTimeline = new VirtualTimeline();
+  readonly scheduler: VirtualScheduler = new VirtualScheduler();
   /** The trace and the violations. */
   readonly recorder: Recorder;
   /** The nodes' processes, by id. */
@@ -133,15 +133,15 @@ export class Engine {
     const userChecks = typeof checks === "function" ? checks() : checks;
     const processes = new Map<string, NodeProcess>();
     this.processes = processes;
-    this.recorder = new Recorder(this.timeline, options.onTrace);
+    this.recorder = new Recorder(this.scheduler, options.onTrace);
     this.#checks = new UserChecks(
       userChecks,
       processes,
-      this.timeline,
+      this.scheduler,
       this.recorder,
     );
     this.loop = new EventLoop({
-      timeline: this.timeline,
+      scheduler: this.scheduler,
       recorder: this.recorder,
       rejections: this.#rejections,
       maxEvents: this.#options.maxEvents,
@@ -161,7 +161,7 @@ export class Engine {
         ready: () => this.#start(),
         failed: (text, node, facts, hint = "") =>
           this.#violated("set-up", text + hint, node, facts),
-        after: (us, fn) => this.timeline.schedule(this.timeline.us + us, fn),
+        after: (us, fn) => this.scheduler.schedule(this.scheduler.us + us, fn),
         wasPaused: (node) => processes.get(node)!.wasPaused,
       },
       this.#nodeIds,
@@ -186,7 +186,7 @@ export class Engine {
     const parts = {
       options: this.#options,
       workload,
-      timeline: this.timeline,
+      scheduler: this.scheduler,
       recorder: this.recorder,
       network,
       processes,
@@ -210,7 +210,7 @@ export class Engine {
       recoveredUs: (durationMs + recoveryMs) * 1000,
       isMeasuring: () =>
         this.#isReady &&
-        (this.timeline.us < durationMs * 1000 || this.clients.isBusy),
+        (this.scheduler.us < durationMs * 1000 || this.clients.isBusy),
     });
     this.faults = new ActiveFaults(
       { ...parts, start: (node) => this.#startNode(node) },
@@ -331,7 +331,7 @@ export class Engine {
     interventions: readonly Intervention[],
   ): InterventionRunner {
     return new InterventionRunner({
-      nowUs: () => this.timeline.us,
+      nowUs: () => this.scheduler.us,
       healsAtMs: this.#options.durationMs,
       processes: this.processes,
       inFlight: this.recordInFlight(),
@@ -365,21 +365,21 @@ export class Engine {
   #plan(): void {
     if (this.#isPlanned) return;
     this.#isPlanned = true;
-    const timeline = this.timeline;
+    const scheduler = this.scheduler;
     const { seed, onlyFaults, durationMs, quietMs } = this.#options;
     const random = new Random(seed, "plan");
     for (const id of this.#nodeIds) {
-      timeline.at(random.int(START_MS * 1000), () => this.#startNode(id));
+      scheduler.at(random.int(START_MS * 1000), () => this.#startNode(id));
     }
     this.#plannedFaults.forEach((fault, number) => {
       if (onlyFaults && !onlyFaults.includes(number)) return;
-      timeline.at(
+      scheduler.at(
         fault.at * 1000,
         () => this.#onceReady(() => this.faults.begin(fault, number)),
       );
     });
     if (this.#workload) this.clients.plan(this.#workload, random);
-    timeline.endUs = (durationMs + this.#recoveryMs + 2 * quietMs) * 1000;
+    scheduler.endUs = (durationMs + this.#recoveryMs + 2 * quietMs) * 1000;
   }
 
   /** Starts clients and faults, once all nodes have been initialized. */
@@ -405,10 +405,10 @@ export class Engine {
 
   #processWorld(network: Network): ProcessWorld {
     const { onLog } = this.#options;
-    const timeline = this.timeline;
+    const scheduler = this.scheduler;
     return {
-      nowUs: () => timeline.us,
-      schedule: (us, fn) => timeline.schedule(us, fn),
+      nowUs: () => scheduler.us,
+      schedule: (us, fn) => scheduler.schedule(us, fn),
       turn: (process) => this.loop.startTurn(process),
       continues: () => this.loop.continueTurn(),
       messages: () => this.counts.messages,
@@ -432,7 +432,7 @@ export class Engine {
       },
       logged: onLog &&
         ((node, level, text, facts) =>
-          onLog({ atMs: timeline.nowMs, node, level, text, ...facts })),
+          onLog({ atMs: scheduler.nowMs, node, level, text, ...facts })),
       violated: (invariant, text, node) =>
         this.#violated(invariant, text, node),
     };
@@ -472,7 +472,7 @@ export class Engine {
     const processes = [...this.processes.values()];
     const ms = Math.max(...processes.map(({ drainsInMs }) => drainsInMs));
     if (ms > 0 && this.#drains++ < DRAIN_ROUNDS) {
-      this.timeline.endUs += Math.ceil(ms * 1000);
+      this.scheduler.endUs += Math.ceil(ms * 1000);
       return;
     }
     this.#endedEarly = this.hasViolations;
@@ -483,7 +483,7 @@ export class Engine {
       const body = { type: "last", msg_id: 0 };
       process.stop(seal({ src: SET_UP_CLIENT, dest: process.id, body }));
     }
-    this.timeline.endUs += STOP_MS * 1000;
+    this.scheduler.endUs += STOP_MS * 1000;
   }
 
   /** Ends the simulation, and checks the history unless it is incomplete. */
@@ -522,7 +522,7 @@ export class Engine {
         ...latenciesOf(history),
         ...this.#workload?.latencies?.(history),
       }),
-      simulatedMs: this.timeline.nowMs,
+      simulatedMs: this.scheduler.nowMs,
     };
   }
 
@@ -546,7 +546,7 @@ export class Engine {
       if (!texts.has(describe(other))) void Promise.reject(other);
     }
     const recorder = this.recorder;
-    const { event = recorder.events, atMs = this.timeline.nowMs, node } =
+    const { event = recorder.events, atMs = this.scheduler.nowMs, node } =
       again.recorder.violations.find(({ check }) => check === UNHANDLED) ?? {};
     recorder.isClosed = false;
     this.#violated(UNHANDLED, rejectionText(reason), node);

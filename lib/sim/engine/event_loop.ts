@@ -8,7 +8,7 @@ import type { InterventionRunner } from "../cluster/intervention_runner.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
 import type { Recorder } from "./recorder.ts";
 import { type Rejections, rejectionText, UNHANDLED } from "./rejections.ts";
-import type { VirtualTimeline } from "./virtual_scheduler.ts";
+import type { VirtualScheduler } from "./virtual_scheduler.ts";
 
 /** The number of microtask turns that a node gets after each event, if no RPC or promise is known to continue. */
 const TURNS = 4;
@@ -28,7 +28,7 @@ export interface StepLimit {
 /** The parts of a simulation that the event loop needs. */
 export interface EventLoopParts {
   /** The simulation's time and events. */
-  readonly timeline: VirtualTimeline;
+  readonly scheduler: VirtualScheduler;
   /** Records violations. */
   readonly recorder: Recorder;
   /** The unhandled rejections. */
@@ -83,9 +83,9 @@ export class EventLoop {
    * @returns `false` if the limit was reached first.
    */
   async run(limit: StepLimit | undefined): Promise<boolean> {
-    const { timeline, recorder, rejections, maxEvents, turnEnded } =
+    const { scheduler, recorder, rejections, maxEvents, turnEnded } =
       this.#parts;
-    const { queue } = timeline;
+    const { queue } = scheduler;
     const { interventions } = this;
     while (recorder.violations.length === 0) {
       if (
@@ -93,14 +93,14 @@ export class EventLoop {
         this.#isDue(interventions, limit?.atUs)
       ) {
         interventions.doNext();
-      } else if (queue.nextTime > timeline.endUs) return true;
+      } else if (queue.nextTime > scheduler.endUs) return true;
       else if (limit !== undefined && this.#isReached(limit)) return false;
       else if (++this.steps > maxEvents) {
         const text = `more than 'maxEvents' events: ${maxEvents}`;
         recorder.violated("limit", text);
         return true;
       } else {
-        timeline.us = queue.nextTime;
+        scheduler.us = queue.nextTime;
         this.acting = undefined;
         queue.take()();
       }
@@ -129,7 +129,7 @@ export class EventLoop {
   /** Whether a limit is reached before the next event. */
   #isReached({ step, atUs, when }: StepLimit): boolean {
     if (this.steps >= step) return true;
-    if (this.#parts.timeline.queue.nextTime > atUs) {
+    if (this.#parts.scheduler.queue.nextTime > atUs) {
       this.reachedUs = atUs;
       return true;
     }
@@ -146,16 +146,16 @@ export class EventLoop {
    */
   #isDue({ next }: InterventionRunner, untilUs = Infinity): boolean {
     if (next === undefined) return false;
-    const { timeline } = this.#parts;
+    const { scheduler } = this.#parts;
     const { step, atMs } = next;
-    const { queue: { nextTime }, endUs } = timeline;
-    let { us } = timeline;
+    const { queue: { nextTime }, endUs } = scheduler;
+    let { us } = scheduler;
     if (atMs !== undefined) {
       us = Math.max(us, Math.round(atMs * 1000));
       if (us > Math.min(untilUs, endUs) || us > nextTime) return false;
       if (us === nextTime && this.steps < (step ?? Infinity)) return false;
     } else if (step !== undefined && this.steps < step) return false;
-    timeline.us = us;
+    scheduler.us = us;
     return true;
   }
 }

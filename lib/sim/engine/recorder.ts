@@ -2,7 +2,7 @@
 import type { Facts } from "../../checkers/facts.ts";
 import type { Violation } from "../result.ts";
 import { Trace } from "../trace/trace.ts";
-import type { VirtualTimeline } from "./virtual_scheduler.ts";
+import type { VirtualScheduler } from "./virtual_scheduler.ts";
 
 /** Records events in the trace, with their times, and collects violations. */
 export class Recorder {
@@ -10,7 +10,7 @@ export class Recorder {
   readonly violations: Violation[] = [];
   /** Whether the simulation has ended. Later events are ignored. */
   isClosed = false;
-  readonly #timeline: VirtualTimeline;
+  readonly #scheduler: VirtualScheduler;
   readonly #trace: Trace;
   /** The start of a line, and the time in it. Formatting the time for each line would be slow. */
   #start = "";
@@ -21,8 +21,8 @@ export class Recorder {
    *
    * @param onTrace Called with each line of the trace.
    */
-  constructor(timeline: VirtualTimeline, onTrace?: (line: string) => void) {
-    this.#timeline = timeline;
+  constructor(scheduler: VirtualScheduler, onTrace?: (line: string) => void) {
+    this.#scheduler = scheduler;
     this.#trace = new Trace(onTrace);
   }
 
@@ -76,12 +76,12 @@ export class Recorder {
       check,
       text,
       event,
-      atMs: this.#timeline.nowMs,
+      atMs: this.#scheduler.nowMs,
     });
   }
 
   #lineStart(): string {
-    const { us } = this.#timeline;
+    const { us } = this.#scheduler;
     if (this.#startUs !== us) {
       this.#startUs = us;
       this.#start = `{"t":${us / 1000},"e":`;

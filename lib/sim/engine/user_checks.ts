@@ -4,13 +4,13 @@ import { checkProblem } from "../check_options.ts";
 import type { Check } from "../../checkers/check.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
 import type { Recorder } from "./recorder.ts";
-import type { VirtualTimeline } from "./virtual_scheduler.ts";
+import type { VirtualScheduler } from "./virtual_scheduler.ts";
 
 /** The user's checks. Each problem that they find is a violation. */
 export class UserChecks {
   readonly #checks: readonly Check[];
   readonly #processes: ReadonlyMap<string, NodeProcess>;
-  readonly #timeline: VirtualTimeline;
+  readonly #scheduler: VirtualScheduler;
   readonly #recorder: Recorder;
   /** The nodes that were running after the last turn. */
   #nodes: ReadonlyMap<string, AnyNode> = new Map();
@@ -19,12 +19,12 @@ export class UserChecks {
   constructor(
     checks: readonly Check[],
     processes: ReadonlyMap<string, NodeProcess>,
-    timeline: VirtualTimeline,
+    scheduler: VirtualScheduler,
     recorder: Recorder,
   ) {
     this.#checks = checks;
     this.#processes = processes;
-    this.#timeline = timeline;
+    this.#scheduler = scheduler;
     this.#recorder = recorder;
   }
 
@@ -41,7 +41,7 @@ export class UserChecks {
   turnEnded(acted: string): void {
     if (this.#checks.length === 0) return;
     const nodes = this.#runningNodes();
-    const { nowMs } = this.#timeline;
+    const { nowMs } = this.#scheduler;
     for (const check of this.#checks) {
       this.#report(check, check.check(nodes, nowMs, acted));
     }

@@ -1,9 +1,9 @@
 /** The virtual time of a simulation. */
 import { EventQueue } from "../../util/event_queue.ts";
-import type { Timeline } from "../../util/scheduler.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
 
 /** The virtual time of a simulation, and the events to come. All times are in whole µs. */
-export class VirtualTimeline implements Timeline {
+export class VirtualScheduler implements Scheduler {
   /** The events to come. */
   readonly queue: EventQueue = new EventQueue();
   /** The current time. */

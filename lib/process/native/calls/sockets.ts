@@ -22,10 +22,10 @@ function addressAt(thread: Thread, [at, length]: Place): Address | undefined {
   bytes.set(thread.read(at, Math.min(length >>> 0, MAX_ADDRESS)));
   const family = bytes.readUint16LE(0);
   if (family === AF_UNSPEC || family === AF_NETLINK) return undefined;
-  return { name: nameOf(family, bytes), isUnix: family === AF_UNIX };
+  return { name: addressText(family, bytes), isUnix: family === AF_UNIX };
 }
 
-function nameOf(family: number, bytes: Buffer): string {
+function addressText(family: number, bytes: Buffer): string {
   const port = bytes.readUint16BE(2);
   switch (family) {
     case AF_UNIX: // an abstract name starts with 0

@@ -5,14 +5,19 @@ import { SizeRun } from "./by_size/size_run.ts";
 import type { LeakOptions, Sample } from "./sample.ts";
 import type { ByLine, LeakResult, NoVerdict } from "./verdict.ts";
 
-/** More nodes cost time, so they only confirm a leak. */
+/**
+ * The number of nodes to start with. More nodes are slower, so the full cluster
+ * runs only to confirm a leak or a failure.
+ */
 const FEW_NODES = 3;
 
 /**
- * Runs the program until there is a verdict. No process outlives it.
+ * Runs the program until there is a verdict, and stops all nodes before
+ * returning.
  *
  * @param hasFixedSize Whether the user has chosen the number of nodes.
- * @param abandoned Ends the run early. A leak that it has found stands.
+ * @param abandoned Resolving it ends the run early. A leak that was already
+ * found is still reported.
  * @throws {MachineError}
  */
 export async function findLeaks(
@@ -35,7 +40,7 @@ export async function findLeaks(
     return { ...withSilentServices(result, other), source };
   }
   const reason = reasonOf(result);
-  // A probe may be what keeps a program from starting.
+  // If the program didn't start, the probe may be at fault, so try without it.
   const cannotStart = reason === "failed" && !few.hasStarted && !all.hasStarted;
   if (pace === undefined || reason !== "no-probe" && !cannotStart) {
     return { ...result, source };
@@ -69,7 +74,10 @@ function reasonOf({ verdict }: LeakResult): string | undefined {
   return "reason" in verdict ? verdict.reason : undefined;
 }
 
-/** A program may expect the nodes of its challenge, so a failure or a leak of a few nodes is checked with all. */
+/**
+ * Runs a small cluster first. If that fails or leaks, runs the full cluster
+ * too, because the program may rely on the challenge's number of nodes.
+ */
 async function startWithFew(
   few: LineRun,
   all: LineRun,

@@ -1,4 +1,7 @@
-/** Tells the challenges of a command line from the arguments for its program. */
+/**
+ * Separates the challenges on a command line from the arguments for the user's
+ * program.
+ */
 import { CHALLENGES, workloadOf } from "../../maelstrom/challenges.ts";
 import {
   type Arguments,
@@ -7,14 +10,16 @@ import {
 } from "../../util/command_line.ts";
 import type { Request } from "./command.ts";
 
-/** The form of a challenge's number. */
+/** Matches anything that looks like a challenge id, such as "3c". */
 export const CHALLENGE = /^\d[a-z]?$/i;
 
 /**
- * Reads a command line with at most one challenge. The challenge may follow the options.
- * Beside `-w`, a word that could be an argument of Maelstrom's goes to the program.
+ * Reads a command line with at most one challenge, which may come before or
+ * after the options. With `-w`, an ambiguous word goes to the program, as it
+ * would in Maelstrom.
  *
- * @param passesNumbersOn Whether a bare number after the options goes to the program.
+ * @param passesNumbersOn Whether a bare number after the options goes to the
+ * program.
  */
 export function requestOf<T extends Flags>(
   parsed: Arguments<T>,
@@ -55,7 +60,10 @@ export function misplacedChallenge<T extends Flags>(
   );
 }
 
-/** Returns the first argument if it only looks like several challenges, as "3a-3c" does. */
+/**
+ * Returns the first argument if it is a mistyped list of challenges, such as
+ * "3a-3c".
+ */
 export function malformedChallenges<T extends Flags>(
   { given }: Arguments<T>,
   [first = ""]: readonly string[],
@@ -64,7 +72,10 @@ export function malformedChallenges<T extends Flags>(
   return isSimilar && !given.includes("workload") ? first : undefined;
 }
 
-/** Beside `-w`, Maelstrom passes numbers and words to the program. */
+/**
+ * Whether a word selects challenges. With `-w`, "all" and bare numbers don't,
+ * because Maelstrom would pass them to the program.
+ */
 function isChallenge<T extends Flags>(
   { given }: Arguments<T>,
   word: string,

@@ -1,12 +1,15 @@
-/** Advice on four mistakes of beginners. The problem's text says what happened. */
+/**
+ * Suggests fixes for common beginners' mistakes. The verdict already describes
+ * the symptom.
+ */
 import { clientOf, isInternal } from "../../explain/traffic.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { allAdvice } from "../../runtimes/runtimes.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { causesOfTest, problemsOf } from "../analysis/test_causes.ts";
 
-/** Returns the lines with the fix, if a run shows one of them. */
-export function firstMistakeLines(result: TestResult): string[] {
+/** Returns the lines with the fix, if the run shows one of these mistakes. */
+export function beginnerMistakeLines(result: TestResult): string[] {
   const { history, faults, pipeEvents } = result;
   const { node, text: crash = "" } = pipeEvents.find(({ e }) => e === "exit") ??
     {};
@@ -20,13 +23,15 @@ export function firstMistakeLines(result: TestResult): string[] {
       "  Fix: put a 'type' into the body of each message.",
     ];
   }
-  // A main loop may catch an error, and so never get to read "init".
+  // If a node never answered "init", look in its log: its main loop may have
+  // caught the error instead of crashing.
   const setUp = result.findings.find(({ kind }) => kind === "no-set-up");
   const [silent] = setUp?.nodes ?? [];
   const error = silent ? result.warnings[silent] ?? "" : crash;
   const [fix] = allAdvice("fixFor").flatMap((fixFor) => fixFor(error) ?? []);
   if (fix !== undefined) return [`  Fix: ${fix}.`];
-  // Only an addition can be answered before its work is done.
+  // Suggest replying first only for additions. Other requests need their result
+  // before they can be answered.
   const late = history.findLast((one) =>
     clientOf(one) === faults[0]?.goneClient
   );
@@ -35,7 +40,9 @@ export function firstMistakeLines(result: TestResult): string[] {
     return ["  Fix: reply to the client first, and retry in the background."];
   }
   const [index] = problemsOf(result)[0]?.operations ?? [];
-  // Clients of registers expect this error.
+  // Did the node pass a service's "key does not exist" on to its client? That
+  // is a mistake, except in register workloads, whose clients expect this
+  // error.
   const isPassedOn = !history.some(({ f }) => f === "write" || f === "cas") &&
     history.find((one) => one.index === index)?.code ===
       ErrorCode.keyDoesNotExist;

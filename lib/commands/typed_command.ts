@@ -2,7 +2,10 @@
 import process from "node:process";
 import { quoted } from "../util/shell.ts";
 
-/** Joins the words of a command for a shell. A Deno that npx has started may not be installed. */
+/**
+ * Joins the words of a command for a shell. If npx started Deno, the command
+ * uses npx too, because `deno` may not be on the PATH.
+ */
 export function typedCommand([program, ...args]: readonly string[]): string {
   const words = program === "deno" && process.env["npm_command"] === "exec"
     ? ["npx", "-y", `deno@${process.versions["deno"]}`]

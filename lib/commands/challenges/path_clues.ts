@@ -1,8 +1,8 @@
-/** Reads the challenges that a program's path stands for. */
+/** Guesses from a program's path which challenges it solves. */
 import { relative } from "node:path";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
 
-/** The words for the workload of each challenge. */
+/** For each challenge number, the words in a path that name its workload. */
 const WORKLOADS = {
   1: /echo/,
   2: /uniq|\b[ug]?uids?\b|\bids?\b/,
@@ -11,7 +11,10 @@ const WORKLOADS = {
   5: /kafka|replicated log/,
   6: /\b(txn?|transaction)s?\b/,
 };
-/** Words of the challenges' titles, and the parts that they may mean. The first match counts. */
+/**
+ * Maps words from the challenges' titles to the challenges that they can mean.
+ * The first match wins.
+ */
 const TITLES: readonly (readonly [RegExp, string])[] = [
   [/\bsingle/, "3a 5a 6a"],
   [/\beffic.* (1|i)\b/, "3d"],
@@ -22,51 +25,77 @@ const TITLES: readonly (readonly [RegExp, string])[] = [
   [/committed/, "6c"],
   [/\bmulti/, "3b 5b 6b 6c"],
 ];
-/** A number at the start of a name, with the letters of its parts; or one with letters anywhere. */
+/**
+ * Matches a challenge number. At the start of a path segment, the letters are
+ * optional ("3", "challenge 3bc"). Anywhere else, they are required ("3c").
+ */
 const NUMBER =
   /(?<=^|\/ )(?:(?:c|ch|chall?|challenge) ?)?(\d+)(?: ?([a-e]{1,5}))?\b|\b(\d)([a-e]{1,5})\b/g;
 /** Several challenges in a row, such as "3a 3c", "5b and c" or "1 to 4". */
 const SERIES =
   /\b\d[a-e]+( (to |and )?(\d[a-e]+|[a-e])\b)+|\b\d[a-e]* (to|and) \d[a-e]*\b/;
-/** Words for other workloads of Maelstrom. */
+/** Matches Maelstrom workloads that are not among the challenges. */
 const OTHER_WORKLOAD = /\b(\d[f-z]|raft|datomic|pn\w*|g?set|lin|append)\b/;
-/** Words for tools, and for discarded code. */
+/**
+ * Matches words that suggest a helper tool or discarded code, not a solution.
+ */
 const TOOL =
   /\b(tests?|spec|bench\w*|plots?|analy[sz]\w*|visuali\w*|stats|report|client|check(er)?|run|lib|utils?|tools?|scripts?|old|archived?|backup)\b/;
-/** The words of the challenges' own names, and of their numbers. */
+/**
+ * Matches a word that is typical of a solution's name: a challenge number such
+ * as "3c", a word from a challenge's title, or a filler such as "part".
+ */
 const USUAL_WORD =
   /^(\d*[a-e]*|challenge|ch|part|maelstrom|node|to|and|echo|unique|[ug]?u?ids?|broadcast|g|grow|only|g?counter|kafka|style|log|txn?|transactions?|single|multi|fault|tolerant|efficient|read|(un)?committed)$/;
-/** The end of a path that any node could have, such as "main", "src / app" or "cmd / anything". */
+/**
+ * Matches trailing path segments that don't identify a challenge, such as
+ * "main", "src / app" or "cmd / anything".
+ */
 const GENERIC =
   /( \/ (maelstrom )?(main|index|node|app|server|service|solution|program|src|go|rust|python|js|(cmd|bin)( \/ [^/]+$)?))+$/;
 
-/** The meaning of a path. */
-export interface Name {
+/** The clues that a program's path gives about the challenges it solves. */
+export interface PathClues {
   /** The challenges' numbers, without letters. */
   numbers: string[];
-  /** The ids of their parts, such as "3c". Without any, it may solve all parts. */
+  /**
+   * The exact challenges, such as "3c". If this is empty, the program may solve
+   * any part of `numbers`.
+   */
   ids: string[];
-  /** The folder of a name with a number, which may also just count the programs there. */
+  /**
+   * The parent folder of the path segment that contains a number. The programs
+   * in such a folder may simply be numbered in sequence.
+   */
   numberedIn: string | undefined;
-  /** Whether that number is small, but not that of its challenge, as in 04-broadcast or 07-x. */
+  /**
+   * Whether the number looks like a position in a sequence rather than a
+   * challenge number, as in 04-broadcast or 07-x.
+   */
   onlyCounts: boolean;
   hasWorkload: boolean;
-  /** Whether its last part says nothing, and is not generic either: 3d/tree.py is no node. */
+  /**
+   * Whether the last path segment neither hints at a challenge nor is generic
+   * like "main". For example, 3d/tree.py is probably a helper module.
+   */
   isSilent: boolean;
-  /** Whether its last part has no words but those of challenges, unlike broadcast_latency.py. */
+  /**
+   * Whether the last path segment has only words that match `USUAL_WORD`. This
+   * is true for broadcast.py, but not for broadcast_latency.py.
+   */
   isPlain: boolean;
   isTool: boolean;
-  /** Whether it may also mean something else than these challenges. */
+  /** Whether the clues are too weak or contradictory to pick this program. */
   isDoubtful: boolean;
 }
 
-export function nameOf(path: string, folder: string): Name {
+export function pathCluesOf(path: string, folder: string): PathClues {
   const whole = wordsOf(relative(folder, path));
-  // In cmd/echo, the last part is not generic.
+  // Drop a generic ending, unless it names a challenge, as in cmd/echo.
   const short = whole.replace(GENERIC, "");
   const hasOwnName = saysSomething(whole.split(" / ").at(-1)!);
   const text = hasOwnName ? whole : short;
-  const { digits, numberedIn, letters, workloads, title } = cluesIn(text);
+  const { digits, numberedIn, letters, workloads, title } = matchesIn(text);
   const series = seriesIn(text.split(" / ").findLast((one) => /\d/.test(one)));
   const number = workloads[0] ?? (digits! in WORKLOADS ? digits : undefined);
   const parts = letters ? [...letters].map((one) => number + one) : title;
@@ -106,23 +135,23 @@ function wordsOf(path: string): string {
 }
 
 function saysSomething(name: string): boolean {
-  const { digits, letters, title, workloads } = cluesIn(name);
+  const { digits, letters, title, workloads } = matchesIn(name);
   return Boolean(
     digits || letters || title || workloads[0] || SERIES.test(name),
   );
 }
 
-interface Clues {
+interface Matches {
   digits: string | undefined;
   numberedIn: string | undefined;
   letters: string | undefined;
-  /** The numbers of the challenges whose workloads it names. */
+  /** The numbers of the challenges whose workloads appear in the path. */
   workloads: string[];
-  /** The ids that its words from a title may mean. */
+  /** The challenges that match a title word in the path, such as "fault". */
   title: string[] | undefined;
 }
 
-function cluesIn(text: string): Clues {
+function matchesIn(text: string): Matches {
   const last = [...text.matchAll(NUMBER)].at(-1);
   const [, first, itsLetters, other, otherLetters] = last ?? [];
   return {
@@ -135,7 +164,10 @@ function cluesIn(text: string): Clues {
   };
 }
 
-/** Returns the challenges of a name with several. Two of them are a range, unless "and" joins them. */
+/**
+ * Returns the challenges in a name that lists several. Exactly two, as in "3a
+ * 3c", are read as a range, unless "and" joins them.
+ */
 function seriesIn(name = ""): string[] | undefined {
   const [series] = SERIES.exec(name) ?? [];
   if (series === undefined) return undefined;

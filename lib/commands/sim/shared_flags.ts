@@ -3,12 +3,12 @@ import type { TestOptions } from "../../runner/options.ts";
 import type { SearchedChallenge } from "../../search/beyond_challenge.ts";
 import { givenValues, oneOf } from "../../util/command_line.ts";
 import {
-  TEST,
   type TestCommand,
   testCommandOf,
   type TestWords,
 } from "../test_options.ts";
 import { listOrNone, type Parsed } from "./flags.ts";
+import { TEST } from "../test_flags.ts";
 
 /**
  * Returns the test that the runs are short variants of.
@@ -26,7 +26,8 @@ export function testOf(
   const flags = {
     ...shared,
     ...workload !== undefined && { workload: name.parse(workload, "workload") },
-    // Maelstrom takes a single number for an id, but nobody means that here.
+    // Maelstrom reads `--nodes 3` as one node with the id "3". In gyre sim, it
+    // means three nodes.
     ...nodes && /^\d+$/.test(nodes)
       ? { "node-count": count.parse(nodes, "nodes") }
       : nodes !== undefined && { nodes },

@@ -1,8 +1,8 @@
 import { EventQueue } from "../../lib/util/event_queue.ts";
-import type { Timeline } from "../../lib/util/scheduler.ts";
+import type { Scheduler } from "../../lib/util/scheduler.ts";
 
 /** Time that passes only from event to event. */
-export class VirtualTime implements Timeline {
+export class ManualScheduler implements Scheduler {
   readonly queue: EventQueue = new EventQueue();
   #nowUs = 0;
 

@@ -1,0 +1,275 @@
+/** The command line of `gyre test`: Maelstrom's options, with the same defaults. */
+import { firstOfMonth } from "../process/node_clock.ts";
+import { MODEL_NAMES } from "../maelstrom/consistency_names.ts";
+import { CHALLENGES } from "../maelstrom/challenges.ts";
+import { DISTRIBUTIONS } from "../maelstrom/latency.ts";
+import { TOPOLOGY_SHAPES } from "../maelstrom/topology.ts";
+import {
+  type CommandLine,
+  type Flags,
+  type FlagValues,
+  helpEntry,
+  listOf,
+  numberIn,
+  oneOf,
+  UsageError,
+} from "../util/command_line.ts";
+import { COMMANDS } from "./commands.ts";
+import { compiledLanguages } from "../runtimes/runtimes.ts";
+import { NEMESIS_FAULTS } from "../runner/options.ts";
+import { WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
+
+const COUNT = numberIn({ min: 1 });
+const AMOUNT = numberIn({ min: 0, whole: false });
+const SECONDS = numberIn({ min: 0.001, whole: false });
+
+/**
+ * Tags that say how commands treat a flag. "only-test" and the tags after it
+ * matter only for `gyre sim`.
+ */
+export type TestTrait =
+  | "neutral" // doesn't make a run differ from the official challenge
+  | "ignored" // Maelstrom has it, but it has no meaning here
+  | "names-nodes" // replaces the default number of nodes
+  | "only-test"
+  | "ignored-by-sim"
+  | "needs-bin"
+  | "needs-challenge" // needs a challenge or --bin
+  | "in-link"; // conflicts with --replay, whose link sets this value
+
+const IGNORED = { traits: ["ignored", "neutral", "needs-bin"] } as const;
+
+const FLAGS = {
+  workload: {
+    short: "w",
+    value: "NAME",
+    help: WORKLOAD_NAMES.join(", "),
+    default: "lin-kv",
+    parse: oneOf(WORKLOAD_NAMES),
+  },
+  bin: {
+    value: "PROGRAM",
+    help:
+      `the program that runs a node, its source in ${compiledLanguages()}, or the folder of a project or of several solutions; it gets ARGUMENTS`,
+    traits: ["neutral"],
+  },
+  "node-count": {
+    value: "N",
+    help: "number of nodes, n0, n1, … (default: n1 to n5)",
+    parse: numberIn({ min: 1, max: 1000 }),
+    traits: ["names-nodes", "in-link"],
+  },
+  nodes: {
+    value: "LIST",
+    help: "ids of the nodes instead, separated by commas",
+    traits: ["names-nodes"],
+  },
+  node: { short: "n", value: "ID", repeat: "all", traits: ["names-nodes"] },
+  "nodes-file": { value: "FILE", traits: ["names-nodes", "needs-bin"] },
+  "time-limit": {
+    value: "S",
+    help: "how long clients send requests, in seconds",
+    default: 60,
+    parse: SECONDS,
+    traits: ["needs-bin"],
+  },
+  "recovery-time": {
+    value: "S",
+    help:
+      "wait before the final reads, in seconds; Maelstrom always waits for 10",
+    default: 10,
+    parse: AMOUNT,
+    traits: ["needs-challenge"],
+  },
+  rate: {
+    value: "N",
+    help: "requests per second, all clients together",
+    default: 5,
+    parse: AMOUNT,
+    traits: ["needs-bin", "ignored-by-sim"],
+  },
+  concurrency: {
+    value: "N",
+    help: "number of clients; 2n for two per node",
+    default: "1n",
+    traits: ["needs-challenge"],
+  },
+  latency: {
+    value: "MS",
+    help: "mean latency between nodes",
+    default: 0,
+    parse: AMOUNT,
+    traits: ["needs-challenge"],
+  },
+  "latency-dist": {
+    value: "NAME",
+    help: DISTRIBUTIONS.join(", "),
+    default: "constant",
+    parse: oneOf(DISTRIBUTIONS),
+    traits: ["needs-challenge"],
+  },
+  nemesis: {
+    value: "LIST",
+    help: `faults: ${NEMESIS_FAULTS.join(", ")}`,
+    default: "",
+    parse: listOf(oneOf(NEMESIS_FAULTS)),
+    traits: ["needs-challenge"],
+  },
+  "nemesis-interval": {
+    value: "S",
+    help:
+      "mean time between the start and the end of a fault, and until the next one, in seconds",
+    default: 10,
+    parse: SECONDS,
+    traits: ["needs-challenge"],
+  },
+  topology: {
+    value: "NAME",
+    help: TOPOLOGY_SHAPES.join(", "),
+    default: "grid",
+    parse: oneOf(TOPOLOGY_SHAPES),
+    traits: ["in-link"],
+  },
+  availability: {
+    value: "N",
+    help: "fraction of the requests that must succeed, from 0 to 1, or total",
+    parse: numberIn({ min: 0, max: 1, whole: false }, { total: 1 }),
+    traits: ["needs-challenge"],
+  },
+  "consistency-models": {
+    value: "LIST",
+    help: "the models that transactions must satisfy",
+    default: "strict-serializable",
+    parse: listOf(oneOf(MODEL_NAMES)),
+    traits: ["needs-challenge"],
+  },
+  "key-count": {
+    value: "N",
+    help: "keys that transactions and kafka use at a time",
+    default: 10,
+    parse: COUNT,
+    traits: ["needs-bin"],
+  },
+  "max-txn-length": {
+    value: "N",
+    help: "largest number of operations in a transaction",
+    default: 4,
+    parse: COUNT,
+    traits: ["needs-bin"],
+  },
+  "max-writes-per-key": {
+    value: "N",
+    help: "writes after which a new key is used",
+    default: 16,
+    parse: COUNT,
+    traits: ["needs-bin"],
+  },
+  "log-stderr": {
+    help: "print what nodes write to stderr",
+    traits: ["neutral", "only-test"],
+  },
+  "log-net-send": {
+    help: "print messages when they are sent",
+    traits: ["neutral", "only-test"],
+  },
+  "log-net-recv": {
+    help: "print messages when they arrive",
+    traits: ["neutral", "only-test"],
+  },
+  "test-count": {
+    value: "N",
+    help: "repeat the test, until one is not valid",
+    default: 1,
+    parse: COUNT,
+    traits: ["neutral", "only-test"],
+  },
+  seed: {
+    value: "N",
+    help: "repeat the requests and faults of an earlier test",
+    parse: numberIn({ min: 0 }),
+    traits: ["neutral"],
+  },
+  "virtual-time": {
+    help:
+      "run the same test in simulated time: it skips idle waits, and a seed repeats it exactly",
+    traits: ["neutral", "needs-bin", "ignored-by-sim"],
+  },
+  date: {
+    value: "YYYY-MM-DD",
+    help:
+      "the day on which virtual time starts, not in the future (default: the first of this month)",
+    parse: pastDate,
+    traits: ["neutral", "needs-bin"],
+  },
+  strict: {
+    help: "let hints fail the test, although Maelstrom accepts them",
+    traits: ["neutral", "needs-challenge"],
+  },
+  json: {
+    help: "print results.json in one line, instead of the verdict",
+    traits: ["neutral"],
+  },
+  jobs: {
+    value: "N",
+    help:
+      "the most challenges that run at once; 1 runs them in turn (default: as many as the machine can take)",
+    parse: COUNT,
+    traits: ["neutral"],
+  },
+  username: { ...IGNORED, value: "NAME" },
+  password: { ...IGNORED, value: "TEXT" },
+  "strict-host-key-checking": IGNORED,
+  "no-ssh": IGNORED,
+  "ssh-private-key": { ...IGNORED, value: "FILE" },
+  "leave-db-running": IGNORED,
+  "logging-json": IGNORED,
+} as const satisfies Flags<TestTrait>;
+
+export type TestValues = FlagValues<typeof FLAGS>;
+
+/** Lists the challenges for the help. */
+function challengesHelp(): string {
+  const entries = [...CHALLENGES].map(([id, { title, options, limits }]) => {
+    const below = limits === undefined
+      ? ""
+      : `\nlimits: ${limits.messagesPerOperation} messages per operation, median latency ${limits.medianLatencyMs} ms, maximum ${limits.maximumLatencyMs} ms`;
+    return helpEntry(id, `${title}\n${options}${below}`);
+  });
+  return `Challenges of Gossip Glomers; further options override theirs:\n${
+    entries.join("\n")
+  }`;
+}
+
+/** The syntax and help of `gyre test`. */
+export const TEST: CommandLine<typeof FLAGS> = {
+  name: "gyre test",
+  does: COMMANDS.test,
+  about:
+    "Starts several processes of a program, sends them requests, and checks their replies. The options and exit codes are those of maelstrom test.",
+  usage: [
+    "CHALLENGE… --bin PROGRAM [options] [-- ARGUMENTS]",
+    "all --bin FOLDER [options]",
+    "-w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS]",
+  ],
+  flags: FLAGS,
+  notes: [
+    challengesHelp(),
+    "Several challenges, or all, run side by side, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
+  ],
+  positionals: true,
+  repeats: true,
+  usageExitCode: 254,
+};
+
+function pastDate(text: string, name: string): string {
+  const date = new Date(text);
+  if (!(date.getTime() >= 0) || date.toISOString().split("T")[0] !== text) {
+    throw new UsageError(
+      `--${name} must be a day since 1970, such as ${firstOfMonth()}, not '${text}'`,
+    );
+  }
+  if (date.getTime() <= Date.now()) return text;
+  throw new UsageError(
+    `--${name} ${text} is in the future, where programs that clean their caches would delete your files: choose an earlier day`,
+  );
+}

@@ -1,0 +1,19 @@
+/** The settings of a search. */
+import type { Grade } from "../report/terminal/command_result.ts";
+import type { SearchedChallenge } from "./beyond_challenge.ts";
+import type { SeedPlan } from "./seeds.ts";
+
+/** The search that a command line asks for. */
+export interface SearchPlan extends SeedPlan {
+  /** The time for shrinking; 0 skips it. */
+  shrinkMs: number;
+  challenge: SearchedChallenge | undefined;
+  /** The change after which virtual time could run native programs, if it can't. */
+  forNative?: string | undefined;
+  /** Whether `--real-time` is the next step if there is no verdict. */
+  offersRealTime?: boolean;
+  /** The grade if there is no verdict. */
+  noVerdictGrade: Grade;
+  /** Whether to print one line of JSON instead of text. */
+  json: boolean;
+}

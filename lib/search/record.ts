@@ -1,0 +1,71 @@
+/** Stores the run that a search shows, in the same form as a run of `gyre test`. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { leadOf } from "../inspect/lead.ts";
+import type { CommandResult } from "../report/terminal/command_result.ts";
+import { saveTest } from "../report/store/save.ts";
+import {
+  createStore,
+  type Store,
+  type StoredResults,
+} from "../report/store/store.ts";
+import { summaryOf } from "../report/analysis/summary.ts";
+import { TimedLogs } from "../report/store/timed_logs.ts";
+import { nodeErrorOf } from "../report/analysis/node_error.ts";
+import type { SearchedChallenge } from "./beyond_challenge.ts";
+import type { Played } from "./engine.ts";
+
+/** The largest number of lines of a timeline in the terminal, and in the report. */
+const TERMINAL_STEPS = 30;
+const REPORT_STEPS = 300;
+
+/** The facts about a search that are stored with its run. */
+interface SearchFacts {
+  /** The command that repeats the run. */
+  command: string;
+  challenge: SearchedChallenge | undefined;
+  elapsedMs: number;
+  /** Returns the verdict, with a timeline of at most `steps` lines. */
+  linesOf(steps: number): string[];
+}
+
+/** A run that is ready to be stored. Its verdict can be printed even if `save` fails. */
+export interface RunRecord extends Pick<CommandResult, "lead" | "nodeError"> {
+  results: StoredResults;
+  /** @param parent The directory that contains `store`. */
+  save(parent: string): StoredResults & Store;
+}
+
+export function recordOf(
+  run: Played,
+  { command, challenge: chosen, elapsedMs, linesOf }: SearchFacts,
+): RunRecord {
+  const { seed, options, result } = run;
+  const text = linesOf(TERMINAL_STEPS);
+  // The limits of a challenge don't apply to a short run.
+  const grading = { args: [], challenge: undefined, strict: false };
+  const summary = summaryOf(result, options, grading, elapsedMs);
+  const challenge = chosen && { id: chosen.id, changed: chosen.changed };
+  const results = { ...summary, command, seed, challenge, text };
+  const logs = new TimedLogs(run.logs);
+  return {
+    results,
+    lead: summary.passed ? undefined : leadOf(result, options, summary, logs),
+    nodeError: summary.passed ? undefined : nodeErrorOf(result),
+    save(parent) {
+      const store = createStore(options.workload, parent);
+      const report = linesOf(REPORT_STEPS);
+      writeLogs(store.directory, run);
+      saveTest(store.directory, results, result, options, logs, report);
+      return { ...results, ...store };
+    },
+  };
+}
+
+function writeLogs(directory: string, { options, logs }: Played): void {
+  for (const id of options.nodeIds) {
+    const lines = logs.filter(({ node }) => node === id);
+    const log = lines.map(({ text }) => `${text}\n`).join("");
+    writeFileSync(join(directory, "node-logs", `${id}.log`), log);
+  }
+}

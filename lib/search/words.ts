@@ -1,0 +1,187 @@
+/** The text of the verdicts of `gyre sim`. */
+import { WORKLOADS } from "../maelstrom/workloads.ts";
+import { blindSpotLine } from "../report/text/blind_spots.ts";
+import { NOTHING_CUT, replicationHints } from "../report/analysis/hints.ts";
+import {
+  changeLines,
+  differenceLines,
+  problemText,
+  runLines,
+  sizeOfRun,
+} from "../report/text/short_run.ts";
+import type { TestResult } from "../runner/result.ts";
+import { raceKey } from "../runner/threads/races.ts";
+import { plural } from "../util/plural.ts";
+import { problemsOf } from "../report/analysis/test_causes.ts";
+import type { Played } from "./engine.ts";
+import { hasOnlyRaces } from "./judge.ts";
+import type { Seeds } from "./seeds.ts";
+import type { SearchPlan } from "./plan.ts";
+
+/** A search that passes with fewer seeds says so. */
+const ENOUGH_SEEDS = 100;
+
+/** Everything that a search has found out about a failing seed. */
+export interface Failure {
+  /** The run that failed first. */
+  found: Played;
+  /** That run after shrinking. */
+  small: Played;
+  /** The run to show: `small`, or a variant that isolates a thread switch. */
+  shown: Played;
+  /** Whether a limit ended the shrinking. */
+  isCutShort: boolean;
+  /** The result of playing `small` a second time, if that was done. */
+  again: TestResult | undefined;
+  /** Notes on whether the failure needs more than the challenge tests. */
+  beyond: readonly string[];
+}
+
+export function progressText(
+  { passed, failed }: Seeds,
+  plan: SearchPlan,
+): string {
+  const others = failed.length === 0 ? "" : `, ${failed.length} did not`;
+  return `${passed}${ofTotal(plan)} seeds passed${others}`;
+}
+
+/** Describes a search in which all seeds passed. */
+export function passLines(
+  last: Played,
+  seeds: Seeds,
+  plan: SearchPlan,
+  elapsedMs: number,
+): string[] {
+  const { passed, tallies, hints, coverage, exercised } = seeds;
+  const sum = (field: "ok" | "sent") =>
+    [...tallies.values()].reduce((sum, tally) => sum + tally[field], 0);
+  const seconds = (elapsedMs / 1000).toFixed(1);
+  const { waitMs = 0 } = seeds.warmUp ?? {};
+  const { workload } = last.options;
+  const { unchecked } = WORKLOADS[workload]?.create(last.options) ?? {};
+  const who = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
+  return [
+    `${who} passed in ${seconds} s. ${sum("ok")} of ${
+      plural(sum("sent"), "request")
+    } succeeded.`,
+    ...plan.maxMs === Infinity ? [] : fewSeedsLines(passed, elapsedMs),
+    ...waitMs > 0
+      ? [
+        `The nodes don't serve at once, so most seeds wait ${
+          waitMs / 1000
+        } s before their first request.`,
+      ]
+      : [],
+    ...[...hints.values()].sort((a, b) => a.seed - b.seed).flatMap(
+      ({ seed, lines: [first, ...rows] }) => [
+        `Hint: in seed ${seed}, ${first}${rows.length > 0 ? "" : "."}`,
+        ...rows.map((row) => `  ${row}`),
+      ],
+    ),
+    ...replicationHints(exercised).map((hint) => `Hint: ${hint}.`),
+    ...exercised.cutsNothing ? [NOTHING_CUT] : [],
+    ...coverage ? [blindSpotLine(coverage, plan.forNative, unchecked)] : [],
+  ];
+}
+
+/** Warns if time has ended the search after few seeds. */
+function fewSeedsLines(passed: number, elapsedMs: number): string[] {
+  if (passed >= ENOUGH_SEEDS) return [];
+  const minutes = Math.ceil(elapsedMs / passed * ENOUGH_SEEDS / 60e3);
+  return [
+    `That is little for rare bugs, which can need ${ENOUGH_SEEDS} seeds or more. For ${ENOUGH_SEEDS}, add --minutes ${minutes}.`,
+  ];
+}
+
+export function noVerdictLine({ seed, result }: Played): string {
+  return `No verdict for seed ${seed}: ${problemText(result)}.`;
+}
+
+/** Describes a run without a verdict, with a timeline of at most `steps` lines. */
+export function noVerdictLines(run: Played, steps: number): string[] {
+  return [
+    noVerdictLine(run),
+    `The run: ${sizeOfRun(run)}`,
+    ...runLines(run, steps),
+  ];
+}
+
+/** Describes a failure, with a timeline of at most `steps` lines. */
+export function failureLines(
+  { found, small, shown, isCutShort, again, beyond }: Failure,
+  seeds: Seeds,
+  plan: SearchPlan,
+  steps: number,
+): string[] {
+  const { passed, onlyRaced } = seeds;
+  const { repeats } = small;
+  const notes = [
+    ...hasOnlyRaces(small.result) && passed + onlyRaced > 1
+      ? [`No other check failed in ${passed + onlyRaced} seeds.`]
+      : [],
+    ...askedAgainLines(small, seeds),
+    ...changeLines(found.result, small.result),
+    ...beyond,
+    ...isCutShort
+      ? ["A smaller run may exist: --shrink-seconds allows more time."]
+      : [],
+    ...again ? differenceLines(small.result, again) : [],
+    ...repeats
+      ? [
+        `This run failed again in ${repeats.failed} of ${repeats.of} attempts.`,
+      ]
+      : [],
+  ];
+  const total = plan.firstSeed === 1 && !small.demands.onlyRaces
+    ? ofTotal(plan)
+    : "";
+  return [
+    `Seed ${small.seed}${total} fails: ${problemText(shown.result)}.`,
+    ...small.hangs ? [] : [
+      `${small.cut === found.cut ? "The run" : "Smallest failing run"}: ${
+        sizeOfRun(shown)
+      }`,
+      ...runLines(withAllRaces(shown, seeds), steps),
+    ],
+    ...notes,
+  ];
+}
+
+/** Rules out a slow election as the reason why no request of a type has succeeded. */
+function askedAgainLines(
+  { result, demands: { mustSucceed } }: Played,
+  seeds: Seeds,
+): string[] {
+  const { periodMs = 0, succeeded = [] } = seeds.warmUp ?? {};
+  const seconds = Math.round(periodMs / 1000);
+  const isRefused = problemsOf(result)[0]?.kind === "none-succeeded" &&
+    !succeeded.includes(mustSucceed!);
+  return isRefused && seconds > 0
+    ? [
+      `Gyre also asked for ${seconds} s on a healthy network, in case the nodes need time to start. None succeeded.`,
+    ]
+    : [];
+}
+
+/** Adds the data races that only other runs of the search had. */
+function withAllRaces(run: Played, seeds: Seeds): Played {
+  const { races = [] } = run.result;
+  const own = new Set(races.map(raceKey));
+  const others = [...seeds.races.values()]
+    .filter((race) => !own.has(raceKey(race))).sort((a, b) => a.seed - b.seed);
+  return { ...run, result: { ...run.result, races: [...races, ...others] } };
+}
+
+/** Returns the words after a count of seeds, such as " of 100". */
+function ofTotal({ seeds, maxMs }: SearchPlan): string {
+  return seeds > 1 && maxMs === Infinity ? ` of ${seeds}` : "";
+}
+
+/** Returns the next step after virtual time has given no verdict. */
+export function realTimeLine(
+  commandWith: (flags: Record<string, string | undefined>) => string,
+): string {
+  return `To search in real time: ${
+    commandWith({ date: undefined, "real-time": "" })
+  }`;
+}
