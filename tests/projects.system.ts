@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import { exportAll, LOOSEST, STRICTEST } from "./support/consumer.ts";
 import { root } from "./support/root.ts";
+import { assertHasProbe } from "./support/probe.ts";
 import { Project } from "./support/project.ts";
 import { compileOptions } from "./support/official_runtime.ts";
 import { succeed } from "./support/succeed.ts";
@@ -75,4 +76,21 @@ Deno.test("the binary of a new project answers init", async () => {
     SAMPLES[0]!.input,
   );
   assertStringIncludes(output, "init_ok");
+});
+
+// Other systems would run it in real time, as the check `smoke` does.
+Deno.test("a linked project has the embedded files", {
+  ignore: Deno.build.os !== "linux",
+}, async () => {
+  await using project = new Project();
+  await project.create("node");
+  // This task imports them through the link.
+  const sim = await project.deno(["task", "sim", "--seeds=1"], {
+    below: "node",
+  });
+  assertEquals(sim.code, 0, sim.stderr);
+  await assertHasProbe(
+    [Deno.execPath(), "task", "gyre"],
+    `${project.dir}/node`,
+  );
 });

@@ -18,6 +18,8 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
+      # Each release of Clippy has new rules.
+      - run: rustup default 1.95.0
       - run: CHROMIUM=$(command -v google-chrome) .ci/run --all
   portable:
     strategy:

@@ -203,6 +203,11 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     reuses: PACKAGE,
     isPortable: true,
   },
+  "languages": {
+    does: "format, lint and types of the Python, Go, Rust and Java in lib/",
+    stage: "systems",
+    full: tests("checks/languages.system"),
+  },
   "seeds": {
     does: "simulations of each workload, with both versions of Deno",
     stage: "systems",
@@ -218,6 +223,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
       "Chromium: ",
       "strictest",
       "(npm|binary): gyre test stores",
+      "embedded files",
     ],
     reuses: { ...BINARY, ...PACKAGE },
   },
@@ -257,7 +263,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     does: "the same with Deno 2.7",
     stage: "systems",
     full: tests("projects.system"),
-    shortTests: ["first project"],
+    shortTests: ["first project", "embedded files"],
     deno: OLD_DENO,
     isPortable: true,
   },

@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { COMMANDS } from "../../lib/commands/commands.ts";
 import { type Outcome, outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
+import { assertHasProbe } from "../support/probe.ts";
 import { Project } from "../support/project.ts";
 import { succeed } from "../support/succeed.ts";
 import { installed, node, npm, textsIn } from "./installed.ts";
@@ -225,6 +226,11 @@ for (const [name, gyre] of Object.entries({ checkout: CHECKOUT, ...BUILT })) {
       cwd: project.dir,
     });
     assert(/^1 .* passed\n2 .* failed: /.test(table.stdout), table.stdout);
+  });
+
+  Deno.test(`${name}: leaks has the embedded files`, async () => {
+    await using project = new Project();
+    await assertHasProbe(gyre, project.dir);
   });
 
   Deno.test(`${name}: playground serves the page that it writes`, async () => {

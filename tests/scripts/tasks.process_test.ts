@@ -31,15 +31,16 @@ Deno.test("every alias of deno task verify names a check", () => {
 
 test("every task and check prints its usage with --help", async () => {
   const commands = [
-    ..."bench compile demo install new npm playground sim site verify".split(
-      " ",
-    ).map(
-      (name) => {
-        const { command } = tasks[name] as { command: string };
-        // Without `deno task setup`, which has run before the tests.
-        return [name, command.split(" && ").at(-1)!.replace(/^deno /, "")];
-      },
-    ),
+    ..."bench compile demo embed install new npm playground sim site verify"
+      .split(
+        " ",
+      ).map(
+        (name) => {
+          const { command } = tasks[name] as { command: string };
+          // Without `deno task setup`, which has run before the tests.
+          return [name, command.split(" && ").at(-1)!.replace(/^deno /, "")];
+        },
+      ),
     ..."coverage explore fuzz maelstrom mutants runs soak verdicts".split(" ")
       .map((name) => [`verify ${name}`, ROWS[name]!.full]),
   ];

@@ -6,6 +6,7 @@ import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { labelOf } from "../../explain/traffic.ts";
 import { eventsOf, traceOf } from "../../runner/trace.ts";
+import { EMBEDDED } from "../../util/embedded.ts";
 import { baseType, inColourOrder } from "../diagram/message_colours.ts";
 import { logText } from "../text/event_words.ts";
 import type { Focus } from "./focus.ts";
@@ -18,20 +19,6 @@ const MAX_MESSAGES = 20_000;
 const MAX_CHARACTERS = 10_000_000;
 /** The lead of a shortened recording before its start time, in µs. */
 const BEFORE_US = 1_000_000;
-
-/** Fills the player's page with the recording, and shows it. */
-const SCRIPT = `(async () => {
-  const read = (id) => {
-    const text = atob(document.getElementById(id).textContent);
-    const bytes = Uint8Array.from(text, (character) => character.charCodeAt(0));
-    const stream = new Blob([bytes]).stream();
-    return new Response(stream.pipeThrough(new DecompressionStream("gzip"))).text();
-  };
-  const [page, recording] = await Promise.all([read("player-page"), read("recording")]);
-  const frame = document.getElementById("player");
-  frame.srcdoc = page.replace("START-MS", frame.dataset.startMs)
-    .replace("RECORDING", () => recording);
-})();`;
 
 /** Returns the player as HTML. It opens at the focus. */
 export function playerPart(
@@ -68,7 +55,7 @@ export function playerPart(
 <iframe id="player" title="Player" data-start-ms="${startMs}"></iframe>
 <script type="text/plain" id="player-page">${page}</script>
 <script type="text/plain" id="recording">${data}</script>
-<script>${SCRIPT}</script>`;
+<script>${EMBEDDED["pages/player.js"]}</script>`;
 }
 
 /** Returns the types of the player's messages, in the order of their colours. */

@@ -1,6 +1,7 @@
 /** Builds a package or a file of Go. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
+import { EMBEDDED } from "../../util/embedded.ts";
 import type { Compiler, Source, Target } from "../runtime.ts";
 import {
   BuildFailure,
@@ -9,7 +10,6 @@ import {
   runTool,
 } from "../shared/toolchain.ts";
 import { withOverlay } from "./overlay.ts";
-import { probeSource } from "./probe.ts";
 import { filesWithSwitches } from "./switches.ts";
 
 const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
@@ -108,6 +108,11 @@ function librariesOf({ GOMODCACHE, GOMOD, GOWORK }: Settings): string[] {
     .map((manifest) => join(dirname(manifest), "vendor"));
   return [GOMODCACHE, ...vendors].filter((folder) => folder !== "")
     .map((folder) => join(folder, sep).replaceAll(sep, "/"));
+}
+
+function probeSource(libraries: readonly string[]): string {
+  const list = libraries.map((folder) => JSON.stringify(folder)).join();
+  return EMBEDDED["go/probe/probe.go"].replace("/* LIBRARIES */", () => list);
 }
 
 /** Without such a file, `go env` prints nothing, "off", or the null device. */

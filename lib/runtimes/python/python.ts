@@ -1,12 +1,11 @@
 /** Python. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { readFileSync } from "node:fs";
 import process from "node:process";
 import type { Crash, Frame, Runtime, Wait } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
 import { borderOf, findExceptions, placesOf } from "../shared/stacks.ts";
 import { isLibrary } from "./libraries.ts";
-import { PROBE } from "./probe.ts";
+import { probe } from "./probe.ts";
 
 /** A frame of a traceback, or of `faulthandler`. */
 const FRAME = /^ *File "(.*)", line (\d+)(?:,? in (.*))?$/;
@@ -54,17 +53,7 @@ export const python: Runtime = {
     // It prints this after 100 threads.
     isPartial: (dump) => dump.includes("..."),
   },
-  probe: {
-    install(folder) {
-      const path = join(folder, "python");
-      mkdirSync(path);
-      writeFileSync(join(path, "sitecustomize.py"), PROBE);
-      return (env) => ({
-        ...env,
-        PYTHONPATH: [path, env["PYTHONPATH"]].filter(Boolean).join(delimiter),
-      });
-    },
-  },
+  probe,
   advice: {
     fixFor: (crash) =>
       crash.includes("[WinError 10038]")

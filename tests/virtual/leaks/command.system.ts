@@ -8,7 +8,7 @@ import { outcome } from "../../support/outcome.ts";
 import { Project } from "../../support/project.ts";
 import { echoInPython, GYRE } from "../native/gyre.ts";
 import { PYTHON } from "../native/transcript.ts";
-import { CASES } from "./nodes.ts";
+import { CASES, GO_NODE } from "./nodes.ts";
 
 const PATIENT = "--max-seconds=600";
 const argsOf = (name: string) => CASES.find((one) => one.name === name)!.args();
@@ -225,7 +225,7 @@ Deno.test("leaks: the stored fix is the code of go/fixed, which passes gyre sim 
   const [, path] = /\nFix: .* The code is in (.*)\.\n/.exec(found.stdout)!;
   const [, fix] = /^```go\n([^`]+)```/m.exec(project.read(path!))!;
   assertStringIncludes(
-    Deno.readTextFileSync(new URL("go/call.go", import.meta.url)),
+    Deno.readTextFileSync(`${GO_NODE}/call.go`),
     fix!,
   );
   const { code, stdout } = await outcome(
@@ -235,7 +235,7 @@ Deno.test("leaks: the stored fix is the code of go/fixed, which passes gyre sim 
       "3c",
       "--seeds=6",
       "--bin",
-      fileURLToPath(new URL("go", import.meta.url)),
+      GO_NODE,
       "fixed",
     ],
     { cwd: project.dir },

@@ -1,6 +1,7 @@
 /** Leaking and correct nodes, with the verdicts that `gyre leaks` must give. */
 import { execFileSync } from "node:child_process";
-import { join } from "node:path";
+import { cpSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { findProgram } from "../../../lib/process/find_program.ts";
 import { GYRE } from "../native/gyre.ts";
@@ -27,19 +28,28 @@ addEventListener(
 );
 const built = new Set<string>();
 
+/** The folder of the node in Go, together with the helper of `fix.md`. */
+export const GO_NODE: string = join(directory, "source", "go");
+cpSync(source("go"), GO_NODE, { recursive: true });
+cpSync(
+  source("../../../lib/runtimes/go/embedded/fix/call.go"),
+  join(GO_NODE, "call.go"),
+);
+
 /** Runs a compiler once, and returns the path of its output, which is its last argument. */
 function compile(name: string, folder: string, command: string): string {
   const path = join(directory, name);
   const args = [...command.split(" "), path];
-  if (!built.has(name)) execFileSync("env", args, { cwd: source(folder) });
+  const cwd = resolve(source("."), folder);
+  if (!built.has(name)) execFileSync("env", args, { cwd });
   built.add(name);
   return path;
 }
 
 const GO = "go build -buildvcs=false -o";
 const PROGRAMS = {
-  go: () => [source("go")],
-  wasm: () => [source("go")],
+  go: () => [GO_NODE],
+  wasm: () => [GO_NODE],
   rust: () => [source("rust/main.rs")],
   python: () => [PYTHON, source("python/main.py")],
   "python-asyncio": () => [PYTHON, source("python/tasks.py")],
@@ -50,9 +60,9 @@ const PROGRAMS = {
     ...["-cp", compile("java", "java", "javac Main.java -d"), "Main"],
   ],
   // These have no probe.
-  "go-binary": () => [compile("go", "go", GO)],
+  "go-binary": () => [compile("go", GO_NODE, GO)],
   "wasm-binary":
-    () => [compile("go.wasm", "go", `GOOS=wasip1 GOARCH=wasm ${GO}`)],
+    () => [compile("go.wasm", GO_NODE, `GOOS=wasip1 GOARCH=wasm ${GO}`)],
   "rust-binary":
     () => [compile("rust", "rust", "rustc --edition=2021 -O main.rs -o")],
   "python-isolated": () => [PYTHON, "-I", source("python/main.py")],

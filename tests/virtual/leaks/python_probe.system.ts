@@ -393,3 +393,18 @@ ${LOOP}`);
   const grown = growth(await program.round(), await program.round());
   assertEquals(grown, { "kept: kept = []": 100 });
 });
+
+Deno.test("Python's probe: its modules neither hide the user's nor count as such", async () => {
+  await using program = new Program(
+    `import report, walk\nadd = walk.kept.append\n${LOOP}`,
+    { "walk.py": "from report import kept", "report.py": "kept = []" },
+  );
+  await program.round();
+  const sites = Object.keys(await program.round());
+  assertEquals(
+    sites.filter((site) =>
+      !/^calls of|serve|sys\.stdin|print\(|: \w+\.py$/.test(site)
+    ),
+    ["kept: kept = []"],
+  );
+});

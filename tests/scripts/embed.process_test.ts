@@ -1,0 +1,49 @@
+/** The files in other languages that Gyre carries as text. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { ADDED_FILE } from "../../lib/runtimes/go/stacks.ts";
+import { AGENT_HEADING } from "../../lib/runtimes/jvm/agent.ts";
+import { HOLD_IMPORT } from "../../lib/runtimes/runtime.ts";
+import {
+  PROBE_MARK,
+  PROBE_POLL_MS,
+  PROBE_VARIABLE,
+} from "../../lib/runtimes/shared/probe.ts";
+import { EMBEDDED } from "../../lib/util/embedded.ts";
+import { readEmbedded } from "../../scripts/embed.ts";
+import { test } from "../support/permissions.ts";
+
+const texts: Record<string, string> = EMBEDDED;
+
+test("lib/util/embedded.ts is up to date", () => {
+  const files = readEmbedded();
+  const stale = Object.keys({ ...files, ...texts })
+    .filter((name) => files[name] !== texts[name]);
+  assertEquals(stale, [], "run deno task embed");
+});
+
+Deno.test("the embedded files have the same constants as Gyre", () => {
+  const mark = PROBE_MARK.replace("\t", "\\t");
+  const variable = `"${PROBE_VARIABLE}"`;
+  const expected = {
+    "go/hold/hold.go": [
+      `//line ${ADDED_FILE}:1`,
+      `//go:wasmimport ${HOLD_IMPORT.module} ${HOLD_IMPORT.name}\n`,
+      `== ${HOLD_IMPORT.askPlace} { // askPlace`,
+      `== ${HOLD_IMPORT.printStack} { // printStack`,
+    ],
+    "go/probe/probe.go": [mark, variable, `PollMs = ${PROBE_POLL_MS}\n`],
+    "javascript/probe.cjs": [mark, `POLL_MS = ${PROBE_POLL_MS};`],
+    "jvm/GyreProbe.java": [
+      AGENT_HEADING,
+      variable,
+      `POLL_MS = ${PROBE_POLL_MS};`,
+    ],
+    "python/_gyre_probe/protocol.py": [mark, `POLL_MS = ${PROBE_POLL_MS}\n`],
+    "python/sitecustomize.py": [variable],
+    "rust/allocator.rs": [`"${PROBE_VARIABLE}\\0"`],
+    "rust/probe.rs": [mark, variable, `POLL_MS: u64 = ${PROBE_POLL_MS};`],
+  };
+  for (const [name, parts] of Object.entries(expected)) {
+    for (const part of parts) assertStringIncludes(texts[name]!, part, name);
+  }
+});
