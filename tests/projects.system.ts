@@ -78,9 +78,8 @@ Deno.test("the binary of a new project answers init", async () => {
   assertStringIncludes(output, "init_ok");
 });
 
-// Other systems would run it in real time, as the check `smoke` does.
 Deno.test("a linked project has the embedded files", {
-  ignore: Deno.build.os !== "linux",
+  ignore: Deno.build.os === "windows",
 }, async () => {
   await using project = new Project();
   await project.create("node");

@@ -51,7 +51,11 @@ async function runTool(
 
 /** Writes the sources: `lib/`, a module per export that refers to it, and the command. */
 function writeSources(dir: string): void {
-  cpSync(join(root, "lib"), join(dir, "lib"), { recursive: true });
+  cpSync(join(root, "lib"), join(dir, "lib"), {
+    recursive: true,
+    // These files are no modules. `lib/util/embedded.ts` has their texts.
+    filter: (path) => basename(path) !== "embedded",
+  });
   const command = Deno.readTextFileSync(join(root, "scripts/npm/gyre.ts"));
   Deno.writeTextFileSync(
     join(dir, "gyre.ts"),

@@ -1,27 +1,26 @@
-import { assertStringIncludes } from "@std/assert";
-import { fileURLToPath } from "node:url";
+import { assert, assertEquals } from "@std/assert";
+import { existsSync } from "node:fs";
+import { readEmbedded } from "../../scripts/embed.ts";
 import { outcome } from "./outcome.ts";
-import { root } from "./root.ts";
-import { succeed } from "./succeed.ts";
 
-/** Checks that an installation of Gyre has the embedded files. Only Python's probe can name this leak's line. */
+/** Checks that an installation of Gyre gives a node the files of Python's probe. */
 export async function assertHasProbe(
   gyre: readonly [string, ...string[]],
   cwd: string,
 ): Promise<void> {
-  // A version manager's shim starts slowly in virtual time.
-  const python = await succeed([
-    "python3",
-    "-c",
-    "import sys; print(sys.executable)",
-  ]);
-  const node = fileURLToPath(new URL("tests/smoke/nodes/node.py", root));
-  const leaks = "leaks 1 --seed 1 --table-limit 100 --max-seconds 400".split(
-    " ",
-  );
-  const { stdout, stderr } = await outcome(
-    [...gyre, ...leaks, "--bin", python.trim(), "--", node, "leak"],
-    { cwd },
-  );
-  assertStringIncludes(stdout, "kept = []", stderr);
+  // This node only copies the files, as a whole run takes minutes in Node.js.
+  const node = ["/bin/sh", "--", "-c", 'cp -R "${PYTHONPATH%%:*}" "$0"', cwd];
+  const { stdout, stderr } = await outcome([
+    ...gyre,
+    "leaks",
+    "1",
+    "--real-time",
+    "--bin",
+    ...node,
+  ], { cwd });
+  assert(existsSync(`${cwd}/python/sitecustomize.py`), stdout + stderr);
+  for (const [name, text] of Object.entries(readEmbedded())) {
+    if (!name.startsWith("python/")) continue;
+    assertEquals(Deno.readTextFileSync(`${cwd}/${name}`), text);
+  }
 }
