@@ -2,14 +2,14 @@
  * Decides whether a Go program works with a non-blocking stdin. `os.Stdin` hides the difference:
  * it waits in Go's poller. Any other reader of descriptor 0 would get the error EAGAIN.
  */
-import type { Elf, Section } from "../shared/elf.ts";
+import type { Elf, Section, Span } from "../shared/elf.ts";
 import { scan, startsOf, targetOf } from "../shared/machine_code.ts";
 import { buildInfoOf, functionsOf } from "./tables.ts";
 
 /** Before Go 1.21, `os.Stdin.Fd()` made the descriptor block again. */
 const FIRST_MINOR_VERSION = 21;
-/** If one of these is missing, the names are obfuscated, or Go has changed them. */
-const EXPECTED = ["syscall.read", "internal/poll.(*FD).Read"];
+/** A program without this function reads its input in some other way. */
+const READ_OF_FILE = "internal/poll.(*FD).Read";
 /** With these functions, a program could pass stdin to other code, or notice the poller. The linker drops them if they are unused. */
 const UNSAFE_ANYWHERE =
   /^(syscall\.(forkExec|Exec)|plugin\.open|internal\/poll\.setDeadlineImpl|os\.\(\*rawConn\)\.Read)$/;
@@ -30,9 +30,9 @@ export function canPollInput(elf: Elf): boolean {
   const [, minor = 0] = /go1\.(\d+)/.exec(buildInfoOf(elf)) ?? [];
   if (!code || Number(minor) < FIRST_MINOR_VERSION) return false;
   const functions = functionsOf(elf);
-  const names = functions.map(({ name }) => name);
-  if (!EXPECTED.every((name) => names.includes(name))) return false;
-  if (names.some((name) => UNSAFE_ANYWHERE.test(name))) return false;
+  if (!functions.some(({ name }) => name === READ_OF_FILE)) return false;
+  if (!findsKnownCall(code, functions)) return false;
+  if (functions.some(({ name }) => UNSAFE_ANYWHERE.test(name))) return false;
 
   // A function value is the address of a constant that points to the function.
   const starts = [RAW_ACCESS, YIELD].flatMap((name) =>
@@ -42,15 +42,33 @@ export function canPollInput(elf: Elf): boolean {
   const values = pointersTo(starts, data);
   const isInVariable = pointersTo(values, data).length > 0;
   const targets = new Set([...starts, ...values]);
-  const isTarget = (at: number) =>
-    targets.has(code.start + targetOf(code.bytes, at));
   return !isInVariable &&
     functions.every((caller) =>
-      TRUSTED.test(caller.name) ||
-      REFERENCES.every(([opcode, offset]) =>
-        scan(code, caller, opcode, (at) => isTarget(at + offset)).length === 0
-      )
+      TRUSTED.test(caller.name) || !refersTo(code, caller, targets)
     );
+}
+
+/**
+ * Tries the search on a call that every node has. It fails if the names are obfuscated or
+ * Go has changed them, and if the addresses are wrong, as in a stripped program with cgo.
+ */
+function findsKnownCall(code: Section, functions: readonly Span[]): boolean {
+  const caller = functions.find(({ name }) => name === "syscall.read");
+  const callee = new Set(startsOf(functions, /^syscall\.Syscall$/));
+  return caller !== undefined && refersTo(code, caller, callee);
+}
+
+/** Whether a function calls one of some addresses, or loads it. */
+function refersTo(
+  code: Section,
+  caller: Span,
+  targets: ReadonlySet<number>,
+): boolean {
+  const isTarget = (at: number) =>
+    targets.has(code.start + targetOf(code.bytes, at));
+  return REFERENCES.some(([opcode, offset]) =>
+    scan(code, caller, opcode, (at) => isTarget(at + offset)).length > 0
+  );
 }
 
 /** Returns the addresses of the words that point to one of the targets. Addresses in a file fit into 32 bits. */

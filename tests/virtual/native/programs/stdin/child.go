@@ -1,14 +1,11 @@
 package main
 
-import (
-	"os"
-	"os/exec"
-)
+import "os"
 
 func init() {
-	cat := exec.Command("cat")
-	cat.Stdin, cat.Stdout = os.Stdin, os.Stdout
-	cat.Run()
+	files := []*os.File{os.Stdin, os.Stdout}
+	cat, _ := os.StartProcess("/bin/cat", []string{"cat"}, &os.ProcAttr{Files: files})
+	cat.Wait()
 }
 
 func read(buffer []byte) (int, error) {

@@ -9,6 +9,7 @@ import (
 )
 
 func main() {
+	os.Stdin.Read(nil) // a program without this method would be ruled out for that alone
 	buffer := make([]byte, 100)
 	for {
 		count, err := read(buffer)
