@@ -727,3 +727,22 @@ Deno.test("a failed set-up gets a verdict also if its finding names no node", ()
   });
   assertEquals(lines[0], `Invalid: ${text}.`);
 });
+
+Deno.test("a challenge's verdict starts with a capital, but a node's id keeps its case", () => {
+  const headline = (result: number[]) =>
+    testOn(["3a", "--nodes", "alpha"], [
+      { f: "add", value: 1, node: "alpha" },
+      { f: "read", result, final: true, node: "alpha" },
+    ]).lines[0]!;
+  assertStringIncludes(headline([1]), "passed. The node has");
+  assertStringIncludes(headline([]), "failed. alpha is missing");
+});
+
+Deno.test("the further lines of a node's error text are indented below the verdict", () => {
+  const error = "13: Traceback:\nKeyError";
+  const [first, second] = verdictOn("unique-ids", [
+    { f: "generate", status: "fail", code: 13, error },
+  ]);
+  assertStringIncludes(first!, "Traceback.");
+  assertStringIncludes(second!, "  KeyError");
+});
