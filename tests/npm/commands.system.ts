@@ -98,12 +98,11 @@ for (const [name, gyre] of Object.entries(BUILT)) {
       ] as const
     ) {
       const args = (line + flags).split(" ");
-      const [built, source] = await Promise.all([gyre, CHECKOUT].map(
-        async (one) =>
-          comparable(await outcome([...one, ...args], { cwd: project.dir })),
-      ));
-      assertEquals(built, source);
-      const [code, text] = built!;
+      const run = async (one: Program) =>
+        comparable(await outcome([...one, ...args], { cwd: project.dir }));
+      // The runs take turns, because each replaces the link store/latest.
+      const [code, text] = await run(gyre);
+      assertEquals([code, text], await run(CHECKOUT));
       assertEquals(code, 1);
       assert(expected.test(text), text);
     }
