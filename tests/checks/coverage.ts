@@ -56,6 +56,25 @@ async function deno(...args: string[]): Promise<void> {
   if (!success) Deno.exit(1);
 }
 
+/**
+ * Removes the profiles that `deno coverage` can't read. Tests kill processes,
+ * sometimes while these write their profiles.
+ */
+function removeTruncatedProfiles(): void {
+  const profiles = new URL("coverage/", root);
+  for (const { name } of Deno.readDirSync(profiles)) {
+    if (!name.endsWith(".json")) continue;
+    const file = new URL(name, profiles);
+    const text = Deno.readTextFileSync(file);
+    try {
+      JSON.parse(text);
+    } catch {
+      console.log(`Ignoring the truncated profile ${name}.`);
+      Deno.removeSync(file);
+    }
+  }
+}
+
 // Processes that tests start inherit the folder for their coverage.
 await deno(
   ...["task", "test", ...folder ? [`tests/${folder}`] : []],
@@ -64,6 +83,7 @@ await deno(
 for (const files of folder ? [] : SYSTEM_TESTS) {
   await deno("test", "--no-check", "--parallel", "-A", ...COLLECT, ...files);
 }
+removeTruncatedProfiles();
 await deno(
   ...[
     "coverage",
