@@ -316,6 +316,8 @@ export class RpcOracle {
   /** Called when the node has reported a reap. */
   reported(report: ReapReport): void {
     this.#report = report;
+    // The next reap may wait briefly, even for RPCs that had already expired.
+    this.#reapBeganAt = -Infinity;
   }
 
   /** Called when the node is closing. It may cancel pending RPCs from now on. */

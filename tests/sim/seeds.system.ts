@@ -29,6 +29,10 @@ for (const workload of byForm(["lin-kv"], Object.keys(SCENARIOS))) {
   });
 }
 
+Deno.test("a pause during a reap doesn't count as the next reap's wait for input", async () => {
+  await sim(Deno.execPath(), "--workload callbacks --seed 504038210");
+});
+
 Deno.test("seeds pass, and each repeats exactly", async () => {
   await sim(Deno.execPath(), `${seeds(100)} --twice`);
 });
