@@ -66,13 +66,14 @@ export class LineProcess implements NodeProcess {
     let closing: ReturnType<typeof setTimeout> | undefined;
     this.exited = new Promise((resolve) => {
       const exit: ProcessExit = { code: null, signal: null };
-      const close = () => {
+      const close = async () => {
         if (this.#isOver) return;
         this.#isOver = true;
         clearTimeout(closing);
-        this.#tree.release();
+        const released = this.#tree.release();
         output.close();
         options.onExit?.(exit);
+        await released;
         resolve(exit);
       };
       child.once("exit", (code, signal) => {

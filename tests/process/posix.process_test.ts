@@ -37,7 +37,7 @@ test(
       );
     }
     assertEquals(tree.programs(), []);
-    tree.release();
+    await tree.release();
   },
 );
 

@@ -49,5 +49,5 @@ export interface ProcessTree {
   /** Lists those that run. Some systems give only the name of a program in place of its path. */
   programs(): [pid: number, path: string][];
   /** Frees its resources, after all of them have ended. */
-  release(): void;
+  release(): void | Promise<void>;
 }
