@@ -14,7 +14,10 @@ const maelstrom = Deno.env.get("MAELSTROM");
 const AT_ONCE = maelstrom ? 2 : 6;
 
 async function run(args: string[]): Promise<{ code: number; stdout: string }> {
-  if (!maelstrom) return await gyreTest(args);
+  // Some partitions separate all neighbours. No request can succeed then, which
+  // changes the verdict, so runs with faults have a fixed seed.
+  const seed = args.includes("--nemesis") ? ["--seed", "1"] : [];
+  if (!maelstrom) return await gyreTest([...seed, ...args]);
   const cwd = Deno.makeTempDirSync();
   const { code } = await outcome([maelstrom, "test", ...args], { cwd });
   Deno.removeSync(cwd, { recursive: true });
