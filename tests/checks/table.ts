@@ -175,6 +175,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     full: tests("virtual/**/*.system"),
     short: tests(
       "virtual/native/calls.system",
+      "virtual/native/forks.system",
       "virtual/native/go_stdin.system",
       "virtual/native/isolation.system",
       "virtual/overtaken.system",

@@ -39,7 +39,9 @@ export const EVENT = { FORK: 1, VFORK: 2, CLONE: 3, EXEC: 4, SECCOMP: 7 } as con
 export const POLL = { IN: 1, PRI: 2, OUT: 4 } as const;
 export const PROT = { READ: 1, WRITE: 2, EXEC: 4 } as const;
 // deno-fmt-ignore
-export const OPEN = { WRONLY: 1, RDWR: 2, NONBLOCK: 0x800, CLOEXEC: 0x80000 } as const;
+export const OPEN = {
+  RDONLY: 0, WRONLY: 1, RDWR: 2, NONBLOCK: 0x800, CLOEXEC: 0x80000,
+} as const;
 export const FCNTL = { GETFL: 3, SETFL: 4, SETPIPE_SZ: 1031 } as const;
 export const MAP_SHARED = 1;
 export const AT_FDCWD = -100;
@@ -50,6 +52,7 @@ export const PIPE_BUF = 4096;
 // deno-fmt-ignore
 export const FILE_TYPE = {
   MASK: 0o170000, DEVICE: 0o20000, DIRECTORY: 0o40000, REGULAR: 0o100000,
+  PIPE: 0o10000, SOCKET: 0o140000,
 } as const;
 
 /** Reads a signed 64-bit integer. It is exact up to 2^53, which all addresses are below. */

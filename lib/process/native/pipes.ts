@@ -10,7 +10,7 @@ import { FCNTL, OPEN, PIPE_BUF } from "./linux.ts";
 const OUTPUT_CAPACITY = 1 << 18;
 
 /** The descriptors of a pipe's ends. */
-interface Pipe {
+export interface Pipe {
   read: number;
   write: number;
 }
@@ -34,10 +34,7 @@ export class OutputPipes {
 
   /** Returns the ends of one node. They are no copies, which would share `O_NONBLOCK` with other nodes. */
   openForWriting(): number[] {
-    return this.ends.map((fd) => {
-      const path = cString(`/proc/self/fd/${fd}`);
-      return checked(libc.open(path, OPEN.WRONLY | OPEN.CLOEXEC));
-    });
+    return this.ends.map((fd) => reopen(fd, OPEN.WRONLY));
   }
 
   close(): void {
@@ -45,13 +42,30 @@ export class OutputPipes {
   }
 }
 
-function pipeOf(capacity: number): Pipe {
+/** Returns a pipe of whatever capacity Linux grants. */
+export function openPipe(): Pipe {
   const fds = new Int32Array(2);
   checked(libc.pipe2(fds, OPEN.CLOEXEC));
-  if (libc.fcntl(fds[0]!, FCNTL.SETPIPE_SZ, capacity) === capacity) {
-    return { read: fds[0]!, write: fds[1]! };
+  return { read: fds[0]!, write: fds[1]! };
+}
+
+/** Opens a new end of the pipe that `fd` belongs to. */
+export function reopen(fd: number, mode: number): number {
+  const path = cString(`/proc/self/fd/${fd}`);
+  return checked(libc.open(path, mode | OPEN.CLOEXEC));
+}
+
+export function closePipe({ read, write }: Pipe): void {
+  libc.close(read);
+  libc.close(write);
+}
+
+function pipeOf(capacity: number): Pipe {
+  const pipe = openPipe();
+  if (libc.fcntl(pipe.read, FCNTL.SETPIPE_SZ, capacity) === capacity) {
+    return pipe;
   }
-  for (const fd of fds) libc.close(fd);
+  closePipe(pipe);
   throw new MachineError(
     "other programs use all the pipe buffers that Linux grants you: end some of them, or raise the sysctl fs.pipe-user-pages-soft",
   );

@@ -1,5 +1,6 @@
 /** The stdin, stdout and stderr of a traced program. They are real pipes. */
 import type { GuestHost } from "../guest.ts";
+import { hangUp } from "./forks.ts";
 import { errno, libc } from "./libc.ts";
 import { ERRNO, FCNTL, OPEN, PIPE_BUF } from "./linux.ts";
 import { inputPipe, type OutputPipes } from "./pipes.ts";
@@ -65,7 +66,7 @@ export class Streams {
       else this.#unwritten[0] = bytes.subarray(count);
     }
     if (!this.#endsInput || this.#stdin === undefined) return hasMoved;
-    libc.close(this.#stdin);
+    hangUp(this.#stdin);
     this.#stdin = undefined;
     return true;
   }

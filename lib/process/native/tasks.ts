@@ -4,6 +4,7 @@ import type { GuestHost } from "../guest.ts";
 import type { ProcessExit } from "../machine.ts";
 import type { NodeClock } from "../node_clock.ts";
 import type { Breakpoints } from "./breakpoints.ts";
+import type { Forks } from "./forks.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import type { Timers } from "./timers.ts";
@@ -45,6 +46,9 @@ export interface TracedNode {
   readonly clock: NodeClock;
   readonly tasks: Tasks;
   readonly timers: Timers;
+  readonly forks: Forks;
+  /** The inodes of its stdin, stdout and stderr. */
+  readonly streamInodes: readonly (number | undefined)[];
   /** Chooses among threads. */
   readonly order: Random;
   /** Gives the program's random bytes. */

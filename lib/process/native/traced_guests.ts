@@ -9,6 +9,7 @@ import type { Guests } from "../guest.ts";
 import type { Pace } from "../machine.ts";
 import { NodeClock } from "../node_clock.ts";
 import { pinToCore } from "./affinity.ts";
+import { Forks } from "./forks.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import { OutputPipes } from "./pipes.ts";
@@ -32,12 +33,14 @@ export function tracedGuests(
   onExec?: TraceSettings["onExec"],
 ): Guests {
   const outputs = new OutputPipes();
+  const forks = new Forks();
   const directory = mkdtempSync(join(tmpdir(), "gyre-nodes-"));
   const cwd = join(directory, "work");
   mkdirSync(cwd);
   const settings = {
     pace,
     outputs,
+    forks,
     cwd,
     env: variablesFor(process.env, { ...pace, directory }),
     realStartMs: Date.now(),
@@ -55,6 +58,7 @@ export function tracedGuests(
       stopTicks();
       unpin();
       outputs.close();
+      forks.close();
       rmSync(directory, { recursive: true, force: true });
     },
   };

@@ -56,6 +56,7 @@ const [CARRY_FLAG, ARITHMETIC_FLAGS] = [0x1, 0x8d5];
 
 /** Byte offsets in `struct stat`. */
 export const STAT = {
+  inode: 8,
   mode: 24,
   device: 40,
   accessed: 72,

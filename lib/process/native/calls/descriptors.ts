@@ -17,6 +17,22 @@ export function copyOf(thread: Thread, fd: number): number {
   return syscall("pidfd_getfd", thread.process.pidfd, fd);
 }
 
+/** Closes a copy. If the node has made that pipe or socket, no other copy may keep it open. */
+export function closeCopy({ node }: Thread, copy: number): void {
+  const inode = channelInodeOf(copy);
+  libc.close(copy);
+  if (inode !== undefined && !node.streamInodes.includes(inode)) {
+    node.forks.awaitExecs();
+  }
+}
+
+/** Returns the inode of a pipe or socket; `undefined` for other descriptors. */
+export function channelInodeOf(fd: number): number | undefined {
+  const type = loadStat(fd);
+  const isChannel = type === FILE_TYPE.PIPE || type === FILE_TYPE.SOCKET;
+  return isChannel ? getLong(statView, STAT.inode) : undefined;
+}
+
 /** Whether a call on a descriptor may wait. That is false for an invalid one. */
 export function isBlocking(copy: number): boolean {
   return (libc.fcntl(copy, FCNTL.GETFL, 0) & OPEN.NONBLOCK) === 0;
@@ -30,8 +46,7 @@ export function setNonBlocking(thread: Thread, fd: number): void {
 }
 
 export function kindOf(copy: number): "file" | "random" | "other" {
-  if (libc.syscallInto(FSTAT, copy, stat) !== 0) return "other";
-  const type = statView.getUint32(STAT.mode, true) & FILE_TYPE.MASK;
+  const type = loadStat(copy);
   if (type === FILE_TYPE.REGULAR) return "file";
   const isRandom = type === FILE_TYPE.DEVICE &&
     RANDOM_DEVICES.includes(getLong(statView, STAT.device));
@@ -51,6 +66,14 @@ export function isAnyReady(interests: readonly number[]): boolean {
   return libc.poll(polled, BigInt(length / 2), 0) > 0;
 }
 
-export function closeAll(interests: readonly number[]): void {
-  for (let i = 0; i < interests.length; i += 2) libc.close(interests[i]!);
+export function closeAll(thread: Thread, interests: readonly number[]): void {
+  for (let i = 0; i < interests.length; i += 2) {
+    closeCopy(thread, interests[i]!);
+  }
+}
+
+/** Fills `stat`, and returns the type of the file; `undefined` for an invalid descriptor. */
+function loadStat(fd: number): number | undefined {
+  if (libc.syscallInto(FSTAT, fd, stat) !== 0) return undefined;
+  return statView.getUint32(STAT.mode, true) & FILE_TYPE.MASK;
 }

@@ -33,7 +33,7 @@ function awaitAny(
     isReady: () => isInvalid || isAnyReady(interests),
     ...maskAt !== 0 && { blocked: signalSetAt(thread, maskAt) },
     finish,
-    release: () => closeAll(interests),
+    release: () => closeAll(thread, interests),
   };
 }
 

@@ -12,7 +12,13 @@ import {
   type Wait,
 } from "../tasks.ts";
 import { REGISTERS, SYSCALL } from "../x86_64.ts";
-import { copyOf, isAnyReady, isBlocking, kindOf } from "./descriptors.ts";
+import {
+  closeCopy,
+  copyOf,
+  isAnyReady,
+  isBlocking,
+  kindOf,
+} from "./descriptors.ts";
 import { checkDestination } from "./sockets.ts";
 
 const MSG_DONTWAIT = 0x40;
@@ -29,17 +35,17 @@ type Span = readonly [address: number, length: number];
 const finish = (): Outcome => REAL;
 
 /** Lets the call run once a descriptor is ready. It closes the copy. */
-function whenReady(copy: number, event: number): Outcome {
+function whenReady(thread: Thread, copy: number, event: number): Outcome {
   const interests = [copy, event];
   if (isAnyReady(interests) || !isBlocking(copy)) {
-    libc.close(copy);
+    closeCopy(thread, copy);
     return REAL;
   }
   return {
     untilNs: Infinity,
     isReady: () => isAnyReady(interests),
     finish,
-    release: () => void libc.close(copy),
+    release: () => closeCopy(thread, copy),
   };
 }
 
@@ -52,7 +58,7 @@ export function awaitRoom(thread: Thread): Wait | undefined {
   ) return undefined;
   return {
     untilNs: thread.node.clock.ns + FULL_PIPE_NS,
-    finish: () => whenReady(copyOf(thread, thread.int(0)), POLL.OUT),
+    finish: () => whenReady(thread, copyOf(thread, thread.int(0)), POLL.OUT),
   };
 }
 
@@ -63,7 +69,7 @@ function whenSocketReady(
   event: number,
 ): Outcome {
   if (flags & MSG_DONTWAIT) return REAL;
-  return whenReady(copyOf(thread, thread.int(0)), event);
+  return whenReady(thread, copyOf(thread, thread.int(0)), event);
 }
 
 function fillRandom(thread: Thread, [address, length]: Span): number {
@@ -76,8 +82,8 @@ function read(thread: Thread, firstSpan: (thread: Thread) => Span): Outcome {
   if (thread.int(0) === 0) thread.process.readsInput = true;
   const copy = copyOf(thread, thread.int(0));
   const kind = kindOf(copy);
-  if (kind === "other") return whenReady(copy, POLL.IN);
-  libc.close(copy);
+  if (kind === "other") return whenReady(thread, copy, POLL.IN);
+  closeCopy(thread, copy);
   return kind === "random" ? fillRandom(thread, firstSpan(thread)) : REAL;
 }
 
@@ -85,18 +91,18 @@ function write(thread: Thread, spans: readonly Span[]): Outcome {
   const copy = copyOf(thread, thread.int(0));
   const size = spans.reduce((sum, [, length]) => sum + length, 0);
   if (size <= PIPE_BUF || !isBlocking(copy) || kindOf(copy) !== "other") {
-    return whenReady(copy, POLL.OUT);
+    return whenReady(thread, copy, POLL.OUT);
   }
   if (size > MAX_WRITE) {
-    libc.close(copy);
+    closeCopy(thread, copy);
     throw new Unsupported(`writes more than ${MAX_WRITE >> 20} MiB at once`);
   }
   const parts = spans.map(([address, length]) => thread.read(address, length));
-  return writeInPieces(copy, Buffer.concat(parts));
+  return writeInPieces(thread, copy, Buffer.concat(parts));
 }
 
 /** Performs a write that may not fit into its pipe, as the reader makes room. */
-function writeInPieces(copy: number, bytes: Uint8Array): Wait {
+function writeInPieces(thread: Thread, copy: number, bytes: Uint8Array): Wait {
   const interests = [copy, POLL.OUT];
   let written = 0;
   const wait: Wait = {
@@ -112,7 +118,7 @@ function writeInPieces(copy: number, bytes: Uint8Array): Wait {
       } while (written < bytes.length && isAnyReady(interests));
       return written < bytes.length ? wait : written;
     },
-    release: () => void libc.close(copy),
+    release: () => closeCopy(thread, copy),
   };
   return wait;
 }
