@@ -62,3 +62,20 @@ test(
     assertEquals(stdout, "200\n", stderr);
   },
 );
+
+test(
+  "the guard's shell has ended once the last process group is released",
+  { ignore: Deno.build.os !== "linux" },
+  async () => {
+    const module = import.meta.resolve("../../lib/process/system/guard.ts");
+    const code = `import { guard, release } from "${module}";
+const hasChild = () => Deno.readTextFileSync("/proc/thread-self/children") !== "";
+const group = 5_000_000; // above the highest process id
+guard(group);
+const before = hasChild();
+await release(group);
+console.log(JSON.stringify([before, hasChild()]));`;
+    const { stdout, stderr } = await outcome([Deno.execPath(), "eval", code]);
+    assertEquals(stdout, "[true,false]\n", stderr);
+  },
+);
