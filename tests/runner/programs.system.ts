@@ -13,11 +13,16 @@ const maelstrom = Deno.env.get("MAELSTROM");
 /** The tests mostly wait, but Maelstrom needs the processor. */
 const AT_ONCE = maelstrom ? 2 : 6;
 
-async function run(args: string[]): Promise<{ code: number; stdout: string }> {
-  // Some partitions separate all neighbours. No request can succeed then, which
-  // changes the verdict, so runs with faults have a fixed seed.
-  const seed = args.includes("--nemesis") ? ["--seed", "1"] : [];
-  if (!maelstrom) return await gyreTest([...seed, ...args]);
+/** Some partitions separate all neighbours of a line. No request to this program can succeed then. */
+const SEEDS: Record<string, string> = { "late-reply-after-time-limit.py": "1" };
+
+async function run(
+  args: string[],
+  seed?: string,
+): Promise<{ code: number; stdout: string }> {
+  if (!maelstrom) {
+    return await gyreTest(seed ? ["--seed", seed, ...args] : args);
+  }
   const cwd = Deno.makeTempDirSync();
   const { code } = await outcome([maelstrom, "test", ...args], { cwd });
   Deno.removeSync(cwd, { recursive: true });
@@ -35,7 +40,8 @@ Deno.test("programs get Maelstrom's verdicts", async () => {
       const bin = fileURLToPath(
         new URL(`../verdicts/programs/${name}`, import.meta.url),
       );
-      const { code, stdout } = await run([...options.split(" "), "--bin", bin]);
+      const args = [...options.split(" "), "--bin", bin];
+      const { code, stdout } = await run(args, SEEDS[name]);
       if (asVerdict(code) !== asVerdict(exitCode)) {
         differences.push(`${name}: exit code ${code}\n${stdout}`);
       }

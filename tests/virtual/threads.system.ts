@@ -61,7 +61,10 @@ Deno.test("threads: ThreadSanitizer fails a search, and is a hint in real and vi
     "test -w unique-ids --node-count 1 --concurrency 8 --rate 500 --time-limit 0.5 --bin node";
   const real = await project.gyre(test);
   // On a busy machine, a note about CPU time comes before the hint.
-  match(real.stdout, /^Valid[^]*\nHint: Two accesses in n0/);
+  match(
+    real.stdout,
+    /^Valid.*\n(Gyre lacked CPU time.*\nFor figures.*\n)?Hint: Two accesses in n0/,
+  );
   match(real.stdout, accesses);
   const strict = await project.gyre(`${test} --virtual-time --strict --seed 1`);
   match(strict.stdout, accesses);
