@@ -8,6 +8,7 @@ import { Replay } from "../inspect/replay.ts";
 import { ReplayView } from "../inspect/replay_view.ts";
 import { checkNode, type OpenRun, openRun } from "../inspect/stored_run.ts";
 import { isWebAssembly } from "../process/program_file.ts";
+import { paintFor } from "../report/terminal/verdict_colour.ts";
 import type { NodeCommand } from "../runtimes/runtime.ts";
 import { ProgramError } from "../runtimes/shared/toolchain.ts";
 import { sourceAt } from "../runtimes/source.ts";
@@ -93,7 +94,8 @@ async function replay(parsed: Arguments<typeof FLAGS>): Promise<number> {
     console.error("Only the start of this long run is stored.");
   }
   const print = (line: string) => void process.stdout.write(`${line}\n`);
-  const view = new ReplayView(script, print, values.all);
+  const paint = paintFor(process.stdout, process.env);
+  const view = new ReplayView(script, print, values.all, paint);
   const input = values.wait ? createInterface(process.stdin) : undefined;
   const lines = input?.[Symbol.asyncIterator]();
   const prompt = async (text: string) => {

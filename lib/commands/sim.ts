@@ -44,7 +44,7 @@ interface SimOptions extends Prepared {
 
 /** Runs `gyre sim`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
-  return sim(args, [...self.typed, "sim"], typedCommand(self.typed));
+  return sim(args, [...self.typed, "sim"], typedCommand(self.typed, process));
 }
 
 /**
@@ -73,7 +73,8 @@ export function sim(
         errorGrade: prepared.plan.noVerdictGrade,
       };
     },
-    run: (options, context) => search(options, typedCommand(typed), context),
+    run: (options, context) =>
+      search(options, typedCommand(typed, process), context),
   }, isHelp ? ["--help"] : args);
 }
 

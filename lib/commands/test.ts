@@ -78,7 +78,7 @@ export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
 
 /** Runs `gyre test`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
-  const gyre = typedCommand(self.typed);
+  const gyre = typedCommand(self.typed, process);
   const closingLines = isNamedMaelstrom() ? maelstromLines : undefined;
   return eachChallenge({ ...TEST_COMMAND, gyre, closingLines }, args);
 }

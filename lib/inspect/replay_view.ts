@@ -14,7 +14,7 @@ import {
   sentText,
 } from "../report/text/event_words.ts";
 import { MAX_LINE } from "../report/analysis/hints.ts";
-import { coloured } from "../report/terminal/verdict_colour.ts";
+import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import { parseLine } from "../runner/envelope.ts";
 import type { TracedBody } from "../sim/trace/event.ts";
 import { canonical } from "../util/canonical.ts";
@@ -42,6 +42,7 @@ export class ReplayView implements ReplayListener {
   readonly #node: string;
   readonly #script: NodeScript;
   readonly #lines: Folding;
+  readonly #paint: Paint;
   readonly #recurrence: Recurrence;
   /** The marked messages that the node has not sent again yet. */
   readonly #expected: Set<TimedMessage>;
@@ -61,9 +62,11 @@ export class ReplayView implements ReplayListener {
     script: NodeScript,
     print: (line: string) => void,
     showsAll = false,
+    paint: Paint = PLAIN,
   ) {
     const { node, awaited, marked, rejected = "" } = this.#script = script;
     this.#node = node;
+    this.#paint = paint;
     this.#lines = new Folding(script, print, showsAll);
     this.#recurrence = new Recurrence(script);
     this.#expected = new Set(awaited.filter((one) => marked.has(one)));
@@ -120,7 +123,7 @@ export class ReplayView implements ReplayListener {
       }`
       : "the stored run has no reply";
     const differs = NO_TIME +
-      coloured(plainText(`DIFFERS: ${text}`), "invalid");
+      this.#paint(plainText(`DIFFERS: ${text}`), "invalid");
     if (this.#counts.different++ > 0) return this.#lines.add(differs);
     this.#firstDifferent = request;
     this.#lines.reveal();
@@ -146,7 +149,7 @@ export class ReplayView implements ReplayListener {
       : lost
       ? "the lost message"
       : "part of the failure";
-    return `  ${coloured(`<- ${text}`, "invalid")}`;
+    return `  ${this.#paint(`<- ${text}`, "invalid")}`;
   }
 
   misprinted(line: string, problem: string): void {

@@ -18,6 +18,7 @@ import type {
   Grade,
   NodeError,
 } from "../../lib/report/terminal/command_result.ts";
+import { paintFor } from "../../lib/report/terminal/verdict_colour.ts";
 
 interface Plan {
   needs?: Needs;
@@ -132,7 +133,7 @@ Deno.test("a failure that a delay could explain is repeated alone, and the table
     c: { grades: ["invalid"] },
   });
   assertEquals(peaks, ["a: 3", "b: 3", "c: 3", "a again: 1", "b again: 1"]);
-  const text = tableLines(rows).join("\n").replace(/\p{Cc}\[\d+m/gu, "");
+  const text = tableLines(rows).join("\n");
   assertEquals(text.split("\n").slice(0, 3), [
     "a   node   valid (only when repeated alone)",
     "b   node   failed",
@@ -191,7 +192,8 @@ Deno.test("on a terminal, the table fills in, fits the screen, and leaves only n
     );
   };
   const rows: Row[] = ["1", "2", "4"].map((id) => ({ id, program: "x" }));
-  const table = new LiveTable(rows, { columns: 21, rows: 3, write });
+  const paint = paintFor({ isTTY: true }, {});
+  const table = new LiveTable(rows, { columns: 21, rows: 3, write }, paint);
   table.began(rows[0]!);
   assertEquals(screen, ["1   x   starting", "2   x   waiting"]);
   const summary = "failed:\n\x1b[2Jand much more";

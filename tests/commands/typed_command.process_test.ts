@@ -8,7 +8,7 @@ const module = new URL("../../lib/commands/typed_command.ts", import.meta.url);
 
 test("a printed command starts Deno through npx if the user did", async () => {
   const code = `import { typedCommand } from "${module}";
-    console.log(typedCommand(["deno", "run", "my gyre.js"]));`;
+    console.log(typedCommand(["deno", "run", "my gyre.js"], process));`;
   const printed = async (npm_command: string) =>
     (await outcome([Deno.execPath(), "eval", code], { env: { npm_command } }))
       .stdout;

@@ -6,7 +6,7 @@ import { percentiles } from "../../lib/report/analysis/figures.ts";
 import { progressText } from "../../lib/report/terminal/progress.ts";
 import { lastRun, writeResults } from "../../lib/report/store/store.ts";
 import { gradeOf, type Summary } from "../../lib/report/analysis/summary.ts";
-import { coloured } from "../../lib/report/terminal/verdict_colour.ts";
+import { paintFor } from "../../lib/report/terminal/verdict_colour.ts";
 import { verdictLines } from "../../lib/report/text/verdict.ts";
 import { test } from "../support/permissions.ts";
 import { testOn } from "./test_on.ts";
@@ -166,10 +166,12 @@ test("the last run is the latest one of the same challenge with figures", () => 
 });
 
 Deno.test("the verdict has a colour only on a terminal without NO_COLOR", () => {
-  assertEquals(coloured("a", "valid", true, {}), "\x1b[32ma\x1b[0m");
-  assertEquals(coloured("a", "invalid", true, {}), "\x1b[31ma\x1b[0m");
-  assertEquals(coloured("a", "valid", true, { NO_COLOR: "1" }), "a");
-  assertEquals(coloured("a", "valid", false, {}), "a");
+  const terminal = { isTTY: true };
+  assertEquals(paintFor(terminal, {})("a", "valid"), "\x1b[32ma\x1b[0m");
+  assertEquals(paintFor(terminal, {})("a", "invalid"), "\x1b[31ma\x1b[0m");
+  assertEquals(paintFor(terminal, { NO_COLOR: "1" })("a", "valid"), "a");
+  assertEquals(paintFor(terminal, { TERM: "dumb" })("a", "valid"), "a");
+  assertEquals(paintFor({ isTTY: false }, {})("a", "valid"), "a");
 });
 
 Deno.test("the progress line shows active faults, and the wait for the final reads", () => {

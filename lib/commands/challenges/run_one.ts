@@ -1,4 +1,5 @@
 /** Runs a command for one challenge or workload, and prints its verdict. */
+import process from "node:process";
 import {
   type CommandResult,
   detailsLines,
@@ -6,7 +7,7 @@ import {
   leadLines,
 } from "../../report/terminal/command_result.ts";
 import { StatusLine } from "../../report/terminal/status_line.ts";
-import { coloured } from "../../report/terminal/verdict_colour.ts";
+import { paintFor } from "../../report/terminal/verdict_colour.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { builder } from "../build.ts";
@@ -65,7 +66,8 @@ function print<T extends Flags, Options>(
     if (json) console.log(stringifyExact(json));
     for (const line of details) console.error(line);
   } else if (lines.length > 0) {
-    const verdict = lines.with(headline, coloured(lines[headline]!, grade));
+    const paint = paintFor(process.stdout, process.env);
+    const verdict = lines.with(headline, paint(lines[headline]!, grade));
     const closing = closingLines?.(result) ?? [];
     console.log([...verdict, ...details, ...closing].join("\n"));
   }

@@ -1,9 +1,11 @@
 /** Runs a command for several challenges, and prints their table. */
+import process from "node:process";
 import { capacityOfMachine, usableCores } from "../../process/capacity.ts";
 import type {
   CommandResult,
   Grade,
 } from "../../report/terminal/command_result.ts";
+import { paintFor } from "../../report/terminal/verdict_colour.ts";
 import {
   ProgramError,
   UnbuiltProgram,
@@ -81,7 +83,8 @@ export async function runTable<T extends Flags, Options>(
   if (values["json"]) printJson();
   else {
     console.error("");
-    console.log(tableLines(ended, command.gyre).join("\n"));
+    const paint = paintFor(process.stdout, process.env);
+    console.log(tableLines(ended, command.gyre, paint).join("\n"));
   }
   if (others.length > 0) console.error(`\nNot run: ${others.join(", ")}`);
   const grades = ended.flatMap((row) => row.isOptional ? [] : row.result.grade);

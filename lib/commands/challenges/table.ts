@@ -4,7 +4,7 @@ import {
   detailsLines,
   leadLines,
 } from "../../report/terminal/command_result.ts";
-import { coloured } from "../../report/terminal/verdict_colour.ts";
+import { type Paint, PLAIN } from "../../report/terminal/verdict_colour.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { alignColumns } from "../../util/columns.ts";
 
@@ -60,12 +60,16 @@ export function summaryOfRow(row: EndedRow): string {
  * Returns the table, followed by the details of the failed rows, and then by
  * the notes of the rows that passed.
  */
-export function tableLines(rows: readonly EndedRow[], gyre?: string): string[] {
+export function tableLines(
+  rows: readonly EndedRow[],
+  gyre?: string,
+  paint: Paint = PLAIN,
+): string[] {
   const table = labelsOf(rows).map((label, i) => {
     const row = rows[i]!;
     const summary = summaryOfRow(row);
     return label +
-      (row.isOptional ? summary : coloured(summary, row.result.grade));
+      (row.isOptional ? summary : paint(summary, row.result.grade));
   });
   // Equal details, such as a compiler's errors, appear once.
   const details = new Map<string, string[]>();

@@ -1,7 +1,7 @@
 /** Shows the progress of a table's rows on stderr. */
 import process from "node:process";
 import { StatusLine } from "../../report/terminal/status_line.ts";
-import { coloured } from "../../report/terminal/verdict_colour.ts";
+import { type Paint, paintFor } from "../../report/terminal/verdict_colour.ts";
 import { labelsOf, type Row, summaryOfRow } from "./table.ts";
 
 /** The shortest time between two updates for progress, in ms. */
@@ -27,8 +27,10 @@ export interface TableView {
 }
 
 export function viewOf(rows: readonly Row[]): TableView {
-  const isTerminal = process.stderr.isTTY && process.env["TERM"] !== "dumb";
-  return isTerminal ? new LiveTable(rows, process.stderr) : new TableLog();
+  const { stderr, env } = process;
+  return stderr.isTTY && env["TERM"] !== "dumb"
+    ? new LiveTable(rows, stderr, paintFor(stderr, env))
+    : new TableLog();
 }
 
 const WILL_REPEAT = "did not pass beside others, so it will run again alone";
@@ -74,15 +76,17 @@ type Terminal = Pick<NodeJS.WriteStream, "columns" | "rows"> & {
 export class LiveTable implements TableView {
   readonly #rows: readonly Row[];
   readonly #terminal: Terminal;
+  readonly #paint: Paint;
   /** The progress of the rows that run. */
   readonly #texts = new Map<Row, string>();
   /** The number of lines on the screen. */
   #height = 0;
   #drawnAt = -Infinity;
 
-  constructor(rows: readonly Row[], terminal: Terminal) {
+  constructor(rows: readonly Row[], terminal: Terminal, paint: Paint) {
     this.#rows = rows;
     this.#terminal = terminal;
+    this.#paint = paint;
   }
 
   print(write: () => void): void {
@@ -119,7 +123,7 @@ export class LiveTable implements TableView {
       const line = printable(label + this.#textOf(row)).slice(0, width);
       return row.result && !row.isOptional
         ? line.slice(0, label.length) +
-          coloured(line.slice(label.length), row.result.grade, true)
+          this.#paint(line.slice(label.length), row.result.grade)
         : line;
     });
     const firstOpen = this.#rows.findIndex(({ result }) => !result);

@@ -1,5 +1,4 @@
 /** The colour of a verdict on a terminal. */
-import process from "node:process";
 import type { Grade } from "./command_result.ts";
 
 /** ANSI codes: green, red and yellow. */
@@ -12,16 +11,16 @@ const CODES: Readonly<Record<Grade, number>> = {
   interrupted: 33,
 };
 
-/**
- * Colours a line, unless the output is not a colour terminal or `NO_COLOR` is
- * set.
- */
-export function coloured(
-  line: string,
-  grade: Grade,
-  isTerminal: boolean = process.stdout.isTTY,
-  env: Readonly<Record<string, string | undefined>> = process.env,
-): string {
-  const hasColours = isTerminal && !env["NO_COLOR"] && env["TERM"] !== "dumb";
-  return hasColours ? `\x1b[${CODES[grade]}m${line}\x1b[0m` : line;
+/** Gives a text the colour of a grade, if its output has colours. */
+export type Paint = (text: string, grade: Grade) => string;
+
+export const PLAIN: Paint = (text) => text;
+
+/** Chooses colours for a colour terminal, unless `NO_COLOR` is set. */
+export function paintFor(
+  output: { isTTY?: boolean },
+  env: Readonly<Record<string, string | undefined>>,
+): Paint {
+  if (!output.isTTY || env["NO_COLOR"] || env["TERM"] === "dumb") return PLAIN;
+  return (text, grade) => `\x1b[${CODES[grade]}m${text}\x1b[0m`;
 }
