@@ -1,6 +1,9 @@
 /** The body of `init`, and its checks. */
 import { type Body, type Message, show } from "../rpc/message.ts";
 
+/** All nodes are initialized within this many ms of each other: Maelstrom gives each that long to answer `init`. */
+export const SET_UP_MS = 10_000;
+
 /**
  * The fields of `init` that Maelstrom doesn't send. They let a launcher tell a
  * node about a network other than Maelstrom's.
@@ -23,45 +26,38 @@ export interface LaunchInfo {
   journal_outdated?: boolean | null;
 }
 
-/** Facts from `init` about a node's start and its network. See the getters of `Node`. */
-export interface Launch {
-  readonly isRestarted: boolean;
-  readonly startsIndependently: boolean;
-  readonly isJournalOutdated: boolean;
-  readonly maxMessageBytes: number;
-}
+/** The facts that a node learns from its first `init`. See the getters of `Node`. */
+export class Identity {
+  /** Undefined before `init`. */
+  nodeId: string | undefined;
+  nodeIds: readonly string[] = [];
+  isRestarted = false;
+  startsIndependently = false;
+  isJournalOutdated = false;
+  maxMessageBytes: number = Infinity;
 
-/** The facts before `init`. */
-export const NOT_LAUNCHED: Launch = {
-  isRestarted: false,
-  startsIndependently: false,
-  isJournalOutdated: false,
-  maxMessageBytes: Infinity,
-};
-
-/** Reads a valid `init`. */
-export function launchOf({ id, body }: Message, nodeCount: number): Launch {
-  const { restarted, journal_outdated, max_message_bytes } = body as LaunchInfo;
-  return {
-    isRestarted: restarted ?? id! >= 2 * nodeCount,
-    startsIndependently: typeof restarted === "boolean",
-    isJournalOutdated: journal_outdated ?? false,
-    maxMessageBytes: max_message_bytes ?? Infinity,
-  };
+  /** Reads a valid `init`. */
+  adopt({ id, body }: Message): void {
+    const { restarted, journal_outdated, max_message_bytes } =
+      body as LaunchInfo;
+    this.nodeId = body["node_id"] as string;
+    this.nodeIds = Object.freeze([...body["node_ids"] as string[]]);
+    this.isRestarted = restarted ?? id! >= 2 * this.nodeIds.length;
+    this.startsIndependently = typeof restarted === "boolean";
+    this.isJournalOutdated = journal_outdated ?? false;
+    this.maxMessageBytes = max_message_bytes ?? Infinity;
+  }
 }
 
 /**
  * Returns the reason why the body of an `init` is invalid; `undefined` if it is
  * valid.
- *
- * @param nodeId The node's id; `undefined` before the first `init`.
  */
 export function problemOfInit(
   { node_id, node_ids, max_message_bytes: maxBytes, ...body }:
     & Body
     & { [Field in keyof LaunchInfo]: unknown },
-  nodeId: string | undefined,
-  nodeIds: readonly string[],
+  { nodeId, nodeIds }: Identity,
 ): string | undefined {
   if (typeof node_id !== "string" || node_id === "") {
     return "'node_id' is not a non-empty string";

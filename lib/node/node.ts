@@ -1,37 +1,21 @@
-/** A Maelstrom node: identity, handlers, sending, RPCs. */
+/**
+ * A Maelstrom node. The class follows a message: receive, dispatch, reply, send,
+ * RPC. Helpers for handlers come next, and the members for transports and the
+ * simulator come last. `rpcs.ts` connects RPCs to the reaper.
+ */
 import {
   type Body,
   decode,
   dropNullIds,
-  encode,
   InvalidMessageError,
   type Message,
   show,
 } from "../rpc/message.ts";
-import {
-  MAX_PENDING,
-  type PendingRpcsStats,
-  type RpcCallback,
-} from "../rpc/pending_rpcs.ts";
-import type { ReapReport } from "../rpc/reaper.ts";
+import type { RpcCallback } from "../rpc/pending_rpcs.ts";
 import { checkNames } from "../util/check_names.ts";
-import {
-  checkLimit,
-  type Clock,
-  isFrom,
-  MAX_DELAY_MS,
-  shown,
-} from "../util/clock.ts";
+import { type Clock, isFrom, MAX_DELAY_MS, shown } from "../util/clock.ts";
 import { deferred } from "../util/deferred.ts";
 import { ErrorCode } from "../util/errors.ts";
-import {
-  describe,
-  errorLocation,
-  guard,
-  isThenable,
-  stackOf,
-} from "../util/guard.ts";
-import { plural } from "../util/plural.ts";
 import { isShutDown, own } from "../util/shut_down.ts";
 import type { RpcOptions } from "./call_options.ts";
 import type {
@@ -42,14 +26,14 @@ import type {
   ReplyBody,
   SendBody,
 } from "./handler.ts";
-import { launchOf, NOT_LAUNCHED, problemOfInit } from "./init.ts";
+import { Handlers } from "./handlers.ts";
+import { Identity, problemOfInit, SET_UP_MS } from "./init.ts";
 import { Kv, type KvService } from "./kv.ts";
+import type { LogFacts } from "./log_facts.ts";
+import { NodeLog } from "./node_log.ts";
 import {
-  HANDLER_OPTIONS,
   type HandlerOptions,
   type LogLevel,
-  MAX_FIRST_MSG_ID,
-  MAX_RUNNING,
   NODE_DEFAULTS,
   NODE_OPTIONS,
   type NodeOptions,
@@ -64,74 +48,13 @@ import type {
   Untyped,
   WithoutProtocol,
 } from "./protocol.ts";
-import { copyOf, originOf, requestTypeOf } from "./replies.ts";
-import { type LogFacts, NotConnectedError } from "./log_facts.ts";
 import { Replier } from "./replier.ts";
-import { ReplyLimits } from "./reply_limits.ts";
+import { checkNoReply, copyOf, type Origin, originOf } from "./replies.ts";
 import { Rpcs } from "./rpcs.ts";
+import { Sender } from "./sender.ts";
+import type { NodeStats } from "./stats.ts";
 import { Timers } from "./timers.ts";
 import { setWarningLog, warnOfWallClock } from "./wall_clock.ts";
-
-export { LOG_LEVELS } from "./options.ts";
-export type {
-  Handler,
-  HandlerOptions,
-  HandlerResult,
-  LogLevel,
-  NodeOptions,
-  ReplyBody,
-  RpcOptions,
-  SendBody,
-  Transport,
-};
-
-/**
- * A node with any protocol, or none.
- *
- * @example Handlers for any node
- * ```ts
- * import type { AnyNode } from "@gyre/node";
- *
- * function ping(node: AnyNode): void {
- *   node.on("ping", () => ({}));
- * }
- * ```
- */
-// deno-lint-ignore no-explicit-any -- only `any` accepts every protocol
-export type AnyNode = Node<any, any>;
-
-/**
- * A node that sends the requests of a protocol, or any requests
- * ({@linkcode Untyped}). It may handle any.
- *
- * @typeParam Asked The requests that it sends.
- */
-// deno-lint-ignore no-explicit-any -- as above
-export type AskingNode<Asked> = Node<any, Asked>;
-
-/** All nodes are initialized within this many ms of each other: Maelstrom gives each that long to answer `init`. */
-const SET_UP_MS = 10_000;
-
-/** The limits of a request without `deadline_ms`. */
-const NO_LIMITS: RpcOptions = Object.freeze({});
-
-/** Counters of a node. */
-export interface NodeStats extends PendingRpcsStats {
-  /** Input lines that were not valid messages. */
-  invalid_lines: number;
-  /** Ms since the node was created. */
-  uptime_ms: number;
-  /** Messages received. */
-  received: number;
-  /** Messages sent. */
-  sent: number;
-  /** Replies that were dropped because their clients had timed out. */
-  dropped_replies: number;
-  /** Async handlers that are running. */
-  running: number;
-  /** Errors thrown by handlers, callbacks and logs, and unhandled promise rejections. */
-  failures: number;
-}
 
 /**
  * Returns a node's id, or `undefined` before `init`. Unlike
@@ -183,46 +106,22 @@ export let idOf: (node: AnyNode) => string | undefined;
  * @typeParam Asked The protocol of the requests that it sends. By default the same.
  */
 export class Node<Handled = Untyped, Asked = Handled> {
-  static {
-    // A node of another copy of this module has no such #nodeId.
-    idOf = (node) =>
-      #nodeId in (node as object) ? node.#nodeId : node.nodeId || undefined;
-  }
-
   /** Returns a random number from 0 to below 1. */
   readonly random: () => number;
   readonly #clock: Clock;
-  readonly #log: (
-    level: LogLevel,
-    text: string,
-    ...place: [place?: string]
-  ) => void;
-  readonly #rpcs: Rpcs;
-  readonly #startedAt: number;
-  readonly #handlers: Map<string, Handler> = new Map();
-  readonly #timers: Timers;
-  readonly #replyLimits: ReplyLimits;
+  readonly #identity: Identity = new Identity();
+  readonly #handlers: Handlers;
   readonly #replier: Replier;
-  readonly #running: Set<Promise<void>> = new Set();
-  readonly #maxRunning: number;
-  #transport: Transport | undefined;
-  #nodeId: string | undefined;
-  #launch = NOT_LAUNCHED;
-  /** The warning about an identity that was read before `init`. */
-  #earlyRead: string | undefined;
-  /** Whether `log` is running. It may read the id before `init`. */
-  #isLogging = false;
-  #nodeIds: readonly string[] = [];
-  /** State of `init`: not done, running, or done. */
-  #initialized: Promise<ReplyBody> | boolean = false;
-  #nextMsgId: number;
+  readonly #sender: Sender;
+  readonly #rpcs: Rpcs;
+  readonly #timers: Timers;
+  readonly #log: NodeLog;
+  readonly #startedAt: number;
   /** Whether the next call of {@linkcode Node.send}, which subclasses may override, is for an RPC. */
   #sendsRpc = false;
   #closing: Promise<void> | undefined;
   #received = 0;
-  #sent = 0;
   #invalidLines = 0;
-  #failures = 0;
 
   /**
    * Creates a node. It gets its id from `init`.
@@ -235,201 +134,56 @@ export class Node<Handled = Untyped, Asked = Handled> {
     checkNames(options, NODE_OPTIONS, "a Node");
     const {
       clock = NODE_DEFAULTS.clock,
-      rpcTimeoutMs = NODE_DEFAULTS.rpcTimeoutMs,
-      reapIntervalMs,
-      inputGraceMs = NODE_DEFAULTS.inputGraceMs,
-      replyLimitMs = NODE_DEFAULTS.replyLimitMs,
-      maxPending = NODE_DEFAULTS.maxPending,
-      firstMsgId = NODE_DEFAULTS.firstMsgId,
-      maxRunning = NODE_DEFAULTS.maxRunning,
       random = Math.random,
-      log = (...line) => this.#transport?.log?.(...line),
-      onReap = () => {},
+      log: output = (...line) => this.#sender.transport?.log?.(...line),
     } = options;
-    checkLimit(maxPending, "maxPending", 0, MAX_PENDING);
-    checkLimit(maxRunning, "maxRunning", 1, MAX_RUNNING);
-    checkLimit(firstMsgId, "firstMsgId", 0, MAX_FIRST_MSG_ID);
-    this.#replyLimits = new ReplyLimits(
-      replyLimitMs,
-      (level, text) => this.#log(level, text),
-    );
-    this.#timers = new Timers(clock, (what, fn) => this.#guard(what, fn));
-    this.#nextMsgId = firstMsgId;
+    const log = new NodeLog(output, (facts) => this.beforeLog(facts));
+    const sender = new Sender(options.firstMsgId);
+    const send = this.#sendRpc.bind(this);
+    const parts = { clock, identity: this.#identity, log, sender, send };
     this.random = random;
     this.#clock = clock;
-    this.#maxRunning = maxRunning;
-    this.#log = (...line) => {
-      this.#isLogging = true;
-      guard(() => log(...line), () => this.#failures++);
-      this.#isLogging = false;
-    };
+    this.#log = log;
+    this.#sender = sender;
+    this.#replier = new Replier(parts, options.replyLimitMs);
+    this.#handlers = new Handlers(this.#replier, options.maxRunning);
+    this.#rpcs = new Rpcs(parts, options);
+    this.#timers = new Timers(clock, log);
     this.#startedAt = clock.now();
-    this.#replier = new Replier({
-      limits: this.#replyLimits,
-      firstMsgId,
-      now: () => this.#clock.now(),
-      nodeIds: () => this.#nodeIds,
-      transportDropsOverdue: () => this.#transport?.sendReply !== undefined,
-      nextMsgId: () => this.#nextMsgId++,
-      transmit: ({ src, dest }, reply, expiresAt) =>
-        this.#transmit(
-          this.#nodeId ?? dest,
-          src,
-          reply,
-          reply.msg_id!,
-          expiresAt,
-        ),
-      log: (level, text, facts) => this.#logFacts(facts, level, text),
-      failed: (what, error, facts) => this.#failed(what, error, facts),
-    });
-    const warn = (text: string) => this.#log("warn", text);
-    this.#rpcs = new Rpcs({
-      clock,
-      timeoutMs: rpcTimeoutMs,
-      maxPending,
-      reapIntervalMs,
-      inputGraceMs,
-      transport: () => this.#transport,
-      send: (dest, body) => this.#sendRpc(dest, body),
-      reaped: (report) => this.#reaped(report, onReap),
-      failed: (what, error) => this.#failed(what, error),
-      warn,
-    });
-    setWarningLog(this, warn);
+    setWarningLog(this, (text) => log.write("warn", text));
   }
 
-  /** This node's id, such as "n1". Empty before `init`; reading it then logs a warning. */
-  get nodeId(): string {
-    return this.#nodeId ?? this.#readEarly("nodeId");
-  }
+  // Receive
 
-  /** The ids of all nodes of the cluster, including this one. Empty before `init`; reading them then logs a warning. */
-  get nodeIds(): readonly string[] {
-    if (this.#nodeId === undefined) this.#readEarly("nodeIds");
-    return this.#nodeIds;
-  }
-
-  /** Logs a warning once, as soon as there is a log. Returns the empty id. */
-  #readEarly(property: string): string {
-    if (this.#earlyRead !== undefined || this.#isLogging) return "";
-    this.#earlyRead =
-      `node.${property} was read before init, when it is empty: read it in a handler, such as that of "init", not while the node is set up`;
-    if (this.#transport) {
-      this.#logFacts({ kind: "early-read" }, "warn", this.#earlyRead);
+  /**
+   * Handles one line of input. It never throws. An invalid message is logged and
+   * counted, and its sender gets an error reply if possible.
+   *
+   * @param line One message as JSON. Empty lines are ignored.
+   * @param readableAt The time at which the line became readable, in ms on the node's clock ({@linkcode Node.now}); by default now. The time limit for the reply starts then.
+   */
+  receive(line: string, readableAt?: number): void {
+    if (line === "") return;
+    let message;
+    try {
+      message = decode(line);
+    } catch (error) {
+      this.reject(line, error as InvalidMessageError, readableAt);
+      return;
     }
-    return "";
-  }
-
-  /**
-   * Whether an earlier process of this node has run, whose memory is lost;
-   * `false` before `init`. The field `restarted` of `init` says so. Without it,
-   * the message number of `init` does: Maelstrom numbers all messages of a run
-   * from 0, and initializes all nodes before it stops one. So only a first `init`
-   * has a number below twice the number of nodes. With neither of them this is
-   * always `false`.
-   */
-  get isRestarted(): boolean {
-    return this.#launch.isRestarted;
-  }
-
-  /**
-   * Whether each node may start at any time, as on a real network; `false` before
-   * `init`. Launchers say so with the field `restarted` of `init`. Maelstrom
-   * doesn't send it. It initializes all nodes before anything else, the first one
-   * last.
-   */
-  get startsIndependently(): boolean {
-    return this.#launch.startsIndependently;
-  }
-
-  /**
-   * Whether the node has run without its journal since it last used it; `false`
-   * before `init`. Launchers say so with the field `journal_outdated` of `init`. A
-   * `Replica` then starts with an empty journal.
-   */
-  get isJournalOutdated(): boolean {
-    return this.#launch.isJournalOutdated;
-  }
-
-  /**
-   * Whether the other nodes have probably started, so that this node may send them
-   * messages on its own. Maelstrom stops reading the output of a node that sends a
-   * message to a node that it has not started. This is `true` once the node has
-   * received more than `init`, or 10 s after it was created; from `init` on if
-   * nodes start independently.
-   */
-  get mayContactPeers(): boolean {
-    return this.#received > 1 || this.startsIndependently ||
-      this.#uptimeMs >= SET_UP_MS;
-  }
-
-  /**
-   * The size of the largest message that other nodes can get, in bytes of UTF-8;
-   * `Infinity` if there is no known limit. The field `max_message_bytes` of `init`
-   * sets it, or the {@linkcode Transport}; the lower one applies.
-   */
-  get maxMessageBytes(): number {
-    return Math.min(
-      this.#launch.maxMessageBytes,
-      this.#transport?.maxMessageBytes ?? Infinity,
-    );
-  }
-
-  get #uptimeMs(): number {
-    return Math.round(this.#clock.now() - this.#startedAt);
-  }
-
-  /** The number of pending RPC callbacks. */
-  get pendingCount(): number {
-    return this.#rpcs.size;
-  }
-
-  /** The time on the node's monotonic clock, in ms. Deadlines refer to it. */
-  now(): number {
-    return this.#clock.now();
-  }
-
-  /** The default timeout of RPCs, in ms. */
-  get rpcTimeoutMs(): number {
-    return this.#rpcs.timeoutMs;
-  }
-
-  /** The time limit for replies to clients, in ms: see {@linkcode NodeOptions.replyLimitMs}. */
-  get replyLimitMs(): number {
-    return this.#replyLimits.defaultMs;
-  }
-
-  /** The time that the reaper's timer is armed for, in ms on the node's clock; `Infinity` without a timer. For subclasses that observe the node, such as the simulator's. */
-  protected get nextReapAt(): number {
-    return this.#rpcs.nextReapAt;
-  }
-
-  /** Called with the facts of the next log line. For the same subclasses. */
-  protected beforeLog(_facts: LogFacts): void {}
-
-  /** Returns the node's counters. */
-  stats(): NodeStats {
-    return {
-      ...this.#rpcs.stats(),
-      invalid_lines: this.#invalidLines,
-      uptime_ms: this.#uptimeMs,
-      received: this.#received,
-      sent: this.#sent,
-      dropped_replies: this.#replyLimits.dropped +
-        (this.#transport?.droppedReplies ?? 0),
-      running: this.#running.size,
-      failures: this.#failures,
-    };
-  }
-
-  /** Sets the node's transport. */
-  connect(transport: Transport): void {
-    const isFirst = this.#transport === undefined;
-    this.#transport = transport;
-    if (isFirst && this.#earlyRead) {
-      this.#logFacts({ kind: "early-read" }, "warn", this.#earlyRead);
+    this.#received++;
+    const { src, body: { in_reply_to } } = message;
+    if (in_reply_to === undefined) return this.#dispatch(message, readableAt);
+    const outcome = this.#rpcs.settle(message);
+    if (outcome !== "replied") {
+      this.#log.write(
+        "debug",
+        `${outcome} reply to ${in_reply_to} from ${src}`,
+      );
     }
   }
+
+  // Dispatch
 
   /**
    * Sets the handler of a type of request.
@@ -477,24 +231,82 @@ export class Node<Handled = Untyped, Asked = Handled> {
     handler: CheckedHandler<Handled, T, B, F>,
     options: HandlerOptions = {},
   ): void {
-    if (typeof type !== "string") {
-      throw new TypeError(
-        `A handler's 'type' must be a string, got ${show(type)}`,
-      );
-    }
-    if (typeof handler !== "function") {
-      throw new TypeError(
-        `The handler for '${type}' must be a function, got ${show(handler)}`,
-      );
-    }
-    if (this.#handlers.has(type)) {
-      throw new Error(`Cannot set a second handler for '${type}'`);
-    }
-    checkNames(options, HANDLER_OPTIONS, "a handler");
-    const { replyLimitMs } = options;
-    if (replyLimitMs !== undefined) this.#replyLimits.set(type, replyLimitMs);
-    this.#handlers.set(type, handler as unknown as Handler);
+    this.#handlers.set(type, handler as unknown as Handler, options);
   }
+
+  /** Gives a request to its handler, whose result becomes the reply. */
+  #dispatch(message: Message, readableAt = this.#clock.now()): void {
+    const { type, deadline_ms } = message.body;
+    const origin = originOf(message, readableAt);
+    this.#replier.limits.heard(message.src, readableAt);
+    if (type === "init") return this.#init(message, origin);
+    if (this.#identity.nodeId === undefined) {
+      return this.#replier.refuse(
+        origin,
+        ErrorCode.temporarilyUnavailable,
+        `${message.dest} has not been initialized yet`,
+      );
+    }
+    const handler = this.#handlers.get(type);
+    if (handler === undefined) {
+      return this.#replier.refuse(
+        origin,
+        ErrorCode.notSupported,
+        `message type ${show(type)} is not supported`,
+      );
+    }
+    if (deadline_ms === undefined || deadline_ms === null) {
+      return this.#handlers.run(handler, message, origin);
+    }
+    if (!(typeof deadline_ms === "number" && deadline_ms >= 0)) {
+      return this.#replier.refuse(
+        origin,
+        ErrorCode.malformedRequest,
+        "'deadline_ms' is not a number from 0",
+      );
+    }
+    const deadline = this.#clock.now() + deadline_ms;
+    this.#handlers.run(handler, message, origin, { deadline });
+  }
+
+  /** Takes the node's id from the first `init`, and runs the handler of `init`. */
+  #init(message: Message, origin: Origin): void {
+    const problem = problemOfInit(message.body, this.#identity);
+    if (problem !== undefined) {
+      return this.#replier.refuse(
+        origin,
+        ErrorCode.malformedRequest,
+        `init: ${problem}`,
+      );
+    }
+    if (this.#identity.nodeId === undefined) {
+      this.#identity.adopt(message);
+      const { nodeId, nodeIds } = this.#identity;
+      this.#log.write("info", `initialized as ${nodeId} of ${nodeIds}`);
+      this.#timers.start();
+    }
+    const handler: Handler = (request, limits) =>
+      this.#handlers.initialize(request, limits);
+    this.#handlers.run(handler, message, origin);
+  }
+
+  // Reply
+
+  /**
+   * Replies to a request before its handler has returned, or after it has returned
+   * nothing. A request without a `msg_id` gets no reply.
+   *
+   * @param request The request, with its original `src`, `type` and `msg_id`.
+   * @param body The reply's body: see {@linkcode ReplyBody}.
+   * @throws {Error} The node has no transport.
+   * @throws {TypeError} The body is not a plain object, or its `type` is not a string.
+   * @throws {RangeError} The message is nested deeper than {@linkcode MAX_DEPTH}, or has more than {@linkcode MAX_PARTS}.
+   */
+  reply(request: Message<{ type: string } & BodyIds>, body: ReplyBody): void {
+    this.#replier.replyTo(request, body);
+  }
+
+  // Send
 
   /**
    * Sends a message that expects no reply. It has no `msg_id`, because a node
@@ -519,39 +331,20 @@ export class Node<Handled = Untyped, Asked = Handled> {
   send(dest: string, body: SendBody): number {
     const expectsReply = this.#sendsRpc;
     this.#sendsRpc = false;
-    const { type, in_reply_to } = body;
-    let expiresAt: number | undefined;
-    if (in_reply_to !== undefined && in_reply_to !== null) {
-      const readableAt = this.#replyLimits.readableAt({ src: dest });
-      const request = { src: dest, type: requestTypeOf(type), readableAt };
-      expiresAt = this.#replyLimits.expiryOf(request, this.#nodeIds);
-      if (this.#replier.hasExpired(request, expiresAt)) {
-        return this.#nextMsgId;
-      }
-    }
-    const number = this.#nextMsgId++;
+    const expiresAt = this.#replier.expiryOfSent(dest, body);
+    if (expiresAt === "overdue") return this.#sender.nextMsgId;
+    const number = this.#sender.takeMsgId();
     const sent = copyOf(body);
     if (expectsReply || sent["msg_id"] !== undefined) {
       sent["msg_id"] = expectsReply ? number : undefined;
     }
     dropNullIds(sent);
-    this.#transmit(this.#nodeId ?? "", dest, sent, number, expiresAt);
+    const src = this.#identity.nodeId ?? "";
+    this.#sender.transmit(src, dest, sent, number, expiresAt);
     return number;
   }
 
-  /**
-   * Replies to a request before its handler has returned, or after it has returned
-   * nothing. A request without a `msg_id` gets no reply.
-   *
-   * @param request The request, with its original `src`, `type` and `msg_id`.
-   * @param body The reply's body: see {@linkcode ReplyBody}.
-   * @throws {Error} The node has no transport.
-   * @throws {TypeError} The body is not a plain object, or its `type` is not a string.
-   * @throws {RangeError} The message is nested deeper than {@linkcode MAX_DEPTH}, or has more than {@linkcode MAX_PARTS}.
-   */
-  reply(request: Message<{ type: string } & BodyIds>, body: ReplyBody): void {
-    this.#replier.replyTo(request, body);
-  }
+  // RPC
 
   /**
    * Sends an RPC, and resolves with the reply's body. Rejects with an
@@ -642,6 +435,48 @@ export class Node<Handled = Untyped, Asked = Handled> {
     return promise;
   }
 
+  /** Registers the callback with its deadline, and sends the request through `#sendRpc`. */
+  #rpc(
+    dest: string,
+    body: SendBody,
+    options: RpcOptions,
+    callback: RpcCallback,
+  ): number {
+    checkNoReply(body);
+    warnOfWallClock(this, options.deadline);
+    const msgId = this.#sender.nextMsgId;
+    this.#rpcs.start(msgId, dest, body, options, callback);
+    return msgId;
+  }
+
+  #sendRpc(dest: string, body: SendBody): void {
+    this.#sendsRpc = true;
+    try {
+      (this as AnyNode).send(dest, body);
+    } finally {
+      this.#sendsRpc = false;
+    }
+  }
+
+  /** The number of pending RPC callbacks. */
+  get pendingCount(): number {
+    return this.#rpcs.size;
+  }
+
+  // For handlers: ids, services and timers
+
+  /** This node's id, such as "n1". Empty before `init`; reading it then logs a warning. */
+  get nodeId(): string {
+    if (this.#identity.nodeId === undefined) this.#log.readEarly("nodeId");
+    return this.#identity.nodeId ?? "";
+  }
+
+  /** The ids of all nodes of the cluster, including this one. Empty before `init`; reading them then logs a warning. */
+  get nodeIds(): readonly string[] {
+    if (this.#identity.nodeId === undefined) this.#log.readEarly("nodeIds");
+    return this.#identity.nodeIds;
+  }
+
   /**
    * Creates a client for one of Maelstrom's key-value stores.
    *
@@ -663,6 +498,11 @@ export class Node<Handled = Untyped, Asked = Handled> {
     const { ts } = await (this as AnyNode)
       .rpc<{ ts: number }>("lin-tso", body, options);
     return ts;
+  }
+
+  /** The time on the node's monotonic clock, in ms. Deadlines refer to it. */
+  now(): number {
+    return this.#clock.now();
   }
 
   /**
@@ -711,33 +551,98 @@ export class Node<Handled = Untyped, Asked = Handled> {
     );
   }
 
+  /** The default timeout of RPCs, in ms. */
+  get rpcTimeoutMs(): number {
+    return this.#rpcs.timeoutMs;
+  }
+
+  /** The time limit for replies to clients, in ms: see {@linkcode NodeOptions.replyLimitMs}. */
+  get replyLimitMs(): number {
+    return this.#replier.limits.defaultMs;
+  }
+
+  /** Returns the node's counters. */
+  stats(): NodeStats {
+    return {
+      ...this.#rpcs.stats(),
+      invalid_lines: this.#invalidLines,
+      uptime_ms: this.#uptimeMs,
+      received: this.#received,
+      sent: this.#sender.sent,
+      dropped_replies: this.#replier.limits.dropped +
+        (this.#sender.transport?.droppedReplies ?? 0),
+      running: this.#handlers.running.size,
+      failures: this.#log.failures,
+    };
+  }
+
+  get #uptimeMs(): number {
+    return Math.round(this.#clock.now() - this.#startedAt);
+  }
+
+  // For nodes that restart, or run on a real network
+
   /**
-   * Handles one line of input. It never throws. An invalid message is logged and
-   * counted, and its sender gets an error reply if possible.
-   *
-   * @param line One message as JSON. Empty lines are ignored.
-   * @param readableAt The time at which the line became readable, in ms on the node's clock ({@linkcode Node.now}); by default now. The time limit for the reply starts then.
+   * Whether an earlier process of this node has run, whose memory is lost;
+   * `false` before `init`. The field `restarted` of `init` says so. Without it,
+   * the message number of `init` does: Maelstrom numbers all messages of a run
+   * from 0, and initializes all nodes before it stops one. So only a first `init`
+   * has a number below twice the number of nodes. With neither of them this is
+   * always `false`.
    */
-  receive(line: string, readableAt?: number): void {
-    if (line === "") return;
-    let message;
-    try {
-      message = decode(line);
-    } catch (error) {
-      this.reject(line, error as InvalidMessageError, readableAt);
-      return;
-    }
-    this.#received++;
-    const { body } = message;
-    if (body.in_reply_to !== undefined) {
-      const outcome = this.#rpcs.settle(message);
-      if (outcome !== "replied") {
-        this.#log(
-          "debug",
-          `${outcome} reply to ${body.in_reply_to} from ${message.src}`,
-        );
-      }
-    } else this.#handle(message, readableAt);
+  get isRestarted(): boolean {
+    return this.#identity.isRestarted;
+  }
+
+  /**
+   * Whether each node may start at any time, as on a real network; `false` before
+   * `init`. Launchers say so with the field `restarted` of `init`. Maelstrom
+   * doesn't send it. It initializes all nodes before anything else, the first one
+   * last.
+   */
+  get startsIndependently(): boolean {
+    return this.#identity.startsIndependently;
+  }
+
+  /**
+   * Whether the node has run without its journal since it last used it; `false`
+   * before `init`. Launchers say so with the field `journal_outdated` of `init`. A
+   * `Replica` then starts with an empty journal.
+   */
+  get isJournalOutdated(): boolean {
+    return this.#identity.isJournalOutdated;
+  }
+
+  /**
+   * Whether the other nodes have probably started, so that this node may send them
+   * messages on its own. Maelstrom stops reading the output of a node that sends a
+   * message to a node that it has not started. This is `true` once the node has
+   * received more than `init`, or 10 s after it was created; from `init` on if
+   * nodes start independently.
+   */
+  get mayContactPeers(): boolean {
+    return this.#received > 1 || this.startsIndependently ||
+      this.#uptimeMs >= SET_UP_MS;
+  }
+
+  /**
+   * The size of the largest message that other nodes can get, in bytes of UTF-8;
+   * `Infinity` if there is no known limit. The field `max_message_bytes` of `init`
+   * sets it, or the {@linkcode Transport}; the lower one applies.
+   */
+  get maxMessageBytes(): number {
+    return Math.min(
+      this.#identity.maxMessageBytes,
+      this.#sender.transport?.maxMessageBytes ?? Infinity,
+    );
+  }
+
+  // For transports and the simulator
+
+  /** Sets the node's transport. */
+  connect(transport: Transport): void {
+    this.#sender.transport = transport;
+    this.#log.connected();
   }
 
   /**
@@ -750,15 +655,16 @@ export class Node<Handled = Untyped, Asked = Handled> {
   reject(line: string, error: Error, readableAt?: number): void {
     this.#invalidLines++;
     const start = JSON.stringify(line.slice(0, 100));
-    const hint = this.#transport?.hintFor?.(line, this.#nodeId, this.#nodeIds);
-    this.#log(
+    const { nodeId, nodeIds } = this.#identity;
+    const hint = this.#sender.transport?.hintFor?.(line, nodeId, nodeIds);
+    this.#log.write(
       "warn",
       `invalid line: ${error.message}: ${start}${hint ? `; ${hint}` : ""}`,
     );
     if (error instanceof InvalidMessageError && error.replyTo) {
       const { src, dest, msgId } = error.replyTo;
       // The reply would have no sender.
-      if (this.#nodeId === undefined && dest === "") return;
+      if (nodeId === undefined && dest === "") return;
       this.#replier.refuse(
         { src, dest, type: "", msgId, readableAt },
         ErrorCode.malformedRequest,
@@ -773,7 +679,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
    */
   unhandled(reason: unknown): void {
     if (isShutDown(reason)) return;
-    this.#failed("a promise that nobody handles", reason);
+    this.#log.failed("a promise that nobody handles", reason);
   }
 
   /**
@@ -807,11 +713,11 @@ export class Node<Handled = Untyped, Asked = Handled> {
       ? () => {}
       : this.#clock.setTimer(grace.resolve, Math.ceil(graceMs));
     await this.#rpcs.close();
-    await Promise.race([Promise.all(this.#running), grace.promise]);
+    await Promise.race([Promise.all(this.#handlers.running), grace.promise]);
     cancelTimer();
-    const count = this.#running.size;
+    const count = this.#handlers.running.size;
     if (count > 0) {
-      this.#log(
+      this.#log.write(
         "warn",
         `${count} handler${
           count === 1 ? " was" : "s were"
@@ -820,227 +726,57 @@ export class Node<Handled = Untyped, Asked = Handled> {
     }
   }
 
-  /** Sends a message with the latest number. If that fails, the number becomes free again. */
-  #transmit(
-    src: string,
-    dest: string,
-    body: SendBody,
-    number: number,
-    expiresAt?: number,
-  ): void {
-    try {
-      if (this.#transport === undefined) {
-        throw new NotConnectedError("Cannot send as the node is not connected");
-      }
-      if (src === "") {
-        throw new Error("Cannot send as the node has not been initialized");
-      }
-      const line = encode({ src, dest, body });
-      const transport = this.#transport;
-      if (expiresAt !== undefined && transport.sendReply !== undefined) {
-        transport.sendReply(line, expiresAt);
-      } else if (transport.sendTo !== undefined) {
-        const { in_reply_to, msg_id }: Body = body;
-        const isReply = in_reply_to !== undefined;
-        transport.sendTo(line, dest, isReply ? undefined : msg_id);
-      } else transport.send(line);
-      this.#sent++;
-    } catch (error) {
-      if (this.#nextMsgId === number + 1) this.#nextMsgId = number;
-      throw error;
-    }
+  /** The time that the reaper's timer is armed for, in ms on the node's clock; `Infinity` without a timer. For subclasses that observe the node, such as the simulator's. */
+  protected get nextReapAt(): number {
+    return this.#rpcs.nextReapAt;
   }
 
-  #rpc(
-    dest: string,
-    body: SendBody,
-    options: RpcOptions,
-    callback: RpcCallback,
-  ): number {
-    checkNoReply(body);
-    warnOfWallClock(this, options.deadline);
-    const msgId = this.#nextMsgId;
-    this.#rpcs.start(msgId, dest, body, options, callback);
-    return msgId;
-  }
+  /** Called with the facts of the next log line. For the same subclasses. */
+  protected beforeLog(_facts: LogFacts): void {}
 
-  #sendRpc(dest: string, body: SendBody): void {
-    this.#sendsRpc = true;
-    try {
-      (this as AnyNode).send(dest, body);
-    } finally {
-      this.#sendsRpc = false;
-    }
-  }
-
-  #reaped(report: ReapReport, onReap: (report: ReapReport) => void): void {
-    const { count, oldestAgeMs, remaining } = report;
-    this.#logFacts(
-      { kind: "timeouts", count },
-      "info",
-      `reaped ${plural(count, "expired callback")}, the oldest ${
-        Math.round(oldestAgeMs)
-      } ms old; ${remaining} pending`,
-    );
-    this.#guard("onReap", () => onReap(report));
-  }
-
-  #handle(message: Message, readableAt = this.#clock.now()): void {
-    const { type } = message.body;
-    this.#replyLimits.heard(message.src, readableAt);
-    if (type === "init") return this.#init(message, readableAt);
-    if (this.#nodeId === undefined) {
-      return this.#replier.refuse(
-        originOf(message, readableAt),
-        ErrorCode.temporarilyUnavailable,
-        `${message.dest} has not been initialized yet`,
-      );
-    }
-    const handler = this.#handlers.get(type);
-    if (handler === undefined) {
-      return this.#replier.refuse(
-        originOf(message, readableAt),
-        ErrorCode.notSupported,
-        `message type ${show(type)} is not supported`,
-      );
-    }
-    const { deadline_ms } = message.body;
-    if (deadline_ms === undefined || deadline_ms === null) {
-      return this.#run(message, readableAt, handler);
-    }
-    if (!(typeof deadline_ms === "number" && deadline_ms >= 0)) {
-      return this.#replier.refuse(
-        originOf(message, readableAt),
-        ErrorCode.malformedRequest,
-        "'deadline_ms' is not a number from 0",
-      );
-    }
-    const deadline = this.#clock.now() + deadline_ms;
-    this.#run(message, readableAt, handler, { deadline });
-  }
-
-  #run(
-    request: Message,
-    readableAt: number,
-    handler: Handler,
-    limits = NO_LIMITS,
-  ): void {
-    const origin = originOf(request, readableAt);
-    if (this.#running.size >= this.#maxRunning) {
-      return this.#replier.refuse(
-        origin,
-        ErrorCode.temporarilyUnavailable,
-        `${this.#running.size} handlers are running: the limit 'maxRunning' is reached`,
-      );
-    }
-    try {
-      const result = handler(request, limits);
-      const mayReplyLater = origin.msgId !== undefined &&
-        (result === undefined || isThenable(result));
-      if (mayReplyLater) {
-        this.#replyLimits.keep(request, readableAt);
-      }
-      if (!isThenable(result)) {
-        return this.#replier.answer(request, origin, result, true);
-      }
-      const run: Promise<void> = Promise.resolve(result).then(
-        (result) => {
-          this.#running.delete(run);
-          this.#replier.answer(request, origin, result, false);
-        },
-        (error) => {
-          this.#running.delete(run);
-          this.#replier.handlerFailed(origin, error);
-        },
-      );
-      this.#running.add(run);
-    } catch (error) {
-      this.#replier.handlerFailed(origin, error);
-    }
-  }
-
-  #init(message: Message, readableAt: number): void {
-    const { body } = message;
-    const problem = problemOfInit(body, this.#nodeId, this.#nodeIds);
-    if (problem !== undefined) {
-      return this.#replier.refuse(
-        originOf(message, readableAt),
-        ErrorCode.malformedRequest,
-        `init: ${problem}`,
-      );
-    }
-    if (this.#nodeId === undefined) {
-      this.#nodeId = body["node_id"] as string;
-      this.#nodeIds = Object.freeze([...body["node_ids"] as string[]]);
-      this.#launch = launchOf(message, this.#nodeIds.length);
-      this.#log("info", `initialized as ${this.#nodeId} of ${this.#nodeIds}`);
-      this.#timers.start();
-    }
-    this.#run(
-      message,
-      readableAt,
-      (request, limits) => this.#initialize(request, limits),
-    );
-  }
-
-  /**
-   * Runs the handler of `init` until it has succeeded once. Returns the body of
-   * the reply. An `init` that arrives while it runs gets the same reply.
-   */
-  #initialize(
-    request: Message,
-    limits: RpcOptions,
-  ): ReplyBody | Promise<ReplyBody> {
-    if (typeof this.#initialized === "object") return this.#initialized;
-    const confirm = (result: HandlerResult) => {
-      if (result instanceof Error) throw result;
-      this.#initialized = true;
-      return { type: "init_ok" };
-    };
-    if (this.#initialized) return confirm();
-    const result = this.#handlers.get("init")?.(request, limits);
-    if (!isThenable(result)) return confirm(result);
-    return this.#initialized = Promise.resolve(result).then(confirm)
-      .catch((error) => {
-        this.#initialized = false;
-        throw this.#replier.toRpcError("init", error); // counts it once for all waiting requests
-      });
-  }
-
-  /** Calls a function; logs and counts errors that it throws. */
-  #guard(what: string, fn: () => unknown): void {
-    guard(fn, (error) => this.#failed(what, error));
-  }
-
-  #logFacts(
-    facts: LogFacts,
-    ...line: [level: LogLevel, text: string, place?: string]
-  ): void {
-    this.beforeLog(facts);
-    this.#log(...line);
-  }
-
-  #failed(what: string, error: unknown, facts?: LogFacts): void {
-    this.#failures++;
-
-    this.#logFacts(
-      facts ?? { kind: "failure" },
-      "error",
-      `${what} failed: ${describe(error)}`,
-      ...errorLocation(error),
-    );
-    const stack = stackOf(error);
-    if (stack) this.#log("debug", stack);
+  static {
+    // A node of another copy of this module has no such #identity.
+    idOf = (node) =>
+      #identity in (node as object)
+        ? node.#identity.nodeId
+        : node.nodeId || undefined;
   }
 }
 
-/** Rejects an RPC with an `in_reply_to`: the receiver would take it for a reply. */
-function checkNoReply({ in_reply_to }: SendBody): void {
-  if (in_reply_to !== undefined && in_reply_to !== null) {
-    throw new TypeError(
-      `Cannot send an RPC with an 'in_reply_to', got ${
-        show(in_reply_to)
-      }: use send or reply to send a reply`,
-    );
-  }
-}
+/**
+ * A node with any protocol, or none.
+ *
+ * @example Handlers for any node
+ * ```ts
+ * import type { AnyNode } from "@gyre/node";
+ *
+ * function ping(node: AnyNode): void {
+ *   node.on("ping", () => ({}));
+ * }
+ * ```
+ */
+// deno-lint-ignore no-explicit-any -- only `any` accepts every protocol
+export type AnyNode = Node<any, any>;
+
+/**
+ * A node that sends the requests of a protocol, or any requests
+ * ({@linkcode Untyped}). It may handle any.
+ *
+ * @typeParam Asked The requests that it sends.
+ */
+// deno-lint-ignore no-explicit-any -- as above
+export type AskingNode<Asked> = Node<any, Asked>;
+
+export { LOG_LEVELS } from "./options.ts";
+export type {
+  Handler,
+  HandlerOptions,
+  HandlerResult,
+  LogLevel,
+  NodeOptions,
+  NodeStats,
+  ReplyBody,
+  RpcOptions,
+  SendBody,
+  Transport,
+};

@@ -1,10 +1,12 @@
 /** Sends replies: results of handlers, and errors. */
 import type { Message } from "../rpc/message.ts";
+import type { Clock } from "../util/clock.ts";
 import { ErrorCode, isRpcError, RpcError } from "../util/errors.ts";
 import { describe } from "../util/guard.ts";
-import type { LogFacts } from "./log_facts.ts";
 import type { HandlerResult, ReplyBody, SendBody } from "./handler.ts";
-import type { LogLevel } from "./options.ts";
+import type { Identity } from "./init.ts";
+import type { NodeLog } from "./node_log.ts";
+import { NODE_DEFAULTS } from "./options.ts";
 import type { BodyIds } from "./protocol.ts";
 import {
   checkReplyBody,
@@ -12,48 +14,40 @@ import {
   type Origin,
   originOf,
   replyTypeOf,
+  requestTypeOf,
 } from "./replies.ts";
-import type { ReplyLimits, TimedRequest } from "./reply_limits.ts";
+import { ReplyLimits, type TimedRequest } from "./reply_limits.ts";
+import type { Sender } from "./sender.ts";
 
 /** The parts of a node that a {@linkcode Replier} uses. */
-export interface ReplierOptions {
-  /** Decides which replies are overdue. */
-  limits: ReplyLimits;
-  /** The node's first message id. */
-  firstMsgId: number;
-  /** Returns the time on the node's clock, in ms. */
-  now: () => number;
-  /** Returns the ids of the cluster's nodes. */
-  nodeIds: () => readonly string[];
-  /** Whether the transport drops replies that are overdue when it writes them. */
-  transportDropsOverdue: () => boolean;
-  /** Returns an unused message id. */
-  nextMsgId: () => number;
-  /** Sends a reply that has all its ids. */
-  transmit: (
-    origin: Origin,
-    reply: SendBody & Required<BodyIds>,
-    expiresAt: number | undefined,
-  ) => void;
-  /** Writes a log line. */
-  log: (level: LogLevel, text: string, facts: LogFacts) => void;
-  /** Logs and counts an error. */
-  failed: (what: string, error: unknown, facts?: LogFacts) => void;
+interface ReplierParts {
+  clock: Clock;
+  identity: Identity;
+  log: NodeLog;
+  sender: Sender;
 }
 
 /** Sends replies, unless they are overdue. */
 export class Replier {
-  readonly #options: ReplierOptions;
-  readonly #limits: ReplyLimits;
+  readonly limits: ReplyLimits;
+  readonly #parts: ReplierParts;
+  readonly #firstMsgId: number;
   /** Requests that the program has answered itself. */
   readonly #answered: WeakSet<object> = new WeakSet();
   /** Types whose missing reply has been logged, by log level. */
   readonly #unanswered: Set<string> = new Set();
 
-  /** @param options Limits and the node's functions. */
-  constructor(options: ReplierOptions) {
-    this.#options = options;
-    this.#limits = options.limits;
+  /** @param limitMs See `NodeOptions.replyLimitMs`. */
+  constructor(
+    parts: ReplierParts,
+    limitMs: number = NODE_DEFAULTS.replyLimitMs,
+  ) {
+    this.#parts = parts;
+    this.#firstMsgId = parts.sender.nextMsgId;
+    this.limits = new ReplyLimits(
+      limitMs,
+      (level, text) => parts.log.write(level, text),
+    );
   }
 
   /** Sends a reply that is not a handler's result. */
@@ -61,7 +55,7 @@ export class Replier {
     request: Message<{ type: string } & BodyIds>,
     body: ReplyBody,
   ): void {
-    this.#reply(originOf(request, this.#limits.readableAt(request)), body);
+    this.#reply(originOf(request, this.limits.readableAt(request)), body);
     this.#answered.add(request);
   }
 
@@ -116,18 +110,32 @@ export class Replier {
     try {
       this.#reply(origin, { ...details, type: "error", code, text });
     } catch (failure) {
-      this.#options.failed("a reply", failure);
+      this.#parts.log.failed("a reply", failure);
       if (Object.keys(details).length === 0) return;
       // `details` may not be serializable: retry without them.
       this.error(origin, new RpcError(code, text));
     }
   }
 
+  /**
+   * Applies the time limit to a body of `Node.send`, which may be a reply to a
+   * client. Returns the time at which it expires, or `undefined` if it never does.
+   */
+  expiryOfSent(dest: string, body: SendBody): number | "overdue" | undefined {
+    const { type, in_reply_to } = body;
+    if (in_reply_to === undefined || in_reply_to === null) return undefined;
+    const readableAt = this.limits.readableAt({ src: dest });
+    const request = { src: dest, type: requestTypeOf(type), readableAt };
+    const { nodeIds } = this.#parts.identity;
+    const expiresAt = this.limits.expiryOf(request, nodeIds);
+    return this.#hasExpired(request, expiresAt) ? "overdue" : expiresAt;
+  }
+
   /** Whether a reply is overdue. It is then counted, and must be dropped. */
-  hasExpired(request: TimedRequest, expiresAt = Infinity): boolean {
-    const now = expiresAt === Infinity ? 0 : this.#options.now();
+  #hasExpired(request: TimedRequest, expiresAt = Infinity): boolean {
+    const now = expiresAt === Infinity ? 0 : this.#parts.clock.now();
     if (expiresAt >= now) return false;
-    this.#limits.drop(request, now);
+    this.limits.drop(request, now);
     return true;
   }
 
@@ -135,21 +143,23 @@ export class Replier {
     checkReplyBody(body);
     const { type, msgId } = origin;
     if (msgId === undefined) return;
-    const { firstMsgId, nodeIds, transportDropsOverdue } = this.#options;
-    const expiresAt = this.#limits.expiryOf(origin, nodeIds());
+    const { identity, sender } = this.#parts;
+    const expiresAt = this.limits.expiryOf(origin, identity.nodeIds);
     // Reading the clock for each prompt reply would cost a twentieth more CPU time.
-    const isLeftToTransport = isPrompt && transportDropsOverdue();
-    if (!isLeftToTransport && this.hasExpired(origin, expiresAt)) return;
+    const isLeftToTransport = isPrompt &&
+      sender.transport?.sendReply !== undefined;
+    if (!isLeftToTransport && this.#hasExpired(origin, expiresAt)) return;
     const reply = copyOf(body) as SendBody & Required<BodyIds>;
-    const number = this.#options.nextMsgId();
+    const number = sender.takeMsgId();
     // Only a reply to an RPC of this node has such an id.
-    const isPassedOn = body["in_reply_to"] >= firstMsgId &&
+    const isPassedOn = body["in_reply_to"] >= this.#firstMsgId &&
       body["in_reply_to"] < number;
     reply.type = replyTypeOf(type, body, isPassedOn);
     reply.in_reply_to = msgId;
     reply.msg_id = number;
     if (reply["deadline_ms"] !== undefined) reply["deadline_ms"] = undefined;
-    this.#options.transmit(origin, reply, expiresAt);
+    const src = identity.nodeId ?? origin.dest;
+    sender.transmit(src, origin.src, reply, number, expiresAt);
   }
 
   /**
@@ -158,16 +168,16 @@ export class Replier {
    */
   #noteUnanswered(request: Message, { src, type, msgId }: Origin): void {
     if (msgId === undefined || this.#answered.has(request)) return;
-    const level = this.#options.nodeIds().includes(src) ? "debug" : "info";
+    const level = this.#parts.identity.nodeIds.includes(src) ? "debug" : "info";
     const key = `${level} ${type}`;
     if (this.#unanswered.has(key)) return;
     this.#unanswered.add(key);
-    this.#options.log(
+    this.#parts.log.writeWithFacts(
+      { kind: "no-reply", type },
       level,
       `the handler of ${
         JSON.stringify(type)
       } returned nothing: ${src}'s request ${msgId} gets no reply unless node.reply gives one later; return {} to acknowledge (this is said once per type)`,
-      { kind: "no-reply", type },
     );
   }
 
@@ -178,7 +188,7 @@ export class Replier {
     field?: string,
   ): RpcError {
     const facts = { kind: "failure", type, field } as const;
-    this.#options.failed(`${what} ${JSON.stringify(type)}`, error, facts);
+    this.#parts.log.failed(`${what} ${JSON.stringify(type)}`, error, facts);
     return new RpcError(ErrorCode.crash, describe(error));
   }
 }

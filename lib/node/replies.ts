@@ -1,7 +1,7 @@
 /** Bodies of replies. */
 import { isOldEngine } from "../util/v8_version.ts";
 import { type Message, show } from "../rpc/message.ts";
-import type { ReplyBody } from "./handler.ts";
+import type { ReplyBody, SendBody } from "./handler.ts";
 import type { BodyIds } from "./protocol.ts";
 import type { TimedRequest } from "./reply_limits.ts";
 
@@ -52,6 +52,17 @@ export function checkReplyBody(body: unknown): void {
   throw new TypeError(
     `Cannot reply with ${shown}: a reply's body is an object with fields, such as { value: 1 }`,
   );
+}
+
+/** Rejects an RPC with an `in_reply_to`: the receiver would take it for a reply. */
+export function checkNoReply({ in_reply_to }: SendBody): void {
+  if (in_reply_to !== undefined && in_reply_to !== null) {
+    throw new TypeError(
+      `Cannot send an RPC with an 'in_reply_to', got ${
+        show(in_reply_to)
+      }: use send or reply to send a reply`,
+    );
+  }
 }
 
 /**

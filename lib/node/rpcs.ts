@@ -2,42 +2,37 @@
 import { AbortGroups } from "../rpc/abort_groups.ts";
 import type { Message } from "../rpc/message.ts";
 import {
+  MAX_PENDING,
   PendingRpcs,
   type PendingRpcsStats,
   type ReplyOutcome,
   type RpcCallback,
 } from "../rpc/pending_rpcs.ts";
 import { Reaper, type ReapReport } from "../rpc/reaper.ts";
-import { checkDuration, type Clock, isFrom, shown } from "../util/clock.ts";
+import {
+  checkDuration,
+  checkLimit,
+  type Clock,
+  isFrom,
+  shown,
+} from "../util/clock.ts";
 import { ErrorCode, RpcError } from "../util/errors.ts";
+import { plural } from "../util/plural.ts";
 import { shuttingDown } from "../util/shut_down.ts";
 import { runInTimeSlices } from "../util/time_slices.ts";
 import { type RpcOptions, warnOfUnknownOptions } from "./call_options.ts";
 import type { SendBody } from "./handler.ts";
-import type { Transport } from "./options.ts";
+import type { NodeLog } from "./node_log.ts";
+import { NODE_DEFAULTS, type NodeOptions } from "./options.ts";
+import type { Sender } from "./sender.ts";
 
 /** The parts of a node that {@linkcode Rpcs} uses. */
-export interface RpcsOptions {
-  /** The node's clock. */
+interface RpcsParts {
   clock: Clock;
-  /** The default timeout, in ms. */
-  timeoutMs: number;
-  /** Maximum number of pending RPCs. */
-  maxPending: number;
-  /** See `NodeOptions.reapIntervalMs`. */
-  reapIntervalMs: number | undefined;
-  /** See `NodeOptions.inputGraceMs`. */
-  inputGraceMs: number;
-  /** Returns the node's transport. */
-  transport: () => Transport | undefined;
+  log: NodeLog;
+  sender: Sender;
   /** Sends a request with the node's next message id. */
   send: (dest: string, body: SendBody) => void;
-  /** Called after each reap that found expired callbacks. */
-  reaped: (report: ReapReport) => void;
-  /** Called with errors thrown by callbacks and by the transport. */
-  failed: (what: string, error: unknown) => void;
-  /** Logs a warning. */
-  warn: (text: string) => void;
 }
 
 /** Sends RPCs, and calls each callback exactly once: with the reply, a timeout or a cancellation. */
@@ -46,38 +41,47 @@ export class Rpcs {
   readonly timeoutMs: number;
   readonly #clock: Clock;
   readonly #send: (dest: string, body: SendBody) => void;
-  readonly #failed: (what: string, error: unknown) => void;
+  readonly #log: NodeLog;
   readonly #pending: PendingRpcs;
   readonly #reaper: Reaper;
   readonly #aborts: AbortGroups;
   readonly #checkNames: (options: RpcOptions) => void;
   #isClosed = false;
 
-  /** @param options Limits and the node's functions. */
-  constructor(options: RpcsOptions) {
-    const { clock, reapIntervalMs, inputGraceMs, transport, failed } = options;
-    checkDuration(options.timeoutMs, "rpcTimeoutMs");
+  constructor({ clock, log, sender, send }: RpcsParts, options: NodeOptions) {
+    const {
+      rpcTimeoutMs = NODE_DEFAULTS.rpcTimeoutMs,
+      inputGraceMs = NODE_DEFAULTS.inputGraceMs,
+      maxPending = NODE_DEFAULTS.maxPending,
+      reapIntervalMs,
+      onReap = () => {},
+    } = options;
+    checkLimit(maxPending, "maxPending", 0, MAX_PENDING);
+    checkDuration(rpcTimeoutMs, "rpcTimeoutMs");
     checkDuration(inputGraceMs, "inputGraceMs");
     if (reapIntervalMs !== undefined) {
       checkDuration(reapIntervalMs, "reapIntervalMs");
     }
-    this.timeoutMs = options.timeoutMs;
+    this.timeoutMs = rpcTimeoutMs;
     this.#clock = clock;
-    this.#send = options.send;
-    this.#failed = failed;
-    this.#checkNames = warnOfUnknownOptions(options.warn);
+    this.#send = send;
+    this.#log = log;
+    this.#checkNames = warnOfUnknownOptions((text) => log.write("warn", text));
     this.#pending = new PendingRpcs(
-      options.maxPending,
-      (error) => failed("an RPC callback", error),
+      maxPending,
+      (error) => log.failed("an RPC callback", error),
     );
     this.#reaper = new Reaper({
       pending: this.#pending,
       clock,
       intervalMs: reapIntervalMs,
       graceMs: Math.ceil(inputGraceMs),
-      caughtUp: (lateMs) => transport()?.caughtUp?.(lateMs),
-      failed: (error) => failed("the transport's caughtUp", error),
-      report: options.reaped,
+      caughtUp: (lateMs) => sender.transport?.caughtUp?.(lateMs),
+      failed: (error) => log.failed("the transport's caughtUp", error),
+      report: (report) => {
+        logReap(log, report);
+        log.guard("onReap", () => onReap(report));
+      },
     });
     this.#aborts = new AbortGroups((signal, ids) => {
       const reason = aborted(signal);
@@ -159,7 +163,7 @@ export class Rpcs {
         if (signal) this.#aborts.leave(signal, msgId);
         throw error;
       }
-      this.#failed("the transport", error); // the callback has already run
+      this.#log.failed("the transport", error); // the callback has already run
     }
     this.#reaper.update();
   }
@@ -184,6 +188,17 @@ export class Rpcs {
       )
     );
   }
+}
+
+function logReap(log: NodeLog, report: ReapReport): void {
+  const { count, oldestAgeMs, remaining } = report;
+  log.writeWithFacts(
+    { kind: "timeouts", count },
+    "info",
+    `reaped ${plural(count, "expired callback")}, the oldest ${
+      Math.round(oldestAgeMs)
+    } ms old; ${remaining} pending`,
+  );
 }
 
 /** Creates the error that all RPCs cancelled by a signal share. */

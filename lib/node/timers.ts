@@ -3,14 +3,12 @@ import { checkDuration, type Clock } from "../util/clock.ts";
 import { deferred } from "../util/deferred.ts";
 import { onAbort } from "../util/on_abort.ts";
 import { shuttingDown } from "../util/shut_down.ts";
-
-/** Calls a function, and logs errors that it throws; `what` describes it. */
-type Guard = (what: string, fn: () => unknown) => void;
+import type { NodeLog } from "./node_log.ts";
 
 /** The timers of a node: see {@linkcode Node.every}, {@linkcode Node.after} and {@linkcode Node.sleep}. */
 export class Timers {
   readonly #clock: Clock;
-  readonly #guard: Guard;
+  readonly #log: NodeLog;
   readonly #periodic: Set<{ start(): void; stop(): void }> = new Set();
   /** Cancel the calls of {@linkcode Timers.after}. */
   readonly #delayed: Set<() => void> = new Set();
@@ -19,9 +17,9 @@ export class Timers {
   #isStarted = false;
   #isStopped = false;
 
-  constructor(clock: Clock, guard: Guard) {
+  constructor(clock: Clock, log: NodeLog) {
     this.#clock = clock;
-    this.#guard = guard;
+    this.#log = log;
   }
 
   /** Starts periodic work. */
@@ -44,7 +42,7 @@ export class Timers {
     let cancel: (() => void) | undefined;
     const tick = () => {
       cancel = this.#clock.setTimer(tick, Math.ceil(ms));
-      this.#guard("periodic work", fn);
+      this.#log.guard("periodic work", fn);
     };
     const work = {
       start: () => {
@@ -67,7 +65,7 @@ export class Timers {
     if (this.#isStopped) return () => {};
     const cancelTimer = this.#clock.setTimer(() => {
       this.#delayed.delete(cancel);
-      this.#guard("delayed work", fn);
+      this.#log.guard("delayed work", fn);
     }, Math.ceil(ms));
     const cancel = () => {
       cancelTimer();

@@ -1,0 +1,20 @@
+/** The result of `Node.stats`. */
+import type { PendingRpcsStats } from "../rpc/pending_rpcs.ts";
+
+/** Counters of a node. */
+export interface NodeStats extends PendingRpcsStats {
+  /** Input lines that were not valid messages. */
+  invalid_lines: number;
+  /** Ms since the node was created. */
+  uptime_ms: number;
+  /** Messages received. */
+  received: number;
+  /** Messages sent. */
+  sent: number;
+  /** Replies that were dropped because their clients had timed out. */
+  dropped_replies: number;
+  /** Async handlers that are running. */
+  running: number;
+  /** Errors thrown by handlers, callbacks and logs, and unhandled promise rejections. */
+  failures: number;
+}
