@@ -33,7 +33,7 @@ const TEMPORARY: ReadonlySet<number> = new Set<number>([
  * By default it retries after temporary definite errors: 11 (temporarily
  * unavailable), 14 (aborted) and 30 (conflict). After an indefinite error the
  * attempt may have happened. It is then repeated only if it is `idempotent` or
- * `readOnly`.
+ * `readOnly`. If only that rule prevents a retry after a timeout, the error says so.
  *
  * It fails with the last attempt's error. If an earlier attempt may have
  * happened, a definite error becomes the `cause` of an indefinite one (code 0).
@@ -103,9 +103,12 @@ export async function retry<T>(
           : (idempotent || readOnly) && error instanceof RpcError,
       );
       const delayMs = Math.max(1, node.random() * longestMs);
-      if (
-        !again || attempts >= maxAttempts || node.now() + delayMs >= deadline
-      ) {
+      const isAtLimit = attempts >= maxAttempts ||
+        node.now() + delayMs >= deadline;
+      if (!again && !isAtLimit && !options.retryIf && isTimeout(error)) {
+        throw notRepeated(error);
+      }
+      if (!again || isAtLimit) {
         throw definite && mayHaveHappened ? indefinite(error) : error;
       }
       mayHaveHappened ||= !definite && !readOnly;
@@ -128,6 +131,20 @@ function checkRange(
   if (isFrom(min, value, max)) return;
   throw new RangeError(
     `'${name}' must be from ${min} to ${max}, got ${shown(value)}`,
+  );
+}
+
+/** Subclasses don't count, because callers may test for them with `instanceof`. */
+function isTimeout(error: unknown): error is RpcError {
+  return error instanceof RpcError && error.constructor === RpcError &&
+    error.code === ErrorCode.timeout;
+}
+
+function notRepeated(cause: RpcError): RpcError {
+  return new RpcError(
+    cause.code,
+    `${cause.message}; not retried, because the request may have taken effect and isn't marked 'idempotent' or 'readOnly'`,
+    { cause, details: cause.details },
   );
 }
 

@@ -87,6 +87,36 @@ Deno.test("with `idempotent` or `readOnly`, retry also repeats after a timeout",
   }
 });
 
+Deno.test("retry says that it gave up after a timeout because the request isn't idempotent", async () => {
+  const details = { leader: "n2" };
+  const cause = new RpcError(ErrorCode.timeout, "no reply", { details });
+  const error = (await ended([busy, cause])).outcome.error as RpcError;
+  assertEquals(
+    error.message,
+    "no reply; not retried, because the request may have taken effect and isn't marked 'idempotent' or 'readOnly'",
+  );
+  assertEquals([error.code, error.details], [ErrorCode.timeout, details]);
+  assert(error.cause === cause);
+});
+
+Deno.test("retry leaves an error as it is if it gave up for another reason, or if the error has its own class", async () => {
+  class OwnError extends RpcError {}
+  const cases: [RpcError, RetryOptions][] = [
+    [timeout, { maxAttempts: 1 }],
+    [timeout, { totalMs: 1 }],
+    [timeout, { idempotent: true }],
+    [timeout, { retryIf: () => false }],
+    [refused, {}],
+    [new OwnError(ErrorCode.timeout, "mine"), {}],
+  ];
+  for (const [i, [error, options]] of cases.entries()) {
+    assert(
+      (await ended([error], options)).outcome.error === error,
+      `case ${i}`,
+    );
+  }
+});
+
 Deno.test("retry fails with an indefinite error if an earlier attempt may have succeeded", async () => {
   const { outcome, count } = await ended([timeout, refused], {
     idempotent: true,
