@@ -2,17 +2,22 @@
  * Installs `@std/streams` and `@std/assert` in `vendor/`: from JSR if it can be
  * reached, otherwise Gyre's stand-ins, in the layout that Deno expects. It prints
  * a line when it changes something. With stand-ins, each later run tries JSR again.
+ * The other tasks pass `--no-wait`, which skips that once a try has been slow to fail.
  *
  * The argument names a project that links to Gyre, because Deno then looks in that
  * project's `vendor/`. This file imports nothing from JSR, so it runs everywhere.
  */
 import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import config from "../deno.json" with { type: "json" };
 
 const PROBE_TIMEOUT_MS = 4000;
-const [dir] = Deno.args;
+/** A try that takes longer to fail is slow. */
+const SLOW_MS = 1000;
+const mayWait = !Deno.args.includes("--no-wait");
+const [dir] = Deno.args.filter((arg) => arg !== "--no-wait");
 if (dir !== undefined && /^\p{Pd}/u.test(dir)) {
   console.error(`setup: there is no option '${dir}': run deno task setup`);
   Deno.exit(2);
@@ -23,6 +28,8 @@ const root = dir === undefined
 const vendor = new URL("vendor/", root);
 /** Describes the contents of `vendor/`. It is written last, so an interrupted run has none. */
 const marker = new URL("INSTALLED", vendor);
+/** Exists if JSR has been slow to fail. */
+const slowMarker = new URL("SLOW_REGISTRY", vendor);
 /** The registry that Deno uses. */
 const jsr = new URL(
   (Deno.env.get("JSR_URL") || "https://jsr.io").replace(/\/*$/, "/"),
@@ -143,12 +150,16 @@ const standins = `stand-ins ${jsr} ${
     ),
   ])
 }`;
-if (installed() !== fromJsr) {
+const keepsStandins = !mayWait && installed() === standins &&
+  existsSync(slowMarker);
+if (installed() !== fromJsr && !keepsStandins) {
+  const startedAt = performance.now();
   try {
     await Promise.all(names.map(probe));
     await refill(fromJsr, install);
     console.error(`setup: ${names.join(" and ")} from ${jsr}`);
   } catch (error) {
+    const wasSlow = performance.now() - startedAt > SLOW_MS;
     if (installed() !== standins) {
       await refill(standins, () => names.forEach(layOut));
       console.error(
@@ -157,5 +168,6 @@ if (installed() !== fromJsr) {
         }): using stand-ins`,
       );
     }
+    if (wasSlow) Deno.writeTextFileSync(slowMarker, "");
   }
 }

@@ -53,7 +53,7 @@ class Copy implements AsyncDisposable {
     );
   }
 
-  #deno(jsr: string, ...args: string[]): Promise<Outcome> {
+  deno(jsr: string, ...args: string[]): Promise<Outcome> {
     return outcome([Deno.execPath(), ...args], {
       cwd: this.#dir,
       // A separate cache, so that nothing from the fake JSR remains after the test.
@@ -68,7 +68,7 @@ class Copy implements AsyncDisposable {
   /** Runs the setup and returns its stderr. */
   async setUp(jsr: string, ...dir: string[]): Promise<string> {
     const args = ["run", "--no-config", "--quiet", "-A", "scripts/setup.ts"];
-    const { stdout, stderr } = await this.#deno(jsr, ...args, ...dir);
+    const { stdout, stderr } = await this.deno(jsr, ...args, ...dir);
     assertEquals(stdout, ""); // reserved for the node's messages
     return stderr;
   }
@@ -77,7 +77,7 @@ class Copy implements AsyncDisposable {
   async installed(jsr: string, dir = "."): Promise<"real" | "stand-ins"> {
     const config = `${dir}/deno.json`;
     const args = ["--quiet", "--cached-only", "--config", config, "use.ts"];
-    const { stdout, stderr } = await this.#deno(jsr, "run", ...args);
+    const { stdout, stderr } = await this.deno(jsr, "run", ...args);
     assertEquals(stderr, "");
     const [stream, assert, real] = stdout.trim().split(" ");
     assertEquals([stream, assert], ["TextLineStream", "assertEquals"]);
@@ -103,12 +103,12 @@ async function registry(): Promise<(path: string) => string> {
 }
 
 /** Serves `body(path)` for each path; an empty text is a 404. */
-function serve(body: (path: string) => string) {
+function serve(body: (path: string) => string | Promise<string>) {
   const server = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen() {} },
-    (request) => {
+    async (request) => {
       const { pathname } = new URL(request.url);
-      const text = body(pathname);
+      const text = await body(pathname);
       const type = text.startsWith("<")
         ? "text/html"
         : pathname.endsWith(".json")
@@ -153,6 +153,36 @@ test("setup installs stand-ins until JSR is reachable", async () => {
   assertEquals(await copy.installed(jsr.url), "stand-ins");
   reachable = true;
   assertStringIncludes(await copy.setUp(jsr.url), `from ${jsr.url}\n`);
+  assertEquals(await copy.installed(jsr.url), "real");
+});
+
+test("only the first deno task start waits for a silent registry, and deno task setup tries it again", async () => {
+  const silence = Promise.withResolvers<void>();
+  let requests = 0;
+  await using jsr = serve(async (path) => {
+    requests++;
+    await silence.promise;
+    return files(path);
+  });
+  await using copy = new Copy();
+  // Without the packages from npm, which `deno task` would download.
+  const { "@nats-io/transport-node": _, ...imports } = config.imports;
+  copy.write(
+    "deno.json",
+    JSON.stringify({ imports, tasks: config.tasks, vendor: true, lock: false }),
+  );
+  copy.write("main.ts", USE);
+  const task = (name: string) => copy.deno(jsr.url, "task", "--quiet", name);
+  const first = await task("start");
+  silence.resolve();
+  assertStringIncludes(first.stderr, "using stand-ins");
+  requests = 0;
+  const second = await task("start");
+  assertEquals([second.stdout, requests], [
+    "TextLineStream assertEquals false\n",
+    0,
+  ]);
+  await task("setup");
   assertEquals(await copy.installed(jsr.url), "real");
 });
 

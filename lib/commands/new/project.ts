@@ -104,6 +104,9 @@ function useCopy(config: DenoConfig): void {
   tasks["gyre"]!.command = `deno run -A --config deno.json ${built}/gyre.js`;
   tasks["compile"]!.command = "deno compile --output dist/node main.ts";
   for (const task of Object.values(tasks)) {
-    task.command = task.command.replace("deno task --quiet setup && ", "");
+    task.command = task.command.replace(
+      "deno task --quiet setup --no-wait && ",
+      "",
+    );
   }
 }
