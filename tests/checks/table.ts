@@ -373,7 +373,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   },
 
   "clean": {
-    does: "whether git status shows no changes",
+    does: "whether the other checks have changed files of the checkout",
     stage: "last",
     full: tests("checks/clean.system"),
     isPortable: true,

@@ -2,8 +2,10 @@
 import { didYouMean } from "../../lib/util/suggest.ts";
 import { helpEntry } from "../../lib/util/usage.ts";
 import { readTask, usageError } from "../../scripts/options.ts";
+import { root } from "../support/root.ts";
 import { commandOf } from "./command.ts";
 import { runChecks } from "./run_checks.ts";
+import { snapshotOf } from "./snapshot.ts";
 import { CHECKS, UPDATES } from "./table.ts";
 
 const TASK = { name: "deno task verify" };
@@ -57,7 +59,7 @@ async function runOne(name: string, options: string[]): Promise<number> {
   return (await new Deno.Command(file, { args, env }).spawn().status).code;
 }
 
-function runAll(): Promise<number> {
+async function runAll(): Promise<number> {
   const { values } = readTask({
     ...TASK,
     does: "",
@@ -72,7 +74,8 @@ function runAll(): Promise<number> {
   const checks = Object.entries(CHECKS).filter(([, { isPortable }]) =>
     isPortable || !values.portable
   );
-  return runChecks(checks, values.all ? "all" : "short");
+  Deno.env.set("GYRE_SNAPSHOT", await snapshotOf(root));
+  return await runChecks(checks, values.all ? "all" : "short");
 }
 
 const [first = "--help", ...rest] = Deno.args;
