@@ -3,7 +3,7 @@ import { hasPermissions } from "./support/permissions.ts";
 
 if (!hasPermissions) {
   Deno.test.ignore(
-    "to run the tests that need permissions, too: deno task test",
+    "to run the simulations and the tests of the tools, too: deno task test",
     () => {},
   );
 }
