@@ -1,8 +1,14 @@
 /**
- * Deno's own commands, without flags, in a fresh copy of the checkout. The tests
- * depend on each other. The check `unit` runs the plain `deno test` of all files.
+ * Deno's own commands and the README's, in an ordinary shell and a fresh copy of
+ * the checkout. The tests depend on each other. `deno test`, `deno task test` and
+ * `deno task compile` have checks of their own.
  */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import {
+  assert,
+  assertEquals,
+  assertRejects,
+  assertStringIncludes,
+} from "@std/assert";
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -10,6 +16,11 @@ import { COMMANDS } from "../lib/commands/commands.ts";
 import { isFull } from "./support/form.ts";
 import { npmProgram, OLD_DENO } from "./support/npm_program.ts";
 import { hasOfficialRuntime } from "./support/official_runtime.ts";
+import {
+  NPX_DENO,
+  succeedTyped,
+  typeCommand,
+} from "./support/ordinary_shell.ts";
 import { outcome } from "./support/outcome.ts";
 import { temporaryFolder } from "./support/permissions.ts";
 import { root } from "./support/root.ts";
@@ -35,17 +46,39 @@ for (const file of files.split("\0")) {
   if (file !== "" && existsSync(source)) cpSync(source, join(copy, file));
 }
 
-async function assertPassesSamples(command: [string, ...string[]], env = {}) {
-  for (const { input, expected } of SAMPLES) {
-    const { code, stdout, stderr } = await outcome(command, {
-      cwd: copy,
-      input,
-      env,
-    });
-    assertEquals(code, 0, stderr);
-    assertEquals(messagesIn(stdout), expected);
+/** Types the samples on a terminal, where Deno could ask for permissions, and then sends them through pipes. */
+async function assertPassesSamples(command: string[], env = {}) {
+  for (const script of ['"$@" >replies', 'cat | "$@" | cat >replies']) {
+    for (const { input, expected } of SAMPLES) {
+      await succeedTyped([
+        "bash",
+        "-o",
+        "pipefail",
+        "-c",
+        script,
+        "bash",
+        ...command,
+      ], { cwd: copy, input, env });
+      const replies = Deno.readTextFileSync(join(copy, "replies"));
+      assertEquals(messagesIn(replies), expected);
+    }
   }
 }
+
+Deno.test("the ordinary shell has a terminal and none of our variables, and notices a question for a permission", async () => {
+  const script =
+    'test -t 0 -a -t 1 -a -t 2 && echo "$CI$GYRE_FORM$TERM"; exit 3';
+  assertEquals(await typeCommand(["sh", "-c", script]), {
+    code: 3,
+    output: "xterm-256color\n",
+  });
+  const asks = 'data:text/javascript,try { Deno.env.get("TERM") } catch {}';
+  await assertRejects(
+    () => typeCommand([deno, "run", asks]),
+    Error,
+    "asks for a permission",
+  );
+});
 
 Deno.test("deno run main.ts passes the sample cases without JSR, before set-up", () =>
   assertPassesSamples([deno, "run", "main.ts"], {
@@ -53,7 +86,7 @@ Deno.test("deno run main.ts passes the sample cases without JSR, before set-up",
   }));
 
 Deno.test("deno run main.ts passes the sample cases after set-up", async () => {
-  await succeed([deno, "task", "setup"], copy);
+  await succeedTyped([deno, "task", "setup"], { cwd: copy });
   await assertPassesSamples([deno, "run", "main.ts"]);
 });
 
@@ -64,11 +97,10 @@ Deno.test("deno compile main.ts builds a node that passes the sample cases", asy
     : [await npmProgram(OLD_DENO), {
       DENORT_BIN: join(checkout, "dist", OLD_DENO.replace("@", "rt-")),
     }];
-  const { code, stderr } = await outcome([compiler, "compile", "main.ts"], {
+  await succeedTyped([compiler, "compile", "main.ts"], {
     cwd: copy,
     env,
   });
-  assertEquals(code, 0, stderr);
   await assertPassesSamples([binary]);
 });
 
@@ -102,6 +134,28 @@ Deno.test("that binary refuses each command and --journal in one line, which nam
   }
 });
 
+Deno.test("the README's demo reaps callbacks", async () => {
+  const output = await succeedTyped([...NPX_DENO, "task", "demo"], {
+    cwd: copy,
+  });
+  assertStringIncludes(output, "expired callback");
+});
+
+Deno.test("the README's commands install Gyre, and test a solution", async () => {
+  const bin = temporaryFolder();
+  await succeedTyped([...NPX_DENO, "task", "install", "--dir", bin], {
+    cwd: copy,
+  });
+  const cwd = temporaryFolder();
+  cpSync(new URL("tests/smoke/nodes/node.mjs", root), join(cwd, "echo.mjs"));
+  const gyre = (line: string) =>
+    succeedTyped([join(bin, "gyre"), ...line.split(" ")], { cwd });
+  const table = await gyre("test all --bin . --time-limit 1 --seed 1");
+  assert(/^1 +echo\.mjs +passed/m.test(table), table);
+  assertStringIncludes(await gyre("show --node n0"), "echo_ok");
+  assertStringIncludes(await gyre("replay n0"), "echo_ok");
+});
+
 Deno.test("deno test FOLDER skips the tests that need permissions, and -A runs them", async () => {
   const totals = async (...args: string[]) =>
     /^ok \|.*/m.exec(await succeed([deno, "test", ...args], copy))![0];
@@ -119,11 +173,14 @@ Deno.test("deno test names deno task test in one line", async () => {
   assertEquals(output.split("deno task test").length, 2, output);
 });
 
-Deno.test("deno test -A passes", { ignore: !isFull }, async () => {
+Deno.test("deno test -A tests passes", { ignore: !isFull }, async () => {
   const env = { GYRE_FORM: "short" };
-  const { code, stdout, stderr } = await outcome([deno, "test", "-A"], {
-    cwd: copy,
-    env,
-  });
+  const { code, stdout, stderr } = await outcome(
+    [deno, "test", "-A", "tests"],
+    {
+      cwd: copy,
+      env,
+    },
+  );
   assertEquals(code, 0, stdout.slice(stdout.indexOf(" ERRORS ")) + stderr);
 });

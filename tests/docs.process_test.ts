@@ -6,11 +6,11 @@ import { assert, assertEquals } from "@std/assert";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { fileURLToPath } from "node:url";
 import { readFiles } from "../lib/process/files.ts";
-import { outcome } from "./support/outcome.ts";
+import { NPX_DENO, succeedTyped } from "./support/ordinary_shell.ts";
 import { root } from "./support/root.ts";
 import { test, variable } from "./support/permissions.ts";
 
-const NPX = "npx -y deno@2.9.6";
+const NPX = NPX_DENO.join(" ");
 const binary = variable("GYRE_BIN");
 const read = (path: string) => Deno.readTextFileSync(new URL(path, root));
 
@@ -91,15 +91,31 @@ test({
     // The binary is built already, and takes Maelstrom's options.
     const prelude =
       `set -e; npx() { :; }; maelstrom() { "\${MAELSTROM:-dist/gyre}" "$@"; }`;
-    const { code, stdout, stderr } = await outcome(
+    const output = await succeedTyped(
       ["sh", "-c", `${prelude}\n${blocks[0]!.script}\ndist/gyre new my-node`],
-      { cwd: `${dir}/gyre` },
+      { cwd: `${dir}/gyre`, env: { MAELSTROM: variable("MAELSTROM") ?? "" } },
     );
-    assertEquals(code, 0, stdout + stderr);
-    assert(stdout.includes("Valid: both sample cases match"), stdout);
+    assert(output.includes("Valid: both sample cases match"), output);
     assert(Deno.statSync(`${dir}/gyre/my-node/node.ts`).isFile);
     Deno.removeSync(dir, { recursive: true });
   },
+});
+
+test("the README's first 50 lines show the reaper, and link its files in reading order", () => {
+  const start = read("README.md").split("\n").slice(0, 50).join("\n");
+  assert(start.includes("reaped 1 expired callback"));
+  const paths = Array.from(
+    start.matchAll(/^\d\. \[.*?\]\((.*?)\)/gm),
+    ([, path]) => path!,
+  );
+  assertEquals(paths, [
+    "main.ts",
+    "lib/workloads/callbacks.ts",
+    "lib/rpc/pending_rpcs.ts",
+    "lib/rpc/reaper.ts",
+    "lib/util/deadline_heap.ts",
+  ]);
+  for (const path of paths) assert(read(path) !== "");
 });
 
 test("README.md has at most 120 lines", () => {

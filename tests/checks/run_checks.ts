@@ -1,5 +1,6 @@
 /** Runs the checks of a table stage by stage, and prints each one's output when it ends. */
 import { existsSync } from "node:fs";
+import { stripVTControlCharacters } from "node:util";
 import { root } from "../support/root.ts";
 import { commandOf, type Form } from "./command.ts";
 import { excerptOf, type Result, resultOf } from "./result.ts";
@@ -36,8 +37,9 @@ export async function runChecks(
 
 async function run(name: string, check: Check, form: Form): Promise<Result> {
   const startMs = performance.now();
-  const { isSuccess, output } = await execute(check, form)
+  const { isSuccess, output: coloured } = await execute(check, form)
     .catch((error) => ({ isSuccess: false, output: String(error) }));
+  const output = stripVTControlCharacters(coloured);
   const result = resultOf(name, isSuccess, output);
   const seconds = (ms: number) => `${Math.round(ms / 1000)} s`;
   const now = performance.now();
@@ -59,7 +61,7 @@ async function execute(check: Check, form: Form) {
   const child = new Deno.Command(file, {
     args,
     cwd: root,
-    env: { NO_COLOR: "1", ...Object.fromEntries(builds), ...env },
+    env: { ...Object.fromEntries(builds), ...env },
     stdin: "null",
     stdout: "piped",
     stderr: "piped",

@@ -65,6 +65,9 @@ function script(command: string, short: string, sample?: string) {
   };
 }
 
+/** Runs the rest of the line on a terminal, without the variables of CI. */
+const AS_TYPED = "run -A tests/checks/as_typed.ts";
+
 const END_TO_END = [
   "stdio/binary.process_test",
   "stdio/process_faults.process_test",
@@ -115,7 +118,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   "tests": {
     does: "deno task test; the full form has more seeds, and fresh ones",
     stage: "tests",
-    full: "task test",
+    full: `${AS_TYPED} npx task test`,
     isPortable: true,
   },
   "tests-2.7": {
@@ -142,9 +145,11 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   },
 
   "unit": {
-    does: "a plain deno test, without permissions",
+    does:
+      "a plain deno test; the full form has all tests that need no permission",
     stage: "builds",
-    full: "test",
+    full: `${AS_TYPED} deno test ./tests`,
+    short: `${AS_TYPED} deno test`,
     isPortable: true,
   },
   "binary": {
@@ -229,8 +234,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     reuses: { ...BINARY, ...PACKAGE },
   },
   "card": {
-    does:
-      "plain deno run, deno compile and deno test in a fresh copy; after binary",
+    does: "Deno's and the README's commands in a fresh copy; after binary",
     stage: "systems",
     full: tests("card.system"),
   },
