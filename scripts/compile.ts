@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { nonEmpty, oneOf } from "../lib/util/command_line.ts";
 import { bundle } from "./bundle.ts";
 import { runBundler } from "./bundler.ts";
+import { commitOf, stampCommit } from "./commit.ts";
 import { DENO_VERSION, denortFromNpm, PACKAGE } from "./denort.ts";
 import { ENTRIES } from "./entries.ts";
 import { readTask } from "./options.ts";
@@ -71,6 +72,8 @@ const { values } = readTask({
 const { target, runtime, output = join(root, "dist/gyre") } = values;
 const entry = resolve(values.entry ?? join(root, "main.ts"));
 const isGyre = entry === join(root, "main.ts");
+/** Read before the build, whose temporary files could count as uncommitted changes. */
+const commit = isGyre ? commitOf(root) : undefined;
 const isForWindows = target.includes("windows");
 /** On Windows, Gyre opens named pipes. Deno allows that only with every permission. */
 const ownPermissions = "read,write,run,env,net,sys,ffi" +
@@ -173,8 +176,10 @@ async function build(dir: string): Promise<void> {
     Deno.removeSync(fresh);
   }
   const args = await bundleProgram(dir);
-  if (isGyre) await bundleCommands(join(dir, "lib"));
-  await compile(deno, isGyre ? ["--include", join(dir, "lib"), ...args] : args);
+  if (!isGyre) return await compile(deno, args);
+  stampCommit(join(dir, "main.js"), commit);
+  await bundleCommands(join(dir, "lib"));
+  await compile(deno, ["--include", join(dir, "lib"), ...args]);
 }
 
 /** Starts the binary without input. It fails if the runtime is of another version of Deno. */

@@ -3,6 +3,9 @@ import { run, type RunOptions } from "../stdio/mod.ts";
 import { type Command, COMMANDS, type Self } from "./commands.ts";
 import { SUBCOMMANDS } from "./nodes.ts";
 
+/** Empty in a checkout. `scripts/commit.ts` fills it in for the binary and the npm archive. */
+const BUILD_COMMIT: string = "";
+
 /** The differences between the binary, the npm package and a checkout. */
 export interface Host {
   version: string;
@@ -46,7 +49,7 @@ export async function runNode(
   return await host.beforeNode?.(args) ?? await run(SUBCOMMANDS, {
     name: "gyre",
     does: "Maelstrom nodes whose RPC callbacks never leak",
-    version: host.version,
+    version: BUILD_COMMIT ? `${host.version} (${BUILD_COMMIT})` : host.version,
     commands: COMMANDS,
     args,
     ...streams,

@@ -1,6 +1,9 @@
 /** Builds `dist/gyre` for the checks that follow. */
+import { fileURLToPath } from "node:url";
 import { compileOptions } from "../support/official_runtime.ts";
 import { NPX_DENO, succeedTyped } from "../support/ordinary_shell.ts";
+import { root } from "../support/root.ts";
+import { assertNamesCommit } from "../support/version.ts";
 
 Deno.test("deno task compile builds the binary", async () => {
   await succeedTyped([
@@ -9,4 +12,6 @@ Deno.test("deno task compile builds the binary", async () => {
     "compile",
     ...await compileOptions(),
   ]);
+  const path = Deno.build.os === "windows" ? "dist/gyre.exe" : "dist/gyre";
+  await assertNamesCommit([fileURLToPath(new URL(path, root))]);
 });

@@ -293,7 +293,12 @@ async function say(...args: string[]): Promise<string> {
 }
 
 test("--help and --version print to stdout, also with other options", async () => {
-  assertEquals(await say("--version"), `gyre ${config.version}\n`);
+  const version = await say("--version");
+  // A build adds its commit, which the checks `binary` and `package` compare.
+  assertEquals(
+    version.replace(/ \(\w{12}(-dirty)?\)/, ""),
+    `gyre ${config.version}\n`,
+  );
   const help = await say("--help", "--max-pending", "7");
   assertEquals(await say("-h"), help);
   assertEquals(await say("help"), help);
@@ -319,7 +324,7 @@ test("--help lists the workloads, and a workload's --help lists its own options"
   assertStringIncludes(broadcast, "\n  --aim speed|thrift    speed: ");
   assertStringIncludes(broadcast, "\n  --rpc-timeout MS ");
   assert(!(await say("echo", "--help")).includes("--aim"));
-  assertEquals(await say("echo", "--version"), `gyre ${config.version}\n`);
+  assertEquals(await say("echo", "--version"), await say("--version"));
 });
 
 /** A request for each workload, and the expected fields of the reply. */
