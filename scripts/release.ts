@@ -1,44 +1,49 @@
 /**
- * Builds the files of a release: `gyre` for all systems, and their checksums.
+ * Builds the files of a release: an archive of `gyre` for each system, and their checksums.
  *
- * Usage: deno run -A scripts/release.ts [TARGET …]
+ * Usage: deno run -A scripts/release.ts [--runtime=npm] [TARGET …]
  */
-import { createHash } from "node:crypto";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { archive } from "./archive.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
 const directory = join(root, "dist/release");
+const stage = join(root, "dist/release-stage");
 
-/** The name of each file, by Deno's name of the system. */
+/** The name of each archive, by Deno's name of the system. */
 const FILES: Readonly<Record<string, string>> = {
-  "x86_64-unknown-linux-gnu": "gyre-linux-x64",
-  "aarch64-unknown-linux-gnu": "gyre-linux-arm64",
-  "x86_64-apple-darwin": "gyre-macos-x64",
-  "aarch64-apple-darwin": "gyre-macos-arm64",
-  "x86_64-pc-windows-msvc": "gyre-windows-x64.exe",
+  "x86_64-unknown-linux-gnu": "gyre-linux-x64.tar.gz",
+  "aarch64-unknown-linux-gnu": "gyre-linux-arm64.tar.gz",
+  "x86_64-apple-darwin": "gyre-macos-x64.tar.gz",
+  "aarch64-apple-darwin": "gyre-macos-arm64.tar.gz",
+  "x86_64-pc-windows-msvc": "gyre-windows-x64.zip",
 };
 
-const targets = Deno.args.length > 0 ? Deno.args : Object.keys(FILES);
+const options: string[] = Deno.args.filter((arg) => arg === "--runtime=npm");
+const named = Deno.args.filter((arg) => !options.includes(arg));
+const known = Object.keys(FILES);
+const unknown = named.find((target) => !known.includes(target));
+if (unknown !== undefined) {
+  console.error(
+    `release: there is no target '${unknown}', only ${known.join(", ")}`,
+  );
+  Deno.exit(2);
+}
+
+rmSync(directory, { recursive: true, force: true });
+Deno.mkdirSync(directory, { recursive: true });
 const sums: string[] = [];
-for (const target of targets) {
-  const file = FILES[target];
-  if (file === undefined) {
-    console.error(
-      `release: there is no target '${target}', only ${
-        Object.keys(FILES).join(", ")
-      }`,
-    );
-    Deno.exit(2);
-  }
-  const path = join(directory, file);
-  const args = ["run", "-A", join(root, "scripts/compile.ts")];
+for (const target of named.length > 0 ? named : known) {
+  const binary = join(stage, target.includes("windows") ? "gyre.exe" : "gyre");
+  const args = ["run", "-A", join(root, "scripts/compile.ts"), ...options];
   const { success } = await new Deno.Command(Deno.execPath(), {
-    args: [...args, "--target", target, "--output", path],
+    args: [...args, "--target", target, "--output", binary],
   }).spawn().status;
   if (!success) Deno.exit(1);
-  const sum = createHash("sha256").update(Deno.readFileSync(path));
-  sums.push(`${sum.digest("hex")}  ${file}\n`); // as sha256sum --check reads it
+  sums.push(archive(binary, join(directory, FILES[target]!)));
 }
+rmSync(stage, { recursive: true });
 Deno.writeTextFileSync(join(directory, "SHA256SUMS"), sums.join(""));
-console.log(`release: ${directory} has ${targets.length} files and SHA256SUMS`);
+console.log(`release: the archives and SHA256SUMS are in ${directory}`);
