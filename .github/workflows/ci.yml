@@ -1,11 +1,23 @@
-# Runs the checks in tests/checks/table.ts.
+# Runs the checks in tests/checks/table.ts. Pushes and pull requests get the short
+# form, with fixed seeds. The weekly run and releases get the full one, with fresh seeds.
 name: ci
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_call:
+    inputs:
+      full:
+        type: boolean
+        required: true
 permissions:
   contents: read
+env:
+  FORM: ${{ (inputs.full || github.event_name == 'schedule') && '--all' || '--short' }}
+  # A new Go can change what a seed does, so only the weekly run takes the latest.
+  GO_VERSION: ${{ github.event_name == 'schedule' && 'stable' || '1.26.8' }}
 defaults:
   run:
     shell: bash
@@ -18,9 +30,13 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
+      - uses: actions/setup-go@v5
+        with:
+          go-version: ${{ env.GO_VERSION }}
+          cache: false
       # Each release of Clippy has new rules.
       - run: rustup default 1.95.0
-      - run: CHROMIUM=$(command -v google-chrome) .ci/run --all
+      - run: CHROMIUM=$(command -v google-chrome) .ci/run "$FORM"
   portable:
     strategy:
       fail-fast: false
@@ -35,6 +51,10 @@ jobs:
           node-version: 22
       - uses: actions/setup-go@v5
         with:
-          go-version: stable
+          go-version: ${{ env.GO_VERSION }}
           cache: false
-      - run: npx -y deno@2.9.6 task verify --all --portable
+      - run: npx -y deno@2.9.6 task verify "$FORM" --portable
+      # Not a portable check, because Deno on Windows may find WSL's bash first.
+      - run: TMPDIR=$RUNNER_TEMP scripts/try_binary.sh "$BINARY"
+        env:
+          BINARY: dist/gyre${{ runner.os == 'Windows' && '.exe' || '' }}

@@ -10,6 +10,10 @@ defaults:
   run:
     shell: bash
 jobs:
+  checks:
+    uses: ./.github/workflows/ci.yml
+    with:
+      full: true
   build:
     runs-on: ubuntu-latest
     timeout-minutes: 20
@@ -23,7 +27,7 @@ jobs:
       - name: The tag is the version in deno.json
         if: github.ref_type == 'tag'
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./deno.json").version')"
-      - name: Binaries and checksums
+      - name: Archives and checksums
         run: |
           npx -y deno@2.9.6 task setup
           npx -y deno@2.9.6 run -A scripts/release.ts
@@ -38,30 +42,46 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { os: ubuntu-latest, file: gyre-linux-x64 }
-          - { os: ubuntu-24.04-arm, file: gyre-linux-arm64 }
-          - { os: macos-15-intel, file: gyre-macos-x64 }
-          - { os: macos-latest, file: gyre-macos-arm64 }
-          - { os: windows-latest, file: gyre-windows-x64.exe }
+          - { os: ubuntu-latest, file: gyre-linux-x64.tar.gz }
+          - { os: ubuntu-24.04-arm, file: gyre-linux-arm64.tar.gz }
+          - { os: macos-15-intel, file: gyre-macos-x64.tar.gz }
+          - { os: macos-latest, file: gyre-macos-arm64.tar.gz }
+          - { os: windows-latest, file: gyre-windows-x64.zip }
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 10
+    timeout-minutes: 20
     env:
       FILE: ${{ matrix.file }}
+      BINARY: unpacked/gyre${{ endsWith(matrix.file, '.zip') && '.exe' || '' }}
     steps:
+      # Without lib/ and Deno, the binary can use only what it contains.
+      - uses: actions/checkout@v4
+        with:
+          sparse-checkout: |
+            examples
+            scripts
+      - uses: actions/setup-go@v5
+        with:
+          go-version: 1.26.8 # as in ci.yml
+          cache: false
       - uses: actions/download-artifact@v4
         with:
           name: release
-      - name: It tests its own nodes, and the report has the player
+      - name: Unpack the archive
         run: |
-          chmod +x "$FILE"
-          "./$FILE" test -w broadcast --bin "$FILE" --node-count 3 --rate 20 --time-limit 3 -- broadcast
-          grep -rlq player-page store
-      - name: It creates a project, and simulates its node
+          mkdir unpacked
+          case $FILE in
+            *.zip) unzip "$FILE" -d unpacked ;;
+            *) tar -xzf "$FILE" -C unpacked ;;
+          esac
+      - name: The binary names this commit, without changes
         run: |
-          "./$FILE" new my-node
-          "./$FILE" sim --node my-node/node.ts --seeds 4
+          version=$("$BINARY" --version)
+          echo "$version"
+          test "${version##* }" = "($(git rev-parse HEAD | cut -c 1-12))"
+      - name: It works on the guide's example
+        run: TMPDIR=$RUNNER_TEMP scripts/try_binary.sh "$BINARY"
   publish:
-    needs: try
+    needs: [checks, try]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-latest
     timeout-minutes: 10
