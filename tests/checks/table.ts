@@ -195,6 +195,11 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     stage: "systems",
     full: tests("guide.system"),
   },
+  "release": {
+    does: "a release's archives, and its trial of dist/gyre; after binary",
+    stage: "systems",
+    full: tests("checks/release.system"),
+  },
   "smoke": {
     does: "a learner's steps on this system; needs Go, Python and Node.js",
     stage: "systems",
