@@ -8,7 +8,9 @@ import { CHALLENGES } from "../../lib/maelstrom/challenges.ts";
 import type { Grade } from "../../lib/report/terminal/command_result.ts";
 import {
   NotOneProgram,
+  ProgramError,
   UnbuiltProgram,
+  UnreadyProgram,
 } from "../../lib/runtimes/shared/toolchain.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import { outcome } from "../support/outcome.ts";
@@ -138,6 +140,27 @@ test("a repository has a row for each challenge, then the details of failures", 
       ],
     );
     assertEquals((await runs("1 3a --bin DIR", {}, folder)).code, 2);
+  }));
+
+test("a row has no verdict if its program lacks a tool, and fails if the program is broken", () =>
+  inFolder(REPOSITORY, async (folder) => {
+    for (
+      const [error, exitCode, summary] of [
+        [new UnreadyProgram("a.ts", "tsx", "npm install"), 2, "needs tsx"],
+        [new ProgramError("it is empty"), 255, "can't start"],
+        [UNBUILT, 255, "doesn't build"],
+      ] as const
+    ) {
+      const { code, stdout } = await runs(
+        "1 2 --bin DIR",
+        { 1: error },
+        folder,
+      );
+      assertEquals(
+        [code, ...stdout.slice(0, 2)],
+        [exitCode, `1 DIR/1-echo ${summary}`, "2 DIR/2-ids valid"],
+      );
+    }
   }));
 
 test("one challenge gets its program too, unless the folder is a program itself", () =>

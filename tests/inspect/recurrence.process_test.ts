@@ -77,7 +77,7 @@ test("a replay waits for init_ok and for a ticker's lost message, and claims the
   );
   match(
     await replay(events, blame, { args: ["retries"] }),
-    /has not shown again/,
+    /has not shown again: n0 sent 7 to n1 more often than in the run\.$/m,
   );
   match(await replay(events, blame, { wasWatched: false }), /can't tell/);
   match(await replay(events, { ...blame, node: "n1" }), /points to n1/);
@@ -102,7 +102,7 @@ test("a replay repeats a crash only with the same error, and a hang only without
     const blame = { operations: [1], symptom };
     match(await replay([request], blame), REPEATED);
     const other = await replay([request], blame, { args: ["other"] });
-    match(other, /has not shown again/);
+    match(other, /has not shown again\.$/m);
     doesNotMatch(other, REPEATED);
   }
 });
@@ -130,5 +130,8 @@ test("a replay marks the failing operation, and folds the distant ones unless it
     101,
     message(50, "n0", "c1", { type: "echo_ok", bug: 1, in_reply_to: 50 }),
   );
-  match(await replay(wrong, blame), /DIFFERS[^]*has not shown again/);
+  match(
+    await replay(wrong, blame),
+    /DIFFERS[^]*has not shown again with the same messages\.$/m,
+  );
 });

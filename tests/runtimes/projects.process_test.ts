@@ -123,6 +123,31 @@ test("a script gets the interpreter of its project", async () => {
   );
 });
 
+test("a script runs as its first line says, unless that line can't work", () =>
+  inFolder({ "a.js": "" }, (folder) => {
+    const path = join(folder, "a.js");
+    const locate = () => Deno.execPath();
+    /** Returns `undefined` if the system starts the file itself. */
+    const command = (line: string, isStartable: boolean) =>
+      launch({ path, named: line.split(" "), isStartable, locate })
+        ?.firstLine?.join(" ");
+    for (
+      const [line, plain, executable] of [
+        ["deno", "deno run -A --unstable-sloppy-imports", undefined],
+        ["deno run -R", "deno run -R", undefined],
+        ["node", "node", undefined],
+        ["node --import tsx", "node --import tsx", undefined],
+        ["npx zx", "npx zx", undefined],
+        ["npx -y tsx", "node", "node"],
+        ["npx ts-node", "node", "node"],
+        ["", "node", "node"],
+      ] as const
+    ) {
+      assertEquals(command(line, false), plain, line);
+      assertEquals(command(line, true), executable, line);
+    }
+  }));
+
 test("a script that lacks something gets the command that installs it", async () => {
   match(
     await interpreterOf({ "a.ts": "Bun.stdin;" }),
