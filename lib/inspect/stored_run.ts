@@ -1,6 +1,12 @@
 /** Finds a stored run, and reads its `messages.jsonl` as a stream. */
-import { createReadStream, existsSync, realpathSync, statSync } from "node:fs";
-import { basename, dirname, join, relative, sep } from "node:path";
+import {
+  createReadStream,
+  existsSync,
+  lstatSync,
+  realpathSync,
+  statSync,
+} from "node:fs";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
 import { plainText } from "../report/text/event_words.ts";
 import {
@@ -63,8 +69,12 @@ export async function openRun(name: string = latestRun()): Promise<OpenRun> {
     !existsSync(join(name, MESSAGES_FILE));
   const path = isChallenge ? latestRunOf(id) : name;
   if (!existsSync(path)) throw new UnreadableRun(`${path} does not exist`);
-  const shown = statSync(path).isDirectory() ? path : dirname(path);
-  const isCopy = shown !== path && basename(path) !== MESSAGES_FILE &&
+  const folder = statSync(path).isDirectory() ? path : dirname(path);
+  // Follow a link only once, because another run may replace `store/latest`.
+  const shown = lstatSync(resolve(folder)).isSymbolicLink()
+    ? withoutLinks(folder)
+    : folder;
+  const isCopy = folder !== path && basename(path) !== MESSAGES_FILE &&
     !OTHER_FILES.includes(basename(path));
   const file = isCopy ? path : join(shown, MESSAGES_FILE);
   if (!existsSync(file)) throw new UnreadableRun(whyMissing(shown));
@@ -118,6 +128,11 @@ function latestRunOf(id: string): string {
   );
 }
 
+/** Returns the real path of a directory, relative to the working directory. */
+function withoutLinks(directory: string): string {
+  return relative(realpathSync("."), realpathSync(directory)) || ".";
+}
+
 function resultsIn(directory: string): ReturnType<typeof readResults> {
   const path = realpathSync(directory);
   return readResults(dirname(path), { workload: "", time: basename(path) });
@@ -126,7 +141,7 @@ function resultsIn(directory: string): ReturnType<typeof readResults> {
 function overviewOf(directory: string): RunOverview | undefined {
   const results = resultsIn(directory);
   if (results === undefined || isLeaks(results)) return undefined;
-  const path = relative(realpathSync("."), realpathSync(directory));
+  const path = withoutLinks(directory);
   return { path, passed: results.passed, command: results.command };
 }
 

@@ -1,9 +1,14 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { eachEvent, openRun } from "../../lib/inspect/stored_run.ts";
 import { createStore, StoreError } from "../../lib/report/store/store.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
+import { succeed } from "../support/succeed.ts";
 import { ProcessOutput } from "../../lib/process/output.ts";
 import { resultOfError } from "../../lib/commands/challenges/attempt.ts";
+import { inFolder } from "../commands/folder.ts";
+import { message, RUN, storeOf } from "../inspect/runs.ts";
 
 test({
   name: "store/latest links to the latest test",
@@ -24,11 +29,54 @@ test({
   },
 });
 
+test({
+  name: "store/latest always exists while other runs replace it",
+  ignore: Deno.build.os === "windows",
+  fn: () =>
+    inFolder({}, async (parent) => {
+      const { shown } = createStore("echo", parent);
+      const module = import.meta.resolve("../../lib/report/store/store.ts");
+      const script = `import { createStore } from ${JSON.stringify(module)};
+        for (let i = 0; i < 300; i++) createStore("w" + i);`;
+      let isRunning = true;
+      const others = succeed([Deno.execPath(), "eval", script], parent)
+        .finally(() => isRunning = false);
+      try {
+        while (isRunning) {
+          shown();
+          await Deno.lstat(join(parent, "store/latest"));
+        }
+      } finally {
+        await others;
+      }
+    }),
+});
+
+test({
+  name:
+    "a reader of store/latest keeps its run when another run takes the link",
+  ignore: Deno.build.os === "windows",
+  fn: () =>
+    inFolder(storeOf([message(0, "c1", "n0", {})]), async (parent) => {
+      const latest = join(parent, "store/latest");
+      Deno.symlinkSync(join(parent, RUN), latest);
+      const opening = openRun(latest);
+      createStore("echo", parent);
+      const kinds: string[] = [];
+      await eachEvent(await opening, ({ e }) => kinds.push(e));
+      assertEquals(kinds, ["send"]);
+    }),
+});
+
 test("createStore returns the directory itself if it can't create the link", () => {
   const parent = Deno.makeTempDirSync();
   Deno.mkdirSync(join(parent, "store/latest/logs"), { recursive: true });
   const { directory, shown } = createStore("echo", parent);
   assertEquals(shown(), directory);
+  assertEquals(
+    readdirSync(join(parent, "store")).filter((name) => /latest/.test(name)),
+    ["latest"],
+  );
   Deno.removeSync(parent, { recursive: true });
 });
 

@@ -13,6 +13,7 @@ import {
   readlinkSync,
   readSync,
   realpathSync,
+  renameSync,
   rmdirSync,
   symlinkSync,
   unlinkSync,
@@ -21,6 +22,7 @@ import {
 import { basename, dirname, join, resolve } from "node:path";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
+import { isWindows } from "../../process/system/system.ts";
 import { isComplete } from "../../runner/load.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { resultsEdn } from "./results_edn.ts";
@@ -111,9 +113,18 @@ export function createStore(workload: string, parent = ""): Store {
   const latest = join(store, "latest");
   link(latest, join(workload, time));
   link(join(store, "current"), join(workload, time));
-  const isLatest = () =>
-    existsSync(latest) && realpathSync(latest) === realpathSync(directory);
-  return { directory, shown: () => isLatest() ? latest : directory };
+  return {
+    directory,
+    shown: () => leadsTo(latest, directory) ? latest : directory,
+  };
+}
+
+function leadsTo(path: string, directory: string): boolean {
+  try {
+    return realpathSync(path) === realpathSync(directory);
+  } catch {
+    return false; // the link is missing
+  }
 }
 
 /**
@@ -140,7 +151,15 @@ function createRunFolder(parent: string): string {
  * have no links.
  */
 function link(path: string, target: string): void {
-  succeeds(() => unlinkSync(path));
+  // A rename is atomic, so other processes never find the link missing.
+  // Windows can't rename over a link to a folder.
+  const temporary = `${path}.${crypto.randomUUID()}`;
+  const isReplaced = !isWindows && succeeds(() => {
+    symlinkSync(target, temporary);
+    renameSync(temporary, path);
+  });
+  if (isReplaced) return;
+  for (const old of [temporary, path]) succeeds(() => unlinkSync(old));
   const folder = resolve(dirname(path), target);
   // Windows allows symbolic links only in developer mode, but junctions always.
   const tries = (to: string, type: "dir" | "junction") =>
