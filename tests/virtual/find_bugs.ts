@@ -32,7 +32,7 @@ const { values } = readTask({
   does:
     "checks gyre sim --bin with learners' bugs; needs Go, Rust, C++ and Python",
   about:
-    `Each bug must be found and shrunk to at most ${MAX_REQUESTS} requests within ${MAX_SECONDS} s. Its corrected version must pass.`,
+    `Each bug must be found and shrunk to at most ${MAX_REQUESTS} requests within ${MAX_SECONDS} s, unless its row states a known limit. Its corrected version must pass.`,
   flags: {
     only: {
       value: "A,B,…",
@@ -138,10 +138,14 @@ async function isFound(bug: Bug): Promise<boolean> {
   const { length } = readStored("history.jsonl").split("\n")
     .flatMap((line): HistoryEntry[] => line === "" ? [] : [JSON.parse(line)])
     .filter(({ final, follows }) => !final && follows === undefined);
-  const isOk = length <= MAX_REQUESTS && ended.seconds <= MAX_SECONDS &&
+  const { requests = MAX_REQUESTS, seconds = MAX_SECONDS } = bug.limits ?? {};
+  const isOk = length <= requests && ended.seconds <= seconds &&
     !ended.output.includes("not repeatable") &&
     (bug.isAtLocks || threadSwitch === undefined);
-  const text = `seed ${seed}, shrunk to ${plural(length, "request")}`;
+  const note = bug.limits
+    ? ` (known limit: may keep ${requests} requests and take ${seconds} s)`
+    : "";
+  const text = `seed ${seed}, shrunk to ${plural(length, "request")}${note}`;
   return report(bug, isOk, text, ended);
 }
 

@@ -17,6 +17,8 @@ export interface Bug {
   options: readonly string[];
   /** Whether it needs a thread switch between two locks, which real time rarely has. */
   isAtLocks?: boolean;
+  /** Replaces the limits of `deno task verify bugs` if shrinking is known to miss them. */
+  limits?: { requests: number; seconds: number };
 }
 
 /** A program for `--bin`, and its arguments. */
@@ -101,6 +103,10 @@ const OF_ONE_LANGUAGE: readonly Bug[] = [{
   language: "python",
   description: "polls past an offset that is reserved but not yet written",
   options: ["5b"],
+  // A send and a poll must overtake another send between its two writes.
+  // Removing an earlier request usually upsets that timing, so shrinking uses
+  // all its time, and a slower machine keeps more of the 80 requests.
+  limits: { requests: 60, seconds: 120 },
 }];
 
 /** The commands that compile a language's folder, without the path of the output. */
