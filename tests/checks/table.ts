@@ -337,6 +337,8 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     short: tests(
       "nats/crashes.system",
       "nats/direct.system",
+      "nats/frozen_server.system",
+      "nats/server_restart.system",
       "nats/transcript.system",
       "nats/twins.system",
       "nats/upgrade.system",

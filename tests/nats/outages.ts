@@ -1,11 +1,16 @@
-/** Outages of NATS servers. Tests check that the nodes recover, and `deno task bench outages` measures how fast. */
+/** Outages of NATS servers. Tests limit the time until the nodes recover, and `deno task bench outages` prints it. */
 import { client, freeAddress, retry, Server, Up } from "./support.ts";
 
 /** How long the server is unavailable, in ms. By default, the NATS client gives up after 20 s. */
-const AWAY_MS = 30_000;
+export const AWAY_MS = 30_000;
+/**
+ * The limit for a recovery, in ms. A recovery mostly waits for the timers of
+ * pings, reconnects and elections, so a busy machine adds little to it.
+ */
+export const MAX_RECOVERY_MS = 5000;
 
-/** Restarts the only server after 30 s. Returns the time until all nodes answer again, in ms. */
-export async function restartServer(): Promise<number> {
+/** Restarts the only server after a pause. Returns the time until all nodes answer again, in ms. */
+export async function restartServer(awayMs: number = AWAY_MS): Promise<number> {
   await using server = await Server.start();
   const nats = ["--nats", server.address];
   await using up = await Up.start(["lin-kv", ...nats]);
@@ -14,7 +19,7 @@ export async function restartServer(): Promise<number> {
   await retry(() => c1.node.rpc("n1", write));
   await server.kill();
   await up.line(/^nats .*the connection is lost/);
-  await new Promise((resolve) => setTimeout(resolve, AWAY_MS));
+  await new Promise((resolve) => setTimeout(resolve, awayMs));
   await server.restart();
   const start = performance.now();
   const read = { type: "read", key: "x" };
