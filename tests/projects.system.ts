@@ -4,6 +4,7 @@ import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import { exportAll, LOOSEST, STRICTEST } from "./support/consumer.ts";
+import { seed } from "./support/form.ts";
 import { root } from "./support/root.ts";
 import { assertHasProbe } from "./support/probe.ts";
 import { Project } from "./support/project.ts";
@@ -84,10 +85,9 @@ Deno.test("a linked project has the embedded files", {
   await using project = new Project();
   await project.create("node");
   // This task imports them through the link.
-  const sim = await project.deno(["task", "sim", "--seeds=1"], {
-    below: "node",
-  });
-  assertEquals(sim.code, 0, sim.stderr);
+  const args = ["task", "sim", `--seed=${seed}`, "--seeds=1"];
+  const sim = await project.deno(args, { below: "node" });
+  assertEquals(sim.code, 0, sim.stdout + sim.stderr);
   await assertHasProbe(
     [Deno.execPath(), "task", "gyre"],
     `${project.dir}/node`,

@@ -216,6 +216,7 @@ test("a challenge that goes to the program gets a warning", async () => {
       "4",
       "3c",
       "--node-count=1",
+      "--seed=1",
     ],
     { cwd },
   );

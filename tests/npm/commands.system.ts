@@ -8,6 +8,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { COMMANDS } from "../../lib/commands/commands.ts";
+import { seed } from "../support/form.ts";
 import { type Outcome, outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { assertHasProbe } from "../support/probe.ts";
@@ -25,7 +26,9 @@ const NPM: Program = [
   node,
   `${installed}/node_modules/@gyre/node/dist/npm/gyre.js`,
 ];
-const SHORT = ["--node-count", "1", "--time-limit", "1", "--rate", "20"];
+const SHORT = `--node-count 1 --time-limit 1 --rate 20 --seed ${seed}`.split(
+  " ",
+);
 const BUILT: Record<string, Program> = {
   npm: NPM,
   ...binary !== undefined && { binary: [binary] },

@@ -5,6 +5,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
+import { seed as formSeed } from "../support/form.ts";
 import { outcome } from "../support/outcome.ts";
 import programs from "../verdicts/programs.json" with { type: "json" };
 import { gyreTest } from "./program.ts";
@@ -14,15 +15,13 @@ const maelstrom = Deno.env.get("MAELSTROM");
 const AT_ONCE = maelstrom ? 2 : 6;
 
 /** Some partitions separate all neighbours of a line. No request to this program can succeed then. */
-const SEEDS: Record<string, string> = { "late-reply-after-time-limit.py": "1" };
+const SEEDS: Record<string, number> = { "late-reply-after-time-limit.py": 1 };
 
 async function run(
   args: string[],
-  seed?: string,
+  seed: number,
 ): Promise<{ code: number; stdout: string }> {
-  if (!maelstrom) {
-    return await gyreTest(seed ? ["--seed", seed, ...args] : args);
-  }
+  if (!maelstrom) return await gyreTest(["--seed", `${seed}`, ...args]);
   const cwd = Deno.makeTempDirSync();
   const { code } = await outcome([maelstrom, "test", ...args], { cwd });
   Deno.removeSync(cwd, { recursive: true });
@@ -41,9 +40,10 @@ Deno.test("programs get Maelstrom's verdicts", async () => {
         new URL(`../verdicts/programs/${name}`, import.meta.url),
       );
       const args = [...options.split(" "), "--bin", bin];
-      const { code, stdout } = await run(args, SEEDS[name]);
+      const seed = SEEDS[name] ?? formSeed;
+      const { code, stdout } = await run(args, seed);
       if (asVerdict(code) !== asVerdict(exitCode)) {
-        differences.push(`${name}: exit code ${code}\n${stdout}`);
+        differences.push(`${name}, seed ${seed}: exit code ${code}\n${stdout}`);
       }
     }
   }));

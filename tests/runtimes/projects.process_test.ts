@@ -7,6 +7,7 @@ import { launch } from "../../lib/runtimes/javascript/launch.ts";
 import type { UsageError } from "../../lib/util/command_line.ts";
 import { inFolder } from "../commands/folder.ts";
 import { gyre } from "../inspect/runs.ts";
+import { seed } from "../support/form.ts";
 import { test } from "../support/permissions.ts";
 
 const WIRE = `import { createInterface } from "node:readline";
@@ -23,6 +24,7 @@ const ECHO = [
   "0.2",
   "--rate",
   "100",
+  `--seed=${seed}`,
 ];
 
 /** Returns the result of a function in a folder, or its error. */

@@ -2,6 +2,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import { dirname } from "node:path";
+import { seed } from "../support/form.ts";
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";
@@ -23,13 +24,14 @@ test({
 
     assertStringIncludes((await install(dirname(script))).stdout, "To remove");
     const { stdout } = await outcome(
-      [script, "sim", "-w", "echo", "--seeds", "2"],
+      [script, "sim", "-w", "echo", "--seeds", "2", `--seed=${seed}`],
       { cwd: home },
     );
     match(stdout, /^Seeds from \d+: gyre sim -w echo/);
 
     Deno.symlinkSync(script, `${home}/maelstrom`);
-    const echo = ["test", "1", "--time-limit", "0.2", "--rate", "100", "--bin"];
+    const echo = `test 1 --time-limit 0.2 --rate 100 --seed ${seed} --bin`
+      .split(" ");
     const [own, valid, crashed] = [
       await outcome([script, ...echo, script], { cwd: home }),
       await outcome([`${home}/maelstrom`, ...echo, script], { cwd: home }),

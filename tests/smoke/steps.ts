@@ -3,11 +3,12 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { sep } from "node:path";
 import { isWindows } from "../../lib/process/system/system.ts";
 import { quoted } from "../../lib/util/shell.ts";
+import { seed } from "../support/form.ts";
 import { type Host, Learner, shells } from "./learner.ts";
 
 const NODES = { Go: "node.go", Python: "node.py", JavaScript: "node.mjs" };
 const WRAPPER = isWindows ? "wrapper.cmd" : "wrapper.sh";
-const SHORT = "--time-limit 1 --rate 20";
+const SHORT = `--time-limit 1 --rate 20 --seed ${seed}`;
 
 /** Registers the tests for Gyre on one runtime. They depend on the first one. */
 export function smokeTest(host: Host): void {
@@ -137,7 +138,7 @@ async function linger(learner: Learner, killsGyre: boolean): Promise<void> {
   using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const gyre = learner.start(
     ...["test", "1", "--bin", WRAPPER, "--time-limit", killsGyre ? "60" : "1"],
-    ...["--", "lingering.py", String(listener.addr.port)],
+    ...[`--seed=${seed}`, "--", "lingering.py", String(listener.addr.port)],
   );
   const early = gyre.status.then(() => undefined);
   using node = await Promise.race([listener.accept(), early]);

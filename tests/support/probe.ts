@@ -1,6 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
 import { readEmbedded } from "../../scripts/embed.ts";
+import { seed } from "./form.ts";
 import { outcome } from "./outcome.ts";
 
 /** Checks that an installation of Gyre gives a node the files of Python's probe. */
@@ -14,6 +15,7 @@ export async function assertHasProbe(
     ...gyre,
     "leaks",
     "1",
+    `--seed=${seed}`,
     "--real-time",
     "--bin",
     ...node,

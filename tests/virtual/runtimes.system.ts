@@ -10,9 +10,10 @@ import { rust } from "../../lib/runtimes/rust/rust.ts";
 import { Elf } from "../../lib/runtimes/shared/elf.ts";
 import { echoInPython } from "./native/gyre.ts";
 import { PYTHON } from "./native/transcript.ts";
+import { seed } from "../support/form.ts";
 import { Project } from "./project.ts";
 
-const ECHO = "test 1 --time-limit 0.3 --rate 50";
+const ECHO = `test 1 --time-limit 0.3 --rate 50 --seed ${seed}`;
 
 async function logOf(project: Project, command: string) {
   const { stderr } = await project.run(["sh", "-c", command]);

@@ -3,6 +3,7 @@ import { assertEquals } from "@std/assert";
 import { match, notDeepEqual } from "node:assert/strict";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { seed } from "../support/form.ts";
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { forever } from "../process/wasi/assembler.ts";
@@ -42,6 +43,7 @@ async function gyreTest(
   exit: number,
 ): Promise<string> {
   const [challenge, ...options] = args.split(" ");
+  if (!options.includes("--seed")) options.unshift(`--seed=${seed}`);
   const command = ["test", challenge!, "--bin", bin, ...options];
   const { code, stdout, stderr } = await outcome(
     [Deno.execPath(), "run", "-A", MAIN, ...command],
