@@ -131,7 +131,7 @@ test("show filters by node, operation, type, value, key and time", () =>
       (await listed(run, conditions)).map((line) =>
         Math.round(parseFloat(line) * 1000)
       );
-    // A node's input stands at its arrival.
+    // Incoming messages are listed at the time they arrived, not the time they were sent.
     assertEquals((await listed(run, { ends: ["n1"] })).slice(1), [
       "0.060 s  n1 logged: 17 keys, 0.41 s",
       "0.070 s  n0 sent copy to n1, lost (partition)",
@@ -148,7 +148,7 @@ test("show filters by node, operation, type, value, key and time", () =>
       13,
       200,
     ]);
-    // Faults always pass these three.
+    // `--type`, `--value` and `--key` never hide faults, such as partitions.
     assertEquals(await times({ types: ["copy", "poll"] }), [0, 2, 70, 200]);
     assertEquals(await times({ value: "41" }), [0, 0, 2, 12]);
     assertEquals(
