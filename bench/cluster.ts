@@ -71,7 +71,16 @@ export async function waits(
       ask(number % IDS.length, { ...request(number), msg_id: number + 1 });
     }
   }, 1);
+  // A node drops overdue replies, so on a busy machine some never come.
+  const limit = setTimeout(() => {
+    const missing = WARM_UP + COUNTED - answered;
+    console.error(
+      `bench: ${missing} requests got no reply, so the latencies are too low: measure on an idle machine`,
+    );
+    finish();
+  }, (WARM_UP + COUNTED) / RATE * 1000 + 10_000);
   await done;
+  clearTimeout(limit);
   isOver = true;
   clearInterval(timer);
   await Promise.all(writers.map((writer) => writer.close()));

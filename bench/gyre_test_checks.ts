@@ -269,7 +269,9 @@ const [only, ...others] = positionals;
 if (only !== undefined && others.length === 0) {
   await run(only, Number(values.operations), Number(values.lost), values.split);
 } else {
-  for (const name of only === undefined ? WORKLOAD_NAMES : positionals) {
+  // The cluster above doesn't implement the callback exercise.
+  const all = WORKLOAD_NAMES.filter((name) => name !== "callbacks");
+  for (const name of only === undefined ? all : positionals) {
     const args = ["run", "-A", import.meta.filename!, name];
     await new Deno.Command(Deno.execPath(), {
       args: [

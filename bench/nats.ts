@@ -63,7 +63,15 @@ async function prepare(chosen: readonly string[]): Promise<Prepared> {
   const others = await Promise.all([
     start(["bench/nats_echo.ts", address], /^ready$/),
     start(
-      ["main.ts", "up", "echo", "--nodes", "n2", "--nats", address],
+      [
+        "main.ts",
+        "up",
+        "echo",
+        "--nodes=n1,n2",
+        "--only=n2",
+        "--nats",
+        address,
+      ],
       /^ask /,
     ),
   ]);

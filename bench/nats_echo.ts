@@ -14,5 +14,5 @@ raw.subscribe("echo", {
 await raw.flush();
 const node = new Node();
 echo(node);
-await connect(node, { id: "n1", nodeIds: ["n1"], server });
+await connect(node, { id: "n1", nodeIds: ["n1", "n2"], server });
 console.log("ready");
