@@ -1,5 +1,5 @@
 // deno-lint-ignore-file no-import-prefix -- not in deno.json, so that only the benchmarks download it
-/** Measures messages and latencies of the workloads in simulation, compared with published figures. */
+/** Measures messages and latencies of the workloads in simulation. */
 import { markdownTable } from "npm:markdown-table@3.1.0";
 import {
   type AnyNode,
@@ -39,8 +39,8 @@ interface Row {
   rate?: number;
   latencyMs?: number;
   faults?: SimulationOptions["faults"];
-  /** The best published figure and the goal for messages between nodes per operation, and for other named figures. */
-  published?: string;
+  /** The goal for messages between nodes per operation. */
+  messageGoal?: string;
   /** The goal for the time until all nodes know a value. */
   asked?: string;
 }
@@ -78,7 +78,7 @@ const rows: Row[] = [
     rate: 1000,
   },
   broadcastFor("speed", {
-    published: "11.8 without repair of losses, 23 with; asked: < 30",
+    messageGoal: "< 30",
     asked: "< 400, < 600",
   }),
   broadcastFor("speed", {
@@ -86,7 +86,7 @@ const rows: Row[] = [
     faults: [{ kind: "loss", at: 0, until: DURATION_MS, probability: 0.05 }],
   }),
   broadcastFor("thrift", {
-    published: "1.92; asked: < 20",
+    messageGoal: "< 20",
     asked: "< 1000, < 2000",
   }),
   { title: "g-set", setUp: gSet, workload: gSetWorkload, nodes: 5 },
@@ -95,7 +95,6 @@ const rows: Row[] = [
     setUp: gCounter,
     workload: gCounterWorkload,
     nodes: 3,
-    published: "0.72",
   },
   {
     title: "pn-counter",
@@ -103,7 +102,7 @@ const rows: Row[] = [
     workload: pnCounterWorkload,
     nodes: 3,
   },
-  kafkaAt(2, { published: "1.37, 3.8 in all; availability 0.9995" }),
+  kafkaAt(2),
   kafkaAt(5),
   kafkaAt(5, {
     title: "kafka, the first node cut off for 5 s",
@@ -147,7 +146,7 @@ async function cells(row: Row): Promise<string[]> {
     ...[nodes, latencyMs, rate].map(String),
     ...[betweenNodes, all].map(format),
     (succeeded / metrics.operations).toFixed(4),
-    row.published ?? "",
+    row.messageGoal ?? "",
     late ? [late.medianMs, late.p99Ms, late.maxMs].map(format).join(" / ") : "",
     row.asked ?? "",
     Object.entries(operations).map(([f, { maxMs }]) => `${f} ${format(maxMs)}`)
@@ -165,7 +164,7 @@ async function report(): Promise<{ text: string }> {
       "messages between nodes/operation",
       "all messages/operation",
       "availability",
-      "published",
+      "goal: messages between nodes/operation",
       "stable latency, or delay of polls, ms: median / p99 / max",
       "goal: median, max",
       "longest operation, ms",
@@ -184,7 +183,7 @@ ${table}
 - Availability: the share of operations that succeeded. An operation fails if a message of its client is lost. For \`kafka\`, Maelstrom also counts crashes of its own clients as failures.
 - Stable latency: the time from the first acknowledgement or read of an element to the start of the last read that lacks it, as in Maelstrom.
 - Delay of polls: the age of the oldest acknowledged message that a poll lacks, or 0.
-- Published figures and goals come from Fly.io's challenges and from public write-ups of solutions. The settings of \`broadcast\` and \`kafka\` are those of the challenges.
+- The goals come from Fly.io's challenges. The settings of \`broadcast\` and \`kafka\` are those of the challenges.
 - Figures with a real Maelstrom: \`deno task verify maelstrom\`, see [docs/nodes/workloads.md](../../docs/nodes/workloads.md#under-maelstrom).
 `;
   return { text };
