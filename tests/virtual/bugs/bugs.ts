@@ -106,7 +106,7 @@ const OF_ONE_LANGUAGE: readonly Bug[] = [{
   // A send and a poll must overtake another send between its two writes.
   // Removing an earlier request usually upsets that timing, so shrinking uses
   // all its time, and a slower machine keeps more of the 80 requests.
-  limits: { requests: 60, seconds: 120 },
+  limits: { requests: 70, seconds: 120 },
 }];
 
 /** The commands that compile a language's folder, without the path of the output. */
