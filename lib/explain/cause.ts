@@ -1,5 +1,6 @@
 /** The explainer's results. They are plain data: `lib/report/` puts them into words. */
 import type { HistoryEntry } from "../checkers/history.ts";
+import type { Remedy } from "./remedy.ts";
 import type { TracedFault, TracedMessage } from "./traffic.ts";
 
 /** The part of a run that shows a cause. */
@@ -14,12 +15,14 @@ export interface Evidence {
   operations?: readonly HistoryEntry[];
   /** A crash that played a part. */
   crash?: TracedFault | undefined;
+  /** A change that helps, if the trace shows one. */
+  remedy?: Remedy | undefined;
 }
 
 /**
  * The fate of a `value` that `node` lacks. The only operation added it, and the
  * messages contain it.
- * - `value-lost`: all messages to the node were lost.
+ * - `value-lost`: all messages to the node were lost, or came too late after a loss.
  * - `value-forgotten`: the last message arrived, and the node crashed later.
  * - `value-ignored`: the last message arrived before the node's read.
  * - `value-as-string`: the node returned a number as a string.
@@ -37,6 +40,8 @@ export interface ValueCause extends Evidence {
     | "value-not-sent";
   /** The missing value. */
   value: unknown;
+  /** The time at which a lost value was sent again, too late for the read, in ms. */
+  retriedMs?: number | undefined;
 }
 
 /**
@@ -64,7 +69,7 @@ export interface StoreCause extends Evidence {
  * A cause that its messages and operations describe.
  *
  * Causes of too many messages:
- * - `circle`: each message repeats the one before it, as soon as that has arrived.
+ * - `circle`: each message repeats the one before it, as soon as that has arrived. Or errors answer errors.
  * - `storm`: the nodes sent `perRequest` messages per request, and the first one `count` times. Replies follow their requests.
  *
  * Causes of a missing reply. The first message is the client's request:

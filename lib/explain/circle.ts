@@ -7,12 +7,15 @@
 import { canonical } from "../util/canonical.ts";
 import { groupBy } from "../util/group_by.ts";
 import type { PlainCause } from "./cause.ts";
+import { intervalOf } from "./repeats.ts";
 import { isClient, type TracedMessage, type Traffic } from "./traffic.ts";
 
 /** The time that a program may need to pass a message on, in ms. */
 const AT_ONCE_MS = 10;
 /** So many copies must be forwarded at once, and this share of all so far. A fast ticker keeps up for a while. */
 const FORWARDED = { least: 250, share: 0.9 };
+/** One link must carry this many copies. In a large mesh, there are many even if each node forwards only its first. */
+const MIN_ON_LINK = 8;
 /** The largest number of nodes in a circle. */
 const MAX_NODES = 64;
 const TICKER = {
@@ -20,8 +23,6 @@ const TICKER = {
   nodes: 3,
   /** No ticker is faster, in ms. */
   leastMs: 0.9,
-  /** The middle half of its gaps differ by less than this share of a gap. */
-  jitter: 0.25,
   /** Copies wait for its ticks for at least this share of a gap. */
   wait: 0.05,
 };
@@ -49,7 +50,13 @@ export function findCircle(
     if (circle === undefined) continue;
     if (circle.length <= TICKER.nodes && mayBeTicker(hops!)) continue;
     const { src: node, sentMs: atMs } = circle[0]!;
-    return { kind: "circle", node, atMs, messages: circle };
+    return {
+      kind: "circle",
+      node,
+      atMs,
+      messages: circle,
+      remedy: { kind: "forward-once" },
+    };
   }
   return undefined;
 }
@@ -69,13 +76,17 @@ function paired(
       .sort((a, b) => a.message.arrivedMs - b.message.arrivedMs),
     ({ message }) => message.dest,
   );
-  /** For each link: the position of the next copy to forward, and whether a copy has got lost. */
-  const links = new Map<string, { next: number; loses: boolean }>();
+  /** For each link: the position of the next copy to forward, the number of those forwarded, and whether a copy has got lost. */
+  const links = new Map<
+    string,
+    { next: number; forwarded: number; loses: boolean }
+  >();
   let [counted, forwarded] = [0, 0];
   for (const [i, hop] of hops.entries()) {
     const { src, dest, sentMs, lost } = hop.message;
     const isNew = !links.has(`${src} ${dest}`);
-    const link = links.get(`${src} ${dest}`) ?? { next: 0, loses: false };
+    const link = links.get(`${src} ${dest}`) ??
+      { next: 0, forwarded: 0, loses: false };
     links.set(`${src} ${dest}`, link);
     link.loses ||= lost !== undefined;
     // The first node has the message from a client.
@@ -94,7 +105,10 @@ function paired(
     if (waitedMs > AT_ONCE_MS) continue;
     hop.before = got;
     const needed = Math.max(FORWARDED.least, FORWARDED.share * counted);
-    if (++forwarded >= needed && circleOf(hop)) return hops.slice(0, i + 1);
+    const isRepeated = ++link.forwarded >= MIN_ON_LINK;
+    if (++forwarded >= needed && isRepeated && circleOf(hop)) {
+      return hops.slice(0, i + 1);
+    }
   }
   return [];
 }
@@ -113,19 +127,14 @@ function circleOf(last: Hop): TracedMessage[] | undefined {
 /** The tickers of a few nodes may take turns, just as a forwarded message does. But their gaps are even, and copies wait. */
 function mayBeTicker(hops: readonly Hop[]): boolean {
   const { src, dest } = hops.at(-1)!.message;
-  const times = hops.map(({ message }) => message)
-    .filter((one) => one.src === src && one.dest === dest)
-    .map(({ sentMs }) => sentMs);
-  const gaps = times.slice(1).map((ms, i) => ms - times[i]!).sort((a, b) =>
-    a - b
-  );
-  const [short = 0, gapMs = 0, long = 0] = [1, 2, 3]
-    .map((quarters) => gaps[Math.floor(gaps.length * quarters / 4)]);
+  const copies = hops.map(({ message }) => message)
+    .filter((one) => one.src === src && one.dest === dest);
+  const gapMs = intervalOf(copies) ?? 0;
   const waits = hops.flatMap(({ message, before }) =>
     before ? message.sentMs - before.message.arrivedMs : []
   );
   const waitMs = waits.reduce((sum, ms) => sum + ms, 0) / waits.length;
-  return gapMs >= TICKER.leastMs && long - short < TICKER.jitter * gapMs &&
+  return gapMs >= TICKER.leastMs &&
     waitMs >= TICKER.wait * gapMs;
 }
 

@@ -5,11 +5,15 @@ import type { TraceEvent } from "../sim/trace/event.ts";
 import type { Cause } from "./cause.ts";
 import { missingValue } from "./missing_value.ts";
 import { missingReply } from "./missing_reply.ts";
-import { contains } from "./relevance.ts";
+import { contains, ENVELOPE } from "./relevance.ts";
+import { isRounded } from "./rounding.ts";
 import { amountOf, Stores } from "./stores.ts";
 import { storm } from "./storm.ts";
 import type { Subject } from "./subject.ts";
-import { isInternal, Traffic } from "./traffic.ts";
+import { isBetweenNodes, isInternal, Traffic } from "./traffic.ts";
+
+/** A message that is sent later than this after the last addition comes from a timer or a read, in ms. */
+const REACTION_MS = 100;
 
 /** The record of a simulation, or of a test with real programs. */
 export interface ExplainedRun {
@@ -130,19 +134,37 @@ function ownSum(
     one.body.type !== "error" && contains(one.body, problem.values?.[1])
   );
   const isOwn = result === amountOf(own) && own.length < adds.length;
-  return isOwn && !wasTold && stores.sumKeys(read).length === 0
-    ? { kind: "no-messages", node, atMs, messages: [] }
-    : undefined;
+  if (!isOwn || wasTold || stores.sumKeys(read).length > 0) return undefined;
+  const quietMs = adds.at(-1)!.invokedAt + REACTION_MS;
+  const shares = traffic.messages.some((one) =>
+    isBetweenNodes(one) && one.body.type !== "error" &&
+    Object.keys(one.body).some((field) => !ENVELOPE.includes(field)) &&
+    (one.sentMs > quietMs || one.dest === node && one.arrivals > 0)
+  );
+  const remedy = shares ? undefined : { kind: "share-counts" } as const;
+  return { kind: "no-messages", node, atMs, messages: [], remedy };
 }
 
 /** Returns the problem's operations, and a crash between them. */
-function factsOf({ problem, operations, traffic }: Subject): Cause | undefined {
+function factsOf(
+  { problem, operations, history, traffic }: Subject,
+): Cause | undefined {
   const [first, other] = operations;
   if (first === undefined) return undefined;
   const isId = problem.kind === "duplicate" && problem.check === "unique-ids";
   const replies = operations.flatMap((entry) =>
     traffic.at(traffic.requestOf(entry)?.reply) ?? []
   );
+  const messages = !isId ? replies : replies.map((reply) => {
+    // The node may have passed on the reply of another node.
+    const before = traffic.at(reply.after);
+    const isSource = before?.request !== undefined && isInternal(before) &&
+      contains(before.body, first.result);
+    return isSource ? before : reply;
+  });
+  const needsOwnIds = isId &&
+    new Set(messages.map(({ src }) => src)).size > 1 &&
+    !isRounded(first.result, history);
   return {
     kind: problem.kind === "not-linearizable"
       ? "conflict"
@@ -154,12 +176,7 @@ function factsOf({ problem, operations, traffic }: Subject): Cause | undefined {
     operations,
     crash: other &&
       traffic.crashOf(other.node, other.invokedAt, first.invokedAt),
-    messages: !isId ? replies : replies.map((reply) => {
-      // The node may have passed on the reply of another node.
-      const before = traffic.at(reply.after);
-      const isSource = before?.request !== undefined && isInternal(before) &&
-        contains(before.body, first.result);
-      return isSource ? before : reply;
-    }),
+    messages,
+    remedy: needsOwnIds ? { kind: "own-ids" } : undefined,
   };
 }

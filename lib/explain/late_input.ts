@@ -60,6 +60,10 @@ export function lateInput(
     if (hasOtherReason || !isUsuallyFast) {
       continue;
     }
+    const cameSecond = messages.some((one) =>
+      one.dest === node && one.m < request.m && one.arrivedMs <= atMs &&
+      one.arrivedMs > atMs - REACTION_MS
+    );
     const shown = [request, reply, next];
     return {
       kind: "late-input",
@@ -67,6 +71,7 @@ export function lateInput(
       atMs,
       messages: shown,
       ms: tookMs(request),
+      remedy: cameSecond ? { kind: "read-unbuffered" } : undefined,
     };
   }
   return undefined;

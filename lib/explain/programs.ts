@@ -5,6 +5,7 @@ import type { Cause, Evidence } from "./cause.ts";
 import { causesOf, type ExplainedRun, subjectOf } from "./explain.ts";
 import { lateInput } from "./late_input.ts";
 import { unansweredRequest } from "./missing_reply.ts";
+import { isRounded } from "./rounding.ts";
 import { isDuring, Stores } from "./stores.ts";
 import type { Subject } from "./subject.ts";
 import {
@@ -25,7 +26,7 @@ import { findCircle } from "./circle.ts";
  * - `no-line-break`: instead of a reply, the program printed `text` without a line break.
  * - `late-input`: the reply came only when the next input arrived, which is the third message.
  * - `reused-id`: two different requests have the same `msg_id`.
- * - `rounded-id`: a duplicate id is too large for a float.
+ * - `rounded-id`: a duplicate id has the digits of a printed float.
  * - `unsynced-read`: a correct final read relied on another node's key in seq-kv.
  */
 export interface ProgramCause extends Evidence {
@@ -49,7 +50,7 @@ const FLUSH_MS = 400;
 /** Returns the causes that `explain` finds, and the mistakes of programs. */
 export function explainPrograms(run: ExplainedRun): (Cause | ProgramCause)[] {
   const subject = subjectOf(run);
-  const { problem, operations, traffic } = subject;
+  const { problem, traffic } = subject;
   const request = unansweredRequest(subject);
   const missing = request &&
     (wrongReply(request, traffic) ?? lateReply(request, subject));
@@ -59,18 +60,9 @@ export function explainPrograms(run: ExplainedRun): (Cause | ProgramCause)[] {
     const isSlow = missing.kind === "slow";
     return [isSlow && tooMany, missing, late].flatMap((cause) => cause || []);
   }
-  const [first] = operations;
-  const isRounded = problem.kind === "duplicate" &&
-    typeof first?.result === "bigint";
   const found: (Cause | ProgramCause | false | undefined)[] = [
     problem.kind === undefined && unsyncedRead(subject),
-    isRounded &&
-    {
-      kind: "rounded-id",
-      node: first.node,
-      atMs: first.invokedAt,
-      messages: [],
-    },
+    problem.kind === "duplicate" && roundedId(subject),
     late,
     // A node that doesn't read its input returns its own sum, too.
     ...causesOf(subject, tooMany).filter(({ kind }) =>
@@ -103,23 +95,41 @@ function wrongReply(
     if (traffic.at(reply.request)?.reply === reply.m) continue; // of an earlier request
     const messages = [request, reply];
     if (src === node && dest === client) {
-      return { ...common, kind: "wrong-id", messages };
+      return {
+        ...common,
+        kind: "wrong-id",
+        messages,
+        remedy: { kind: "copy-msg-id" },
+      };
     }
     const isReply = body.in_reply_to === msg_id && body.type === `${type}_ok`;
     const isMisaddressed = src === node
       ? dest === node || isSetUpClient(dest)
       : src === client && dest === node;
     if (isReply && isMisaddressed) {
-      return { ...common, kind: "wrong-address", messages };
+      return {
+        ...common,
+        kind: "wrong-address",
+        messages,
+        remedy: { kind: "swap-addresses" },
+      };
     }
   }
   const { text } =
     traffic.pipeEvents.find((event) =>
       event.e === "unfinished" && event.node === node
     ) ?? {};
-  return text === undefined
-    ? undefined
-    : { ...common, kind: "no-line-break", messages: [request], text };
+  if (text === undefined) return undefined;
+  const remedy = text.startsWith("{")
+    ? { kind: "end-line" } as const
+    : undefined;
+  return {
+    ...common,
+    kind: "no-line-break",
+    messages: [request],
+    text,
+    remedy,
+  };
 }
 
 /** Finds a correct reply that came after its client had timed out. */
@@ -143,7 +153,26 @@ function lateReply(
   );
   const ms = sentMs - request.sentMs;
   const kind = isFlushed ? "buffered" : "slow";
-  return { kind, node, atMs: request.sentMs, messages: [request, reply], ms };
+  return {
+    kind,
+    node,
+    atMs: request.sentMs,
+    messages: [request, reply],
+    ms,
+    remedy: isFlushed ? { kind: "answer-at-once" } : undefined,
+  };
+}
+
+/** Finds a duplicate id that was rounded. Ids of different nodes may have been equal before that. */
+function roundedId(
+  { operations: [first, other], history }: Subject,
+): ProgramCause | undefined {
+  if (!first || !isRounded(first.result, history)) return undefined;
+  const { node, invokedAt: atMs } = first;
+  const remedy = node === other?.node
+    ? { kind: "id-as-string" } as const
+    : undefined;
+  return { kind: "rounded-id", node, atMs, messages: [], remedy };
 }
 
 /** Finds different requests with the same `msg_id`. A retry may keep its id, and a restarted node may count from the start. */
@@ -159,7 +188,13 @@ function reusedId(traffic: Traffic): ProgramCause | undefined {
       !before || canonical(before.body) === canonical(body) ||
       traffic.crashOf(node, before.sentMs, atMs)
     ) continue;
-    return { kind: "reused-id", node, atMs, messages: [before, message] };
+    return {
+      kind: "reused-id",
+      node,
+      atMs,
+      messages: [before, message],
+      remedy: { kind: "new-msg-id" },
+    };
   }
   return undefined;
 }
@@ -180,7 +215,13 @@ function unsyncedRead(subject: Subject): ProgramCause | undefined {
     if (!found) continue;
     const { node, invokedAt: atMs } = entry;
     const messages = [found.request, found.reply];
-    return { kind: "unsynced-read", node, atMs, messages };
+    return {
+      kind: "unsynced-read",
+      node,
+      atMs,
+      messages,
+      remedy: { kind: "sync" },
+    };
   }
   return undefined;
 }

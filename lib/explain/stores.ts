@@ -4,11 +4,14 @@ import { canonical } from "../util/canonical.ts";
 import { ErrorCode } from "../util/errors.ts";
 import type { StoreCause } from "./cause.ts";
 import { contains, isCollection, nameIn, valuesOf } from "./relevance.ts";
+import type { Remedy } from "./remedy.ts";
 import type { Subject } from "./subject.ts";
 import type { TracedMessage } from "./traffic.ts";
 
 /** The number of failures of `cas` that are examined. Each costs a pass over the run. */
 const MAX_CONFLICTS = 1000;
+/** A write that follows a read later than this may have nothing to do with it, in ms. */
+const BASIS_MS = 1000;
 /** Only these errors say something about a key's value. */
 const { keyDoesNotExist, preconditionFailed } = ErrorCode;
 
@@ -169,7 +172,9 @@ export class Stores {
       const cause = this.#unaware(access, latest, read, isTied);
       // A spare key may mirror the values, but its changes rest on no read.
       const mayBeSpare = (isList || isAmbiguous) && !cause?.crash;
-      if (cause && (!mayBeSpare || "seen" in cause)) return cause;
+      if (cause && (!mayBeSpare || "seen" in cause)) {
+        return { ...cause, remedy: remedyForOverwrite(cause) };
+      }
     }
     return undefined;
   }
@@ -204,7 +209,10 @@ export class Stores {
     const received = isTied && read!.reply.arrivedMs <= sentMs
       ? read!.reply
       : traffic.at(request.after);
-    const asked = traffic.at(received?.request);
+    const isRecent = received && sentMs - received.arrivedMs < BASIS_MS;
+    const asked = isTied || isRecent
+      ? traffic.at(received?.request)
+      : undefined;
     if (asked?.body.type === "read" && storeAndKey(asked) === access.place) {
       // Nodes that find no value may all store the same empty one.
       const seen = received!.body["value"];
@@ -261,7 +269,21 @@ export class Stores {
       ...causeOf("stale-read", stale),
       messages: [stale.request, stale.latest!.request, stale.reply],
       seen: stale.value,
+      remedy: this.#remedyForStale(stale, entry),
     };
+  }
+
+  #remedyForStale(stale: Access, entry: HistoryEntry): Remedy | undefined {
+    const { src, dest, m } = stale.request;
+    if (dest === "lww-kv") return { kind: "use-lin-kv" };
+    const own = this.accesses.filter(({ request }) =>
+      request.src === src && request.dest === dest && request.m < m
+    );
+    // A node that reads in the background prepares a read after the previous one.
+    const preparations = isDuring(stale, entry)
+      ? own.filter((one) => isDuring(one, entry))
+      : own.slice(own.findLastIndex(({ place }) => place === stale.place) + 1);
+    return preparations.some(storesNewValue) ? undefined : { kind: "sync" };
   }
 
   /** Finds an acknowledged addition during which a `cas` for its amount failed, and its node stored nothing after that. */
@@ -283,10 +305,26 @@ export class Stores {
           one.isStored && one.reply.m > access.reply.m && isDuring(one, add)
         );
       if (operations.length === 0 || !operations.every(isIgnored)) continue;
-      return { ...causeOf("ignored-conflict", access), operations };
+      const remedy = { kind: "repeat-cas" } as const;
+      return { ...causeOf("ignored-conflict", access), operations, remedy };
     }
     return undefined;
   }
+}
+
+function remedyForOverwrite(cause: StoreCause): Remedy | undefined {
+  const { dest, body } = cause.messages[0]!;
+  if (dest === "lww-kv") return { kind: "use-lin-kv" };
+  return body.type === "write" && "seen" in cause
+    ? { kind: "use-cas" }
+    : undefined;
+}
+
+/** Whether an access stored a value that its key never had. */
+function storesNewValue({ isStored, value, latest }: Access): boolean {
+  let earlier = latest;
+  while (earlier && !isSame(earlier.value, value)) earlier = earlier.latest;
+  return isStored && earlier === undefined;
 }
 
 function storeAndKey({ dest, body }: TracedMessage): string {

@@ -1,6 +1,8 @@
 /** Finds messages that nodes repeat without need. */
 import { canonical } from "../util/canonical.ts";
 import type { PlainCause } from "./cause.ts";
+import { findErrorLoop } from "./error_loop.ts";
+import { remedyForRepeats } from "./repeats.ts";
 import type { Subject } from "./subject.ts";
 import {
   isClient,
@@ -32,6 +34,19 @@ export function storm(
   findCircle: CircleFinder = firstCircle,
 ): PlainCause | undefined {
   const sent = traffic.messages.filter(isInternal);
+  const isError = ({ body }: TracedMessage) => body.type === "error";
+  // An error that answers an ordinary request would be poor evidence.
+  const isRefusal = (one: TracedMessage) => {
+    const request = traffic.at(one.request) ?? one;
+    const reply = traffic.at(request.reply);
+    return reply !== undefined && isError(reply) && !isError(request);
+  };
+  const errors = findErrorLoop(sent.filter((one) => !isRefusal(one)), isError);
+  if (errors) {
+    const [{ src: node, sentMs: atMs }] = errors;
+    const remedy = { kind: "ignore-replies" } as const;
+    return { kind: "circle", node, atMs, messages: errors, remedy };
+  }
   const requests = history.filter(({ invokedAt, follows }) =>
     follows === undefined && invokedAt <= (traffic.messages.at(-1)?.sentMs ?? 0)
   );
@@ -73,6 +88,7 @@ export function storm(
     ),
     count: most.length,
     perRequest,
+    remedy: remedyForRepeats(most, traffic),
   };
 }
 
@@ -105,7 +121,13 @@ export function circleEndingIn(
   const own = chain.filter(({ src }) => src === last.src);
   if (own.length < ROUNDS) return undefined;
   const messages = chain.slice(chain.indexOf(own.at(-2)!), -1);
-  return { kind: "circle", node: last.src, atMs: last.sentMs, messages };
+  return {
+    kind: "circle",
+    node: last.src,
+    atMs: last.sentMs,
+    messages,
+    remedy: { kind: "forward-once" },
+  };
 }
 
 function contentOf({ body }: TracedMessage): string {

@@ -1,5 +1,6 @@
 /** The messages and faults of a trace, linked to each other. */
 import type { HistoryEntry } from "../checkers/history.ts";
+import { SERVICES } from "../node/reply_limits.ts";
 import type { TracedBody, TraceEvent } from "../sim/trace/event.ts";
 
 /** A fault in a trace. */
@@ -52,6 +53,12 @@ export function isInternal(
   { src, dest }: { src: string; dest: string },
 ): boolean {
   return !isClient(src) && !isClient(dest);
+}
+
+/** Whether a message is between two nodes. */
+export function isBetweenNodes(ends: { src: string; dest: string }): boolean {
+  return isInternal(ends) && !SERVICES.has(ends.src) &&
+    !SERVICES.has(ends.dest);
 }
 
 /** Returns a message's type. Between nodes, it may have none. */

@@ -8,7 +8,7 @@ import type { Machine, TestTime } from "../process/machine.ts";
 import { deferred } from "../util/deferred.ts";
 import { Random } from "../util/random.ts";
 import { checkHistory, findHints, outcomeOf } from "./conclusion.ts";
-import { isFlood, tooManyText } from "./flood.ts";
+import { findFlood, tooManyText } from "./flood.ts";
 import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
 import { MessageLog } from "./message_log.ts";
@@ -170,10 +170,10 @@ export class TestRun {
   /** Ends a test that the nodes' own messages would keep from ending in virtual time. */
   #checkFlood(): void {
     const { kept, betweenNodes } = this.#messages;
-    if (!this.#options.pace || !isFlood(kept, this.#load.history.length)) {
-      return;
-    }
-    this.abandon(tooManyText(betweenNodes, this.progress.nowMs));
+    const flood = this.#options.pace &&
+      findFlood(kept, this.#load.history.length);
+    if (!flood) return;
+    this.abandon(tooManyText(betweenNodes, this.progress.nowMs, flood));
   }
 
   get progress(): TestProgress {

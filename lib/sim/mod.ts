@@ -84,6 +84,7 @@ export type {
   ValueCause,
 } from "../explain/cause.ts";
 export { explain, type ExplainedRun } from "../explain/explain.ts";
+export type { Remedy } from "../explain/remedy.ts";
 export type { TracedFault, TracedMessage } from "../explain/traffic.ts";
 export { describeCause } from "../report/text/cause_words.ts";
 export type { TracedBody, TraceEvent } from "./trace/event.ts";

@@ -1,12 +1,14 @@
 /** Advice for learners on the explainer's causes: Gyre's API, and the lessons. */
+import { fixText } from "../../lib/report/text/fix_words.ts";
 import type { Cause } from "../../lib/sim/mod.ts";
 import type { Linked } from "../linked.ts";
 
 /** Returns the advice on a cause; it may be empty. */
 export function adviceOn(cause: Cause): Linked[] {
-  const { node, messages: [first], operations: [entry] = [] } = cause;
+  const { node, remedy, messages: [first], operations: [entry] = [] } = cause;
   switch (cause.kind) {
     case "value-lost":
+      if (remedy?.kind !== "repeat") return remedy ? [fixText(remedy)] : [];
       return [
         first!.body.msg_id === undefined
           ? "node.send never tells you that. Use node.rpc instead, and repeat it until it gets an answer"
@@ -27,11 +29,13 @@ export function adviceOn(cause: Cause): Linked[] {
         ? ["No client repeats earlier requests such as topology"]
         : [];
     case "overwrite":
-      return cause.seen === undefined && cause.crash
-        ? ["Read the key after a restart"]
-        : ["See ", { lesson: 7 }];
+      if (cause.seen === undefined && cause.crash) {
+        return ["Read the key after a restart"];
+      }
+      return remedy?.kind === "use-cas" ? ["See ", { lesson: 7 }] : [];
     case "stale-read":
-      return first!.dest === "seq-kv"
+      if (!remedy) return [];
+      return remedy.kind === "sync"
         ? [
           "A read from seq-kv may return an old value, as in ",
           { lesson: 9 },
@@ -47,11 +51,13 @@ export function adviceOn(cause: Cause): Linked[] {
           : "Does the function of kv.update return the new value?",
       ];
     case "no-messages":
+      if (!remedy) return [];
       return [
         "Keep one count per node, and send all counts again and again, like the gossip in ",
         { lesson: 8 },
       ];
     case "conflict":
+      if (entry!.status !== "ok") return [];
       if (entry!.f === "cas") {
         return [
           "A node must refuse such a cas: with error 22, or with error 20 if the key doesn’t exist",

@@ -2,6 +2,7 @@
 import { explain } from "../../lib/explain/explain.ts";
 import { STORM_PER_REQUEST } from "../../lib/explain/storm.ts";
 import { describeCause } from "../../lib/report/text/cause_words.ts";
+import { fixText } from "../../lib/report/text/fix_words.ts";
 import type { HistoryEntry, SimulationCounts } from "../../lib/sim/mod.ts";
 import { listed } from "../../lib/util/listed.ts";
 import type { PastFault } from "../panels.ts";
@@ -25,10 +26,8 @@ export function remarkOn(
     history,
     trace: trace.slice(0, SEARCHED),
   });
-  return storm &&
-    `${
-      describeCause(storm)
-    }. Do they pass on messages that they have seen before?`;
+  const fix = storm?.remedy ? ` Fix: ${fixText(storm.remedy, true)}.` : "";
+  return storm && `${describeCause(storm)}.${fix}`;
 }
 
 /**

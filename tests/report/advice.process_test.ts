@@ -1,172 +1,47 @@
 /** Tests lines with `Fix:`. A node with the mistake gets it, and passes after following it to the letter. */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { sim } from "../commands/fake_sim.ts";
 import { assertSameCausesOfTest } from "../explain/oddities.ts";
-import type { FakeNode, FakeProgram, Fields } from "../runner/fake_machine.ts";
+import type { FakeProgram } from "../runner/fake_machine.ts";
+import { testProgram } from "../runner/test_program.ts";
 import { byForm } from "../support/form.ts";
 import { test } from "../support/permissions.ts";
+import {
+  broadcast,
+  type Call,
+  cas,
+  counter,
+  echo,
+  every,
+  gossiping,
+  insist,
+  lagging,
+  NEVER,
+  nextOf,
+  queueing,
+  read,
+  refusing,
+  retrying,
+  strictCounter,
+  synced,
+  tellAll,
+} from "./advice_nodes.ts";
 
 /** The seeds that a corrected node must pass. The mistake must show in them, too. */
 const SEEDS = 24;
-const NEVER = new Promise<never>(() => {});
 
 interface Advice {
-  /** The arguments of `gyre sim`. */
+  /** By default `gyre sim`. */
+  command?: "test";
   args: string;
-  /** The start of the line. */
+  /** A part of the line. */
   fix: string;
   program(isFixed: boolean): FakeProgram;
-}
-
-/** The steps of a counter in a store. The defaults are correct, in lin-kv. */
-interface CounterSteps {
-  store?: string;
-  /** Stores a sum, and returns whether that is done. */
-  put?(call: Call, from: number, to: number): Promise<boolean>;
-  get?(call: Call, node: FakeNode): Promise<Fields>;
-}
-
-type Call = (body: Fields) => Promise<Fields>;
-
-const cas = async (call: Call, from: number, to: number) =>
-  (await call({ type: "cas", from, to, create_if_not_exists: true })).type !==
-    "error";
-const read = async (call: Call) => ({
-  value: (await call({ type: "read" })).value ?? 0,
-});
-
-function counter(
-  { store = "lin-kv", put = cas, get = read }: CounterSteps,
-): FakeProgram {
-  return (node) => async ({ type, delta }) => {
-    const call: Call = (body) => node.call(store, { key: "sum", ...body });
-    if (type === "read") return await get(call, node);
-    for (;;) {
-      const { value } = await read(call);
-      if (await put(call, value, value + delta)) return {};
-    }
-  };
-}
-
-/** A broadcast node that calls `spread` with each message of a client, and with those of peers if it `relays`. */
-function broadcast(
-  spread: (
-    node: FakeNode,
-    message: number,
-    isNew: boolean,
-    src: string,
-  ) => unknown,
-  relays = false,
-): FakeProgram {
-  return (node) => {
-    const messages = new Set<number>();
-    return async ({ type, message }, src) => {
-      if (type === "read") return { messages: [...messages] };
-      if (type.endsWith("_ok")) return NEVER;
-      const isNew = !messages.has(message);
-      messages.add(message);
-      if (type === "broadcast" || relays) {
-        await spread(node, message, isNew, src);
-      }
-      return {};
-    };
-  };
-}
-
-/** Repeats a message to each peer until that acknowledges it. */
-function insist(node: FakeNode, message: number): Promise<unknown> {
-  return Promise.all(node.peers.map(async (peer) => {
-    const tell = () => node.call(peer, { type: "tell", message });
-    while (!await Promise.race([tell(), node.sleep(500)]));
-  }));
-}
-
-function tellAll(node: FakeNode, message: number): void {
-  for (const peer of node.peers) node.call(peer, { type: "tell", message });
-}
-
-function nextOf({ id, peers }: FakeNode): string {
-  return peers.find((peer) => peer > id) ?? peers[0] ?? id;
-}
-
-/** A counter in memory that sends its peers nothing, each change once, or its count again and again. */
-function gossiping(how: "never" | "once" | "always"): FakeProgram {
-  return (node) => {
-    const counts: Record<string, number> = {};
-    const share = () => {
-      for (const peer of node.peers) {
-        node.call(peer, { type: "count", count: counts[node.id] ?? 0 });
-      }
-    };
-    const repeat = (): Promise<void> =>
-      node.sleep(2000).then(share).then(repeat);
-    if (how === "always") repeat();
-    return ({ type, delta, count }, src) => {
-      if (type === "count") counts[src] = count;
-      if (type === "add") counts[node.id] = (counts[node.id] ?? 0) + delta;
-      if (type === "add" && how === "once") share();
-      return type === "read"
-        ? { value: Object.values(counts).reduce((a, b) => a + b, 0) }
-        : {};
-    };
-  };
-}
-
-/** An echo node whose messages pass through `print`, unless it is fixed. */
-function echo(
-  print: (message: Fields, node: FakeNode, write: FakeNode["print"]) => void,
-) {
-  return (isFixed: boolean): FakeProgram => (node) => {
-    const write = node.print;
-    if (!isFixed) node.print = (message) => print(message, node, write);
-    return ({ echo }) => ({ echo });
-  };
-}
-
-/** Reads a counter from seq-kv, after writing a value to a spare key. */
-function synced(
-  valueOf: (node: FakeNode, count: number) => unknown,
-): FakeProgram {
-  return (node) => {
-    let count = 0;
-    const get = async (call: Call) => {
-      await call({
-        type: "write",
-        key: "spare",
-        value: valueOf(node, ++count),
-      });
-      return await read(call);
-    };
-    return counter({ store: "seq-kv", get })(node);
-  };
-}
-
-/** A counter that gives up at error 20, unless it is fixed. */
-function strictCounter(
-  giveUp: (node: FakeNode, error: Fields) => Fields | Promise<Fields>,
-) {
-  return (isFixed: boolean): FakeProgram =>
-  (node) =>
-  async (
-    { type, delta },
-  ) => {
-    const call: Call = (body) => node.call("lin-kv", { key: "sum", ...body });
-    for (;;) {
-      const { type: got, code, text, value = 0 } = await call({ type: "read" });
-      if (got === "error" && !isFixed) {
-        return await giveUp(node, { type: got, code, text });
-      }
-      if (type === "read") return { value };
-      if (await cas(call, value, value + delta)) return {};
-    }
-  };
 }
 
 const UNIQUE =
   "seq-kv may return old values: before each read, write a value that no node has written before";
 const COUNTS = "keep one count per node, and let each node send its own";
-const STORM =
-  "retry only after a timeout, stop when the reply arrives, and don't forward what a node already has";
 const EMPTY = "error 20 only says that a key has no value yet";
 
 const ADVICE: Record<string, Advice> = {
@@ -186,7 +61,8 @@ const ADVICE: Record<string, Advice> = {
   },
   "a read and a write": {
     args: "4",
-    fix: "use cas with the value that was read, and start again if it fails.",
+    fix:
+      "replace that write with a cas from the value that was read, and start again if it fails.",
     program: (isFixed) =>
       counter(
         isFixed ? {} : {
@@ -197,7 +73,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "a cas that is not repeated": {
     args: "4",
-    fix: "read the value again, and repeat the cas",
+    fix: "only when a cas from the current value has succeeded",
     program: (isFixed) =>
       counter({ put: async (...args) => await cas(...args) || !isFixed }),
   },
@@ -259,7 +135,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "a reply after all retries": {
     args: "3c --ops 20",
-    fix: "reply to the client first, and retry in the background",
+    fix: "reply to the client first, and pass the value on in the background",
     program: (isFixed) =>
       broadcast((node, message) =>
         isFixed ? void insist(node, message) : insist(node, message)
@@ -285,26 +161,96 @@ const ADVICE: Record<string, Advice> = {
         }
       }, true),
   },
-  "a flood that has no end": {
-    args: "3b --ops 10 --node-count 3 --latency 20",
-    fix: STORM,
-    program: (isFixed) =>
-      broadcast((node, message, isNew) => {
-        if (isNew || !isFixed) {
-          node.sleep(15).then(() => tellAll(node, message));
-        }
-      }, true),
+  "a limit on the retries": {
+    args: "3c --ops 10",
+    fix:
+      "NODE stopped after 2 tries, although nothing had acknowledged the value: go on",
+    program: (isFixed) => retrying(300, isFixed ? {} : { tries: 2 }),
   },
-  "retries without a pause or an end": {
-    args: "3b --ops 10 --node-count 2",
-    fix: STORM,
+  "an acknowledgement that removes another message": {
+    args: "3c --shrink-seconds 0",
+    fix: "check what an acknowledgement removes",
+    program: (isFixed) => queueing({ removesOldest: !isFixed }),
+  },
+  "retries only on input": {
+    args: "3c --ops 10",
+    fix: "only when its next input came: retry on a timer",
+    program: (isFixed) => queueing({ hasTimer: isFixed }),
+  },
+  "a timeout below the round trip": {
+    command: "test",
+    args: "3b --latency 100 --time-limit 1",
+    fix:
+      "NODE repeats a message after 100 ms, but its reply takes 201 ms: raise the timeout",
+    program: (isFixed) => retrying(isFixed ? 300 : 100),
+  },
+  "retries without an end": {
+    command: "test",
+    args: "3b --time-limit 1",
+    fix: "NODE repeats a message every 100 ms, even after its reply: stop then",
     program: (isFixed) =>
-      broadcast((node, message) => {
-        const again = (): Promise<
-          void
-        > => (tellAll(node, message), node.sleep(0.2).then(again));
-        isFixed ? insist(node, message) : again();
+      isFixed
+        ? retrying(100)
+        : broadcast((node, message) =>
+          void every(node, 100, () => tellAll(node, message))
+        ),
+  },
+  "errors that answer errors": {
+    args: "3b --ops 10",
+    fix: "don't answer replies or errors",
+    program: (isFixed) =>
+      refusing((type) => !isFixed && ["tell_ok", "error"].includes(type)),
+  },
+  "a cas that is repeated with an old value": {
+    command: "test",
+    args: "4 --latency 10 --time-limit 0.2",
+    fix: "read the value again before each repeat of the cas",
+    program: (isFixed) =>
+      counter(
+        isFixed ? {} : {
+          async put(...args) {
+            while (!await cas(...args));
+            return true;
+          },
+        },
+      ),
+  },
+  "a cas that is repeated only once": {
+    args: "4",
+    fix: "however many tries that takes",
+    program: (isFixed) =>
+      counter({
+        async put(call, from, to) {
+          if (await cas(call, from, to)) return true;
+          const { value } = await read(call);
+          return await cas(call, value, value + to - from) || !isFixed;
+        },
       }),
+  },
+  "a cas of a key that doesn't exist": {
+    args: "4",
+    fix: "set 'create_if_not_exists'",
+    program: (isFixed) => (node) =>
+      counter({
+        async put(call, from, to) {
+          const { code, text } = await call({
+            type: "cas",
+            from,
+            to,
+            create_if_not_exists: isFixed,
+          });
+          if (code === 20) node.crash(`panic: ${text}`);
+          return code === undefined;
+        },
+      })(node),
+  },
+  "ids without the node's id": {
+    args: "2",
+    fix: "different nodes make the same ids",
+    program: (isFixed) => (node) => {
+      let id = 2n ** 60n;
+      return () => ({ id: isFixed ? `${node.id}-${id++}` : id++ });
+    },
   },
   "no handler for the reply to a message without an id": {
     args: "3b --ops 10",
@@ -326,7 +272,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "values as the keys of an object": {
     args: "3a",
-    fix: "the keys of a JSON object are strings: keep the numbers",
+    fix: "return the values as numbers",
     program: (isFixed) => () => {
       const seen: Record<string, number> = {};
       return ({ type, message }) =>
@@ -374,20 +320,10 @@ const ADVICE: Record<string, Advice> = {
         : (node.crash("OSError: [WinError 10038] Not a socket"), NEVER),
   },
   "select() on a buffered stdin": {
-    args: "2 --nodes 1 --concurrency 1 --ops 3 --shrink-seconds 0",
-    fix: "the usual reason is select() or poll() on a buffered stdin",
-    program: (isFixed) => () => {
-      let [lines, readBuffer] = [0, () => {}];
-      return async () => {
-        const id = lines++;
-        readBuffer();
-        // The second line stays in the buffer.
-        if (id === 1 && !isFixed) {
-          await new Promise<void>((resolve) => readBuffer = resolve);
-        }
-        return { id };
-      };
-    },
+    command: "test",
+    args: "2 --node-count 1 --concurrency 1 --time-limit 6 --rate 100",
+    fix: "that line came together with another",
+    program: lagging,
   },
   "a wrong in_reply_to": {
     args: "1",
@@ -417,13 +353,29 @@ const ADVICE: Record<string, Advice> = {
   },
 };
 
-for (const [name, { args, fix, program }] of Object.entries(ADVICE)) {
+/** Fails unless a fix contains a text, in which NODE stands for a node's id. */
+function assertFix(output: string, text: string) {
+  const fixes = output.match(/ Fix: .*/g)?.join("\n") ?? "";
+  assert(fixes.replace(/\bn\d+/g, "NODE").includes(text), output);
+  assert(!/undefined|sync: true/.test(output), output);
+}
+
+for (const [name, { command, args, fix, program }] of Object.entries(ADVICE)) {
   test(`advice: ${name}`, async () => {
-    const line = `${args} --bin BIN --seeds ${SEEDS}`;
-    const wrong = await sim(line, program(false));
-    assertStringIncludes(wrong.text, ` Fix: ${fix}`);
-    assert(wrong.code !== 0 && !wrong.text.includes("sync: true"), wrong.text);
-    assert(!wrong.text.includes("undefined"), wrong.text);
+    if (command === "test") {
+      assertFix((await testProgram(args, program(false))).text, fix);
+      const { passed, text } = await testProgram(
+        `${args} --strict`,
+        program(true),
+      );
+      return assert(passed, text);
+    }
+    const wrong = await sim(
+      `${args} --bin BIN --seeds ${SEEDS}`,
+      program(false),
+    );
+    assertFix(wrong.text, fix);
+    assert(wrong.code !== 0, wrong.text);
     assertSameCausesOfTest(wrong.failed.at(-1)!);
     const fixed = `${args} --bin BIN --seeds ${byForm(3, SEEDS)}`;
     const { code, text } = await sim(fixed, program(true));

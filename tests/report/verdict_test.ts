@@ -29,13 +29,14 @@ Deno.test("the verdict counts all problems, also those that are not listed", () 
   ]);
 });
 
-Deno.test("equal ids that are too large for a float get a hint", () => {
+Deno.test("equal ids that look like printed floats get a hint", () => {
   const hints = (result: unknown) =>
     verdictOn("unique-ids", [
       { f: "generate", result },
       { f: "generate", result },
     ]).filter((line) => line.startsWith("Hint: ")).length;
-  assertEquals([hints(2n ** 60n), hints(2 ** 50)], [1, 0]);
+  const ids = [1152921504606847000n, 2n ** 60n, 1767000000123000000n, 2 ** 50];
+  assertEquals(ids.map(hints), [1, 0, 0, 0]);
 });
 
 Deno.test("kafka: a reply with keys that were not requested is valid, as in Maelstrom, but gets a hint", () => {
@@ -241,9 +242,9 @@ function many(valueOf: (i: number) => number): SentMessage[] {
   );
 }
 
-Deno.test("in a storm, the storm is the cause, and not the handler that lacks a value", () => {
+Deno.test("in a storm, neither the storm nor the handler is blamed for a missing value", () => {
   assertEquals(reasons(missing(many(() => 8))), [
-    `Cause: The nodes sent 110 messages per request. n0 sent the same "tell" to n1 at least 110 times.`,
+    `Seen: The nodes sent 110 messages per request. n0 sent the same "tell" to n1 at least 110 times.`,
   ]);
 });
 
@@ -593,7 +594,7 @@ Deno.test("flushing is blamed only if the reply came when the input was closed",
     }).join("\n");
   const blames = (
     text: string,
-  ) => [/flush/.test(text), /starts too slowly/.test(text)];
+  ) => [/flush/.test(text), /"init" only after/.test(text)];
   assertEquals([said(13_510), said(11_000), said(16_000), said()].map(blames), [
     [true, false],
     [false, true],

@@ -1,6 +1,7 @@
 /** Nodes that flood each other, and correct nodes that send as much. */
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
+import { broadcast, every, refusing, tellAll } from "../report/advice_nodes.ts";
 import { isFull } from "../support/form.ts";
 import type { FakeProgram } from "./fake_machine.ts";
 import { testProgram } from "./test_program.ts";
@@ -120,6 +121,65 @@ Deno.test("flood: a message with a limit on its hops is in no circle", async () 
   const { text } = await testProgram(VIRTUAL, limited);
   match(text, /: passed\./);
   doesNotMatch(text, /round and round/);
+});
+
+for (const copies of [1, 2]) {
+  Deno.test(`flood: a mesh of 25 nodes that forward the first ${copies} of each value's copies gets a verdict`, async () => {
+    const mesh: FakeProgram = (node) => {
+      const counts: number[] = [];
+      return broadcast((_, message) => {
+        counts[message] = (counts[message] ?? 0) + 1;
+        if (counts[message] <= copies) tellAll(node, message);
+      }, true)(node);
+    };
+    const { text, verdict, result } = await testProgram(
+      "3d --virtual-time --time-limit 0.3",
+      mesh,
+    );
+    assert(result.messageCount > 16_384);
+    assertEquals(verdict, "valid", text);
+    doesNotMatch(text, /round and round|Fix:/);
+  });
+}
+
+Deno.test("flood: a burst of acknowledgements is none", async () => {
+  const bursts: FakeProgram = (node) => {
+    every(node, 2500, () => {
+      for (let part = 0; part < 900; part++) {
+        for (const peer of node.peers) node.call(peer, { type: "part", part });
+      }
+    });
+    const handle = broadcast(tellAll)(node);
+    return (body, src) => body.type === "part" ? {} : handle(body, src);
+  };
+  const { text, verdict } = await testProgram(
+    `${VIRTUAL} --latency 100`,
+    bursts,
+  );
+  assertEquals(verdict, "valid", text);
+});
+
+for (const latency of [0, 10, 1000]) {
+  Deno.test(`flood: errors that answer errors end the test, with latency ${latency}`, async () => {
+    const { text, verdict } = await testProgram(
+      `3b --virtual-time --time-limit 5 --latency ${latency}`,
+      refusing((type) => type === "tell_ok" || type === "error"),
+    );
+    assertEquals(verdict, "unknown");
+    match(
+      text,
+      /flood of errors.*\nCause: Errors answer errors without end: (n\d) → n\d → \1/,
+    );
+  });
+}
+
+Deno.test("flood: errors that answer only replies end by themselves", async () => {
+  const { text } = await testProgram(
+    "3b --virtual-time --rate 50",
+    refusing((type) => type === "tell_ok"),
+  );
+  match(text, /: passed\./);
+  doesNotMatch(text, /Errors answer/);
 });
 
 /** Sends each value to each peer on a ticker. */

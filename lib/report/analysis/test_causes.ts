@@ -51,7 +51,9 @@ export function causesOfTest(result: TestResult): AnyCause[] {
       result,
       causes.filter(({ kind }) => hasRatio || kind !== "storm")
         .map((cause) =>
-          isUnrelated(cause, result) ? { ...cause, isUnrelated: true } : cause
+          isUnrelated(cause, result)
+            ? { ...cause, isUnrelated: true, remedy: undefined }
+            : cause
         ),
     );
   }
@@ -72,6 +74,8 @@ function isUnrelated(
   // missing reply whatever values they carry.
   const isLate = operations[0]?.unanswered && kind === "circle";
   if (problem === undefined || operations.length === 0 || isLate) return false;
+  // Too many messages can delay a reply, but don't show why it is wrong.
+  if (kind === "storm" && !operations[0]!.unanswered) return true;
   const name = nameIn(message!);
   return name === undefined
     ? !valuesOf({ problem, operations })

@@ -2,25 +2,30 @@
  * Suggests fixes for common beginners' mistakes. The verdict already describes
  * the symptom.
  */
-import { clientOf, isInternal } from "../../explain/traffic.ts";
+import { contains } from "../../explain/relevance.ts";
+import type { Remedy } from "../../explain/remedy.ts";
+import { clientOf, isInternal, Traffic } from "../../explain/traffic.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { eventsOf } from "../../runner/trace.ts";
 import { allAdvice } from "../../runtimes/runtimes.ts";
 import { ErrorCode } from "../../util/errors.ts";
-import { causesOfTest, problemsOf } from "../analysis/test_causes.ts";
+import { problemsOf } from "../analysis/test_causes.ts";
+import { fixLines } from "./fix_words.ts";
 
 /** Returns the lines with the fix, if the run shows one of these mistakes. */
 export function beginnerMistakeLines(result: TestResult): string[] {
-  const { history, faults, pipeEvents } = result;
-  const { node, text: crash = "" } = pipeEvents.find(({ e }) => e === "exit") ??
-    {};
+  const { node, text: crash = "" } =
+    result.pipeEvents.find(({ e }) => e === "exit") ?? {};
   const last = result.messages.findLast((one) =>
     one.dest === node && isInternal(one) && one.arrivedUs !== undefined
   );
-  const isComplaint = /\btype\b|handler/i.test(crash);
+  // An error that quotes a message with a type is about another message.
+  const isComplaint = /["'`]type["'`]|no handler/i.test(crash) &&
+    !/"type":\s*"\w/.test(crash);
   if (last && isComplaint && !/"type"\s*:/.test(last.line)) {
     return [
       `Cause: ${last.src} sent ${node} a message without 'type'.`,
-      "  Fix: put a 'type' into the body of each message.",
+      ...fixLines({ kind: "add-type" }),
     ];
   }
   // If a node never answered "init", look in its log: its main loop may have
@@ -30,24 +35,54 @@ export function beginnerMistakeLines(result: TestResult): string[] {
   const error = silent ? result.warnings[silent] ?? "" : crash;
   const [fix] = allAdvice("fixFor").flatMap((fixFor) => fixFor(error) ?? []);
   if (fix !== undefined) return [`  Fix: ${fix}.`];
-  // Suggest replying first only for additions. Other requests need their result
-  // before they can be answered.
-  const late = history.findLast((one) =>
-    clientOf(one) === faults[0]?.goneClient
-  );
-  const hasFix = causesOfTest(result).some(({ kind }) => kind === "late-input");
-  if (late?.unanswered && late.f === "add" && !hasFix) {
-    return ["  Fix: reply to the client first, and retry in the background."];
+  if (/key ?does ?not ?exist/i.test(crash)) {
+    return fixLines(remedyForMissingKey(result, node!));
   }
+  return fixLines(remedyForOverdue(result) ?? remedyForErrorReply(result));
+}
+
+/** Only an addition can be answered early. Other requests need their result first. */
+function remedyForOverdue(
+  { history, faults, messages }: TestResult,
+): Remedy | undefined {
+  const { goneClient, atUs: repliedUs = 0 } = faults[0] ?? {};
+  const add = history.findLast((one) => clientOf(one) === goneClient);
+  if (!add?.unanswered || add.f !== "add") return undefined;
+  const hasWaited = messages.some(({ src, dest, lost, sentUs, line }) =>
+    src === add.node && lost !== undefined && !dest.endsWith("-kv") &&
+    add.invokedAt * 1000 <= sentUs &&
+    sentUs < Math.min(repliedUs, add.completedAt * 1000) &&
+    contains(JSON.parse(line).body, add.value)
+  );
+  return hasWaited ? { kind: "reply-first" } : undefined;
+}
+
+/** Only the clients of registers expect a store's error 20. */
+function remedyForErrorReply(result: TestResult): Remedy | undefined {
+  const { history } = result;
   const [index] = problemsOf(result)[0]?.operations ?? [];
-  // Did the node pass a service's "key does not exist" on to its client? That
-  // is a mistake, except in register workloads, whose clients expect this
-  // error.
-  const isPassedOn = !history.some(({ f }) => f === "write" || f === "cas") &&
-    history.find((one) => one.index === index)?.code ===
-      ErrorCode.keyDoesNotExist;
-  if (!isPassedOn && !/key ?does ?not ?exist/i.test(crash)) return [];
-  return [
-    "  Fix: error 20 only says that a key has no value yet: continue with an empty one, such as 0, and set 'create_if_not_exists' in cas.",
-  ];
+  const entry = history.find((one) => one.index === index);
+  const isRegister = history.some(({ f }) => f === "write" || f === "cas");
+  return entry?.code === ErrorCode.keyDoesNotExist && !isRegister
+    ? remedyForMissingKey(result, entry.node, entry.completedAt)
+    : undefined;
+}
+
+/** Finds the request for which a node last got error 20 from a store. */
+function remedyForMissingKey(
+  { messages, setUp = [] }: TestResult,
+  node: string,
+  untilMs: number = Infinity,
+): Remedy | undefined {
+  const own = [...setUp, ...messages].filter(({ src, dest }) =>
+    src === node && dest.endsWith("-kv") || dest === node && src.endsWith("-kv")
+  );
+  const traffic = new Traffic(eventsOf(own, []));
+  const error = traffic.messages.findLast(({ body, arrivals, arrivedMs }) =>
+    body["code"] === ErrorCode.keyDoesNotExist && arrivals > 0 &&
+    arrivedMs <= untilMs
+  );
+  const request = traffic.at(error?.request);
+  return request &&
+    { kind: request.body.type === "cas" ? "create-key" : "start-empty" };
 }

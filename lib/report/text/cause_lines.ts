@@ -10,6 +10,7 @@ import {
 } from "../../explain/traffic.ts";
 import { listed } from "../../util/listed.ts";
 import { phrasesOf, shown, textOf } from "./cause_words.ts";
+import { fixLines, fixText } from "./fix_words.ts";
 
 /** A result of `explain` or `explainPrograms`. It `isUnrelated` if its messages don't concern the failed operations. */
 export type AnyCause = (Cause | ProgramCause) & { isUnrelated?: boolean };
@@ -34,39 +35,6 @@ const FACTS: readonly AnyCause["kind"][] = [
 ];
 /** The kinds that are mistakes, but need not have caused the problem. */
 const RISKS: readonly string[] = ["reused-id", "rounded-id", "unsynced-read"];
-
-const SYNC =
-  "seq-kv may return old values: before each read, write a value that no node has written before to a spare key, such as the node's id with a counter";
-const LIBRARY_SYNC = "seq-kv may return old values: read with { sync: true }";
-const LOSSY = "lww-kv loses writes: use lin-kv";
-/**
- * The advice for each kind of cause. For each entry, a test checks that a node
- * which follows the advice passes.
- */
-const FIXES: Readonly<Partial<Record<AnyCause["kind"], string>>> = {
-  "value-lost":
-    "wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that",
-  "value-as-string": "the keys of a JSON object are strings: keep the numbers",
-  "value-spreading": "pass values on sooner",
-  "overwrite":
-    "use cas with the value that was read, and start again if it fails",
-  "stale-read": SYNC,
-  "unsynced-read": SYNC,
-  "ignored-conflict": "read the value again, and repeat the cas",
-  "no-messages":
-    "keep one count per node, and let each node send its own to all others again and again",
-  "circle": "pass a message on only the first time",
-  "storm":
-    "retry only after a timeout, stop when the reply arrives, and don't forward what a node already has. If a ticker sends them, slow it down",
-  "wrong-id": "'in_reply_to' must be the request's 'msg_id'",
-  "wrong-address": "swap the request's 'src' and 'dest'",
-  "buffered": "flush stdout after each line",
-  "late-input":
-    "the usual reason is select() or poll() on a buffered stdin, which doesn't see the lines that are already in the buffer. If so, read stdin in a thread of its own, or without a buffer",
-  "no-line-break": "end each message with a line break",
-  "reused-id": "give each request a new 'msg_id'",
-  "rounded-id": "return the id as a string",
-};
 
 export function isRisk({ kind }: AnyCause): boolean {
   return RISKS.includes(kind);
@@ -94,46 +62,26 @@ export function causeLines(
     const { kind } = cause;
     if (isRisk(cause)) return `Hint: ${hintOf(cause, timeOf)}`;
     const sentence = sentenceOf(cause, timeOf);
-    const fix = fixOf(cause, usesLibrary);
     const isFact = FACTS.includes(kind) || cause.isUnrelated;
     return [
       ...kind === "operations"
         ? []
         : [`${isFact ? "Seen" : "Cause"}: ${sentence}.`],
       ...hasTimeline ? [] : evidenceLines(cause, timeOf),
-      ...fix === undefined ? [] : [`  Fix: ${fix}.`],
+      ...fixLines(cause.remedy, usesLibrary),
     ];
   });
 }
 
 /** Describes a cause and its fix in one line. */
 export function hintOf(cause: AnyCause, timeOf: TimeFormat): string {
-  return `${sentenceOf(cause, timeOf)}. Fix: ${fixOf(cause)}.`;
+  const fix = cause.remedy ? ` Fix: ${fixText(cause.remedy)}.` : "";
+  return `${sentenceOf(cause, timeOf)}.${fix}`;
 }
 
 function sentenceOf(cause: AnyCause, timeOf: TimeFormat): string {
   return programSentence(cause as ProgramCause, timeOf) ??
     textOf(phrasesOf(cause as Cause), timeOf);
-}
-
-function fixOf(
-  { kind, messages: [first, second] }: AnyCause,
-  usesLibrary = false,
-): string | undefined {
-  if (kind === "slow" && first!.body.type === "init") {
-    return `the program starts too slowly: build it before the test, instead of using a command such as ${
-      allAdvice("launcher").join(" or ")
-    }`;
-  }
-  const isOfStore = kind === "overwrite" || kind === "stale-read";
-  if (isOfStore && first!.dest === "lww-kv") return LOSSY;
-  if (kind === "stale-read" && usesLibrary) return LIBRARY_SYNC;
-  // The usual advice for a storm is to retry less. It doesn't apply if the
-  // requests get errors, which it would only hide, or if the nodes are replying
-  // to replies.
-  const isFed = second?.body.type === "error" ||
-    first?.body.in_reply_to != null;
-  return kind === "storm" && isFed ? undefined : FIXES[kind];
 }
 
 function programSentence(
@@ -164,7 +112,7 @@ function programSentence(
     case "reused-id":
       return `${node} gave different requests to ${request.dest} the same 'msg_id', ${request.body.msg_id}`;
     case "rounded-id":
-      return `Numbers above ${Number.MAX_SAFE_INTEGER} may be rounded, for example by ${
+      return `The ids above ${Number.MAX_SAFE_INTEGER} have only the digits of a float, so they seem to be rounded, for example by ${
         allAdvice("rounding").join(" or ")
       }`;
     case "unsynced-read":

@@ -75,7 +75,8 @@ function wasLost({ m, lost }: TracedMessage): Phrase[] {
 }
 
 function aboutValue(
-  { kind, node, value, messages, operations, crash, atMs }: ValueCause,
+  { kind, node, value, messages, operations, crash, atMs, retriedMs }:
+    ValueCause,
 ): Phrase[] {
   const [first] = messages as [TracedMessage];
   const it = shown(value);
@@ -94,7 +95,7 @@ function aboutValue(
         links === messages.length
           ? ""
           : say` after ${{ atMs: messages.at(-1)!.sentMs }}`
-      }`;
+      }${retriedMs === undefined ? "" : say` until ${{ atMs: retriedMs }}`}`;
     }
     case "value-forgotten":
       return say`${node} got ${it} from ${first.src}, but crashed at ${{
@@ -169,9 +170,11 @@ function aboutMessages(cause: PlainCause): Phrase[] {
     case "no-messages":
       return say`${node} returned only the sum of its own additions`;
     case "circle":
-      return say`The same ${type} goes round and round: ${
-        [...messages.map(({ src }) => src), node].join(" → ")
-      }`;
+      return say`${
+        first.body.type === "error"
+          ? "Errors answer errors without end"
+          : `The same ${type} goes round and round`
+      }: ${[...messages.map(({ src }) => src), node].join(" → ")}`;
     case "storm":
       return say`The nodes sent ${cause.perRequest!} messages per request${
         count > 1
@@ -223,7 +226,8 @@ function outcomeOf(
 }
 
 function errorOf({ body: { code, text } }: TracedMessage): string {
-  return `error ${code} (${text})`;
+  const name = code === undefined ? "an error" : `error ${code}`;
+  return text === undefined ? name : `${name} (${text})`;
 }
 
 /** Describes an operation on a register, and the earlier one that it contradicts. */

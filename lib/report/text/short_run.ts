@@ -66,7 +66,8 @@ export function sizeOfRun({ options, result }: ShortRun): string {
  */
 export function isWorthShowing(result: TestResult): boolean {
   return result.failure === undefined || result.looping !== undefined ||
-    messagesPerRequest(result) >= STORM_PER_REQUEST;
+    messagesPerRequest(result) >= STORM_PER_REQUEST ||
+    causesOfTest(result).some(({ kind }) => kind === "circle");
 }
 
 /**

@@ -62,9 +62,11 @@ export async function playRun(
     },
   });
   const check = () => {
-    const { messages } = test.progress;
+    const { messages, requests } = test.progress;
     const seconds = time.nowUs() / 1e6;
-    const perNode = MAX_MESSAGES + MAX_MESSAGES_PER_SECOND * seconds;
+    // In a mesh, a node sends each peer each value, and a reply.
+    const inMesh = 2 * run.nodeIds.length * requests;
+    const perNode = inMesh + MAX_MESSAGES + MAX_MESSAGES_PER_SECOND * seconds;
     if (messages > perNode * run.nodeIds.length) {
       return test.abandon(tooManyText(messages, seconds * 1000));
     }
