@@ -17,6 +17,7 @@ import {
   gradeOf,
   type Grading,
   limitsOf,
+  shadeOf,
   summaryOf,
 } from "../report/analysis/summary.ts";
 import { countFrom, TimedLogs } from "../report/store/timed_logs.ts";
@@ -181,6 +182,7 @@ async function run(
   const grade = context.signal.aborted ? "interrupted" : gradeOf(summary);
   const verdict = withStore({
     grade,
+    shade: shadeOf(summary),
     summary: shortVerdict(result, summary),
     lines,
     json: stored,
@@ -232,7 +234,7 @@ async function play(
     if (test.progress.nowMs > 0) started();
     progress(progressText(test.progress, options.timeLimitMs));
   }, PROGRESS_MS);
-  const stopListening = onAbort(signal, () => test.abandon("interrupted"));
+  const stopListening = onAbort(signal, () => test.cutShort("interrupted"));
   try {
     const result = await test.run();
     // After Ctrl-C, keep only the first messages, so that the run is stored

@@ -8,6 +8,9 @@ import type { TestWorkload } from "../maelstrom/test_workload.ts";
 /** The largest history that is searched for hints, in elements: it takes about a second. */
 const MAX_HINT_SIZE = 1_000_000;
 
+/** The checks that miss values until the final reads have returned them. */
+const NEED_FINAL_READS: readonly string[] = ["set", "unseen"];
+
 /** The result of all checks. */
 export type Outcome = "valid" | "invalid" | "unknown";
 
@@ -29,6 +32,18 @@ export function checkHistory(
     ),
     checkAvailability(history, availability),
   ];
+}
+
+/** Returns the failures that the start of a history proves, however it would have continued. */
+export function provenFailures(
+  workload: TestWorkload,
+  history: readonly HistoryEntry[],
+): Finding[] {
+  if (history.length === 0) return [];
+  return workload.check(history).filter(({ outcome, check, kind }) =>
+    outcome === "fail" && !NEED_FINAL_READS.includes(check) &&
+    !(check === "callbacks" && kind === "missing-values") // the RPC may still come
+  );
 }
 
 /**

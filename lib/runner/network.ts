@@ -79,6 +79,10 @@ interface Parcel {
 /** The maximum length of a line in a fault. */
 const MAX_SHOWN = 1000;
 
+/** In Maelstrom, the second reply races with the end of the client that sent `init`. */
+const SECOND_INIT_OK =
+  `a second "init_ok": it answered "init" twice. Maelstrom's Go library answers "init" by itself, so a handler for it must not reply there. Maelstrom only sometimes notices, and then ignores the node's later output`;
+
 /** Delivers each message, after its latency, unless a partition separates sender and receiver. */
 export class TestNetwork {
   /** Writes a line to a node's process, by node id; missing while it is down. */
@@ -171,6 +175,9 @@ export class TestNetwork {
     if (problem !== undefined) {
       const { dest } = message;
       const facts = this.#goneClients.has(dest) ? { goneClient: dest } : {};
+      if (facts.goneClient && message.body.type === "init_ok") {
+        return this.#ignore(node, line, SECOND_INIT_OK, facts);
+      }
       return this.#reject(node, line, problem, facts);
     }
     const warning = warningOn(message, rest);

@@ -14,7 +14,7 @@ import type { ThreadSwitch } from "./threads/switch.ts";
 
 /** The result of a test. */
 export interface TestResult {
-  /** "failed" if the test could not go on, such as after a crash; "unknown" also if it was interrupted, or a node can't be simulated. */
+  /** "failed" if the test could not go on, such as after a crash; "unknown" also if it was interrupted before any failure, or a node can't be simulated. */
   outcome: "valid" | "invalid" | "unknown" | "failed";
   /** The reason why the test ended early. */
   failure: string | undefined;

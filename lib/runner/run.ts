@@ -7,7 +7,12 @@ import { createWorkload } from "../maelstrom/workloads.ts";
 import type { Machine, TestTime } from "../process/machine.ts";
 import { deferred } from "../util/deferred.ts";
 import { Random } from "../util/random.ts";
-import { checkHistory, findHints, outcomeOf } from "./conclusion.ts";
+import {
+  checkHistory,
+  findHints,
+  outcomeOf,
+  provenFailures,
+} from "./conclusion.ts";
 import { findFlood, tooManyText } from "./flood.ts";
 import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
@@ -28,8 +33,11 @@ import { unansweredOf } from "./unanswered.ts";
 /** A test can't go on; the message says why. */
 class TestFailure extends Error {}
 
-/** A test ends through no fault of a node: it was interrupted, or can't be simulated. */
+/** A test ends through no fault of a node: it can't be simulated, or isn't needed. */
 class NoVerdict extends TestFailure {}
+
+/** A test ends after Ctrl-C or a flood. It has a verdict only if its history already proves a failure. */
+class CutShort extends NoVerdict {}
 
 /** The result of sending unanswered requests again. */
 interface Resent {
@@ -173,7 +181,7 @@ export class TestRun {
     const flood = this.#options.pace &&
       findFlood(kept, this.#load.history.length);
     if (!flood) return;
-    this.abandon(tooManyText(betweenNodes, this.progress.nowMs, flood));
+    this.cutShort(tooManyText(betweenNodes, this.progress.nowMs, flood));
   }
 
   get progress(): TestProgress {
@@ -204,6 +212,11 @@ export class TestRun {
     this.#failure.reject(new NoVerdict(reason));
   }
 
+  /** Ends the test early, and checks the history so far. */
+  cutShort(reason: string): void {
+    this.#failure.reject(new CutShort(reason));
+  }
+
   /** Runs the test. No process outlives it. */
   async run(): Promise<TestResult> {
     if (!this.#options.pace) this.#endLag = watchLag(this.#time);
@@ -230,7 +243,12 @@ export class TestRun {
     } catch (error) {
       if (error instanceof NoVerdict) {
         const { message: failure } = error;
-        return { ...this.#result([], failure), outcome: "unknown", failure };
+        const proven = error instanceof CutShort
+          ? provenFailures(this.#workload, this.#load.history)
+          : [];
+        const result = this.#result(proven, failure);
+        const outcome = result.findings.length > 0 ? "invalid" : "unknown";
+        return { ...result, outcome, failure };
       }
       if (error instanceof TestFailure) return this.#result([], error.message);
       if (!(error instanceof SetUpFailure)) throw error;

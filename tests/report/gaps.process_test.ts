@@ -72,8 +72,20 @@ Deno.test("gaps: the first line and the row say what a valid run has not shown",
   for (const [workload, steps, gap] of cases) {
     const args = `-w ${workload} --node-count 2`.split(" ");
     const { result, summary, lines } = testOn(args, steps);
-    assertStringIncludes(lines[0]!, `Valid: ${gap}, `);
-    assertEquals(shortVerdict(result, summary), `passed, but ${gap}`);
+    const row = shortVerdict(result, summary);
+    if (gap.includes("answered")) {
+      assertStringIncludes(
+        row,
+        "to be stuck, although Maelstrom accepts the run",
+      );
+      assertStringIncludes(
+        lines[0]!.toLowerCase(),
+        `${row.toLowerCase()}. ${gap}, `,
+      );
+    } else {
+      assertStringIncludes(lines[0]!, `Valid: ${gap}, `);
+      assertEquals(row, `passed, but ${gap}`);
+    }
     assert(!/all nodes|\d of 2 nodes have/i.test(lines.join()), lines.join());
   }
 });

@@ -31,14 +31,17 @@ const echoAfter =
   };
 
 Deno.test("hang: gyre test stays valid, and shows the first request with its refused cas", async () => {
-  const { row, passed, text } = await testProgram("4 --strict", keepsLock);
+  const { row, passed, text } = await testProgram("4", keepsLock);
   assert(passed, text);
   assertMatch(
     text,
     /\nHint: n\d may be stuck, as it left its last \d+ "add" requests, from operation (\d+) on, unanswered:\n.*operation \1: .*\n.*sent cas .*\n.*"code":22/,
   );
   assertMatch(text, /acknowledged additions?; \d+ more may or may not have/);
-  assertEquals(row, "passed, with 1 hint: a request got no reply");
+  assertEquals(
+    row,
+    "n0, n1 and n2 seem to be stuck, although Maelstrom accepts the run",
+  );
 });
 
 test("hang: gyre sim fails, shrinks, and its command repeats the failure", async () => {

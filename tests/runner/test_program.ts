@@ -5,14 +5,24 @@ import { TestRun } from "../../lib/runner/run.ts";
 import { testCommand } from "../support/test_command.ts";
 import { fakeMachine, type FakeProgram } from "./fake_machine.ts";
 
-/** @param line The arguments, without `--bin`. */
-export async function testProgram(line: string, program: FakeProgram) {
+/**
+ * @param line The arguments, without `--bin`.
+ * @param interruptMs The time of a Ctrl-C.
+ */
+export async function testProgram(
+  line: string,
+  program: FakeProgram,
+  interruptMs?: number,
+) {
   const args = line.split(" ");
   const command = testCommand(args);
   const options = { ...command.options, seed: 1 };
-  const result = await new TestRun(options, fakeMachine(program), {
-    print() {},
-  }).run();
+  const machine = fakeMachine(program);
+  const run = new TestRun(options, machine, { print() {} });
+  if (interruptMs !== undefined) {
+    machine.time.sleep(interruptMs).then(() => run.cutShort("interrupted"));
+  }
+  const result = await run.run();
   const grading = { ...command, args };
   const summary = summaryOf(result, options, grading, 0);
   const text = verdictLines(result, options, summary).join("\n");

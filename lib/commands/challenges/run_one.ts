@@ -60,14 +60,14 @@ function print<T extends Flags, Options>(
   result: CommandResult,
   isJson: boolean,
 ): void {
-  const { grade, lines, headline = 0, json, error } = result;
+  const { grade, shade = grade, lines, headline = 0, json, error } = result;
   const details = [...detailsLines(result), ...leadLines(result, gyre)];
   if (isJson) {
     if (json) console.log(stringifyExact(json));
     for (const line of details) console.error(line);
   } else if (lines.length > 0) {
     const paint = paintFor(process.stdout, process.env);
-    const verdict = lines.with(headline, paint(lines[headline]!, grade));
+    const verdict = lines.with(headline, paint(lines[headline]!, shade));
     const closing = closingLines?.(result) ?? [];
     console.log([...verdict, ...details, ...closing].join("\n"));
   }

@@ -69,7 +69,9 @@ export function tableLines(
     const row = rows[i]!;
     const summary = summaryOfRow(row);
     return label +
-      (row.isOptional ? summary : paint(summary, row.result.grade));
+      (row.isOptional
+        ? summary
+        : paint(summary, row.result.shade ?? row.result.grade));
   });
   // Equal details, such as a compiler's errors, appear once.
   const details = new Map<string, string[]>();

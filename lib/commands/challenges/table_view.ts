@@ -123,7 +123,10 @@ export class LiveTable implements TableView {
       const line = printable(label + this.#textOf(row)).slice(0, width);
       return row.result && !row.isOptional
         ? line.slice(0, label.length) +
-          this.#paint(line.slice(label.length), row.result.grade)
+          this.#paint(
+            line.slice(label.length),
+            row.result.shade ?? row.result.grade,
+          )
         : line;
     });
     const firstOpen = this.#rows.findIndex(({ result }) => !result);

@@ -34,7 +34,8 @@ export function hintsOf(result: TestResult): Hint[] {
 
 /**
  * Returns the hints that are only warnings, by kind. They don't prove a
- * mistake, so they don't fail a test even with `--strict`.
+ * mistake, so they don't fail a test even with `--strict`, unless `stuckOf`
+ * finds a node.
  */
 export function cautionsOf(result: TestResult): Map<string, Hint> {
   const hang = hangLines(result);

@@ -11,6 +11,7 @@ import { quoted } from "../../util/shell.ts";
 import { type Figures, figuresOf, limitedFigures } from "./figures.ts";
 import { cautionsOf, hintsOf, replicationHints } from "./hints.ts";
 import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
+import { type Stuck, stuckOf } from "./stuck.ts";
 import { type TrafficFigures, trafficOf } from "./traffic_figures.ts";
 
 /** The challenge that a command line names. */
@@ -58,7 +59,7 @@ export interface Summary {
   strict: boolean;
   /** Maelstrom's verdict, which ignores limits and hints. */
   verdict: TestResult["outcome"];
-  /** Whether the run is valid, meets all limits, and, if it is strict, has no hint that shows a mistake. */
+  /** Whether the run is valid, meets all limits, and, if it is strict, has no stuck node and no hint that shows a mistake. */
   passed: boolean;
   /** The reason why the test ended early. */
   failure: string | undefined;
@@ -71,6 +72,8 @@ export interface Summary {
   hints: readonly string[];
   /** The reason why a valid run proves less than it should. */
   gap?: Gap | undefined;
+  /** The nodes of a valid run that have stopped answering. */
+  stuck?: Stuck | undefined;
   figures: Figures;
   /**
    * A breakdown of the messages, which explains the figures. Runs stored by
@@ -115,7 +118,8 @@ export function summaryOf(
     : lateRunOf(result, options, wasFree, isValid && isSet);
   const limits = checked ? checkLimits(figures, checked, late) : [];
   const missed = limits.filter(({ met }) => !met);
-  const passesChecks = isValid && !(strict && hints.length > 0);
+  const stuck = isValid ? stuckOf(result) : undefined;
+  const passesChecks = isValid && !(strict && (hints.length > 0 || stuck));
   return {
     command: ["gyre", "test", ...args].map(quoted).join(" "),
     seed,
@@ -140,6 +144,7 @@ export function summaryOf(
     gap: isValid && tested
       ? gapOf(tested, result.history, options.nodeIds)
       : undefined,
+    stuck,
     figures,
     traffic: trafficOf(result, options.nodeIds, isSet),
     limits,
@@ -176,7 +181,12 @@ function checkLimits(
   });
 }
 
-/** Returns the outcome that colours and exit codes show. A missed limit or a strict hint counts as invalid. */
+/** Returns the outcome whose colour a verdict gets. A pass with a stuck node is a warning. */
+export function shadeOf(summary: Summary): TestResult["outcome"] {
+  return summary.passed && summary.stuck ? "unknown" : gradeOf(summary);
+}
+
+/** Returns the outcome that the exit code shows. A missed limit or a strict hint counts as invalid. */
 export function gradeOf(
   { verdict, passed, undecided }: Summary,
 ): TestResult["outcome"] {

@@ -52,7 +52,11 @@ export function causesOfTest(result: TestResult): AnyCause[] {
       causes.filter(({ kind }) => hasRatio || kind !== "storm")
         .map((cause) =>
           isUnrelated(cause, result)
-            ? { ...cause, isUnrelated: true, remedy: undefined }
+            ? {
+              ...cause,
+              isUnrelated: true,
+              ...cause.kind === "storm" && { remedy: undefined },
+            }
             : cause
         ),
     );

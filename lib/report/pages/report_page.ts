@@ -6,7 +6,7 @@ import { playerPart, playerTypes } from "./player.ts";
 import { type Focus, focusOf } from "./focus.ts";
 import { escape, page } from "./html.ts";
 import { conflictChart } from "../diagram/conflict_chart.ts";
-import { gradeOf, type Summary } from "../analysis/summary.ts";
+import { shadeOf, type Summary } from "../analysis/summary.ts";
 import { causesOfTest } from "../analysis/test_causes.ts";
 import type { LogLine } from "../text/timeline.ts";
 import { trafficPart } from "./traffic_part.ts";
@@ -59,7 +59,7 @@ export function reportPage(result: TestResult, context: ReportContext): string {
   );
   return page(
     headline,
-    `<h1 class="${gradeOf(summary)}">${escape(headline)}</h1>
+    `<h1 class="${shadeOf(summary)}">${escape(headline)}</h1>
 ${details.length > 0 ? `<pre>${escape(details.join("\n"))}</pre>` : ""}
 <p><code>${escape(summary.command)}</code>${seedPart(summary)}</p>
 ${conflictPart(result)}

@@ -10,7 +10,7 @@ import {
   type StoredResults,
   type StoredRun,
 } from "../store/store.ts";
-import { gradeOf } from "../analysis/summary.ts";
+import { shadeOf } from "../analysis/summary.ts";
 
 /** A run in the list. Those of Maelstrom, and unfinished ones, have no results. */
 export interface ListedRun extends StoredRun {
@@ -82,7 +82,9 @@ function cellsOf(results: StoredResults): string {
   const { figures, limits, seed, text, verdict, passed } = results;
   const isMissed = (figure: keyof Limits) =>
     limits.some((one) => one.figure === figure && !one.met && !one.doubtful);
-  const word = verdict !== "valid" || passed
+  const word = results.stuck
+    ? "has a stuck node"
+    : verdict !== "valid" || passed
     ? verdict
     : results.undecided
     ? "no verdict on the limits"
@@ -91,7 +93,7 @@ function cellsOf(results: StoredResults): string {
     : "has hints";
   const values = limitedFigures(figures);
   return [
-    cell(word, gradeOf(results), text[0]),
+    cell(word, shadeOf(results), text[0]),
     cell(figures.operations, "number"),
     ...FIGURES.map((figure) =>
       cell(

@@ -8,6 +8,8 @@ export type Grade = TestResult["outcome"] | "refused" | "interrupted";
 
 export interface CommandResult {
   grade: Grade;
+  /** The grade whose colour the verdict gets. The default is `grade`. */
+  shade?: Grade;
   /** The result in one line, for a table. */
   summary: string;
   /** The verdict and its evidence. */

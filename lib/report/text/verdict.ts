@@ -21,6 +21,7 @@ import {
 import { lagText } from "../analysis/lag.ts";
 import { limitLines } from "./limits_table.ts";
 import { threadErrorLines } from "../analysis/node_error.ts";
+import type { Stuck } from "../analysis/stuck.ts";
 import { gradeOf, type Summary } from "../analysis/summary.ts";
 import { causesOfTest, problemsOf } from "../analysis/test_causes.ts";
 import { threadLines } from "./thread_lines.ts";
@@ -32,6 +33,9 @@ const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
   unknown: "No verdict",
   failed: "Failed",
 };
+
+/** The maximum number of stuck nodes that are named. */
+const MAX_STUCK = 5;
 
 const PARTIAL_LATENCIES =
   "These latencies count only successful reads. They don't show that all nodes got the messages.";
@@ -107,6 +111,7 @@ export function verdictLines(
 export function shortVerdict(result: TestResult, summary: Summary): string {
   const { verdict, passed, hints, limits } = summary;
   const count = plural(hints.length, "hint");
+  if (summary.stuck) return stuckText(summary.stuck, gradeOf(summary));
   if (passed && summary.gap) return `passed, but ${gapText(summary.gap)}`;
   if (passed && cautionsOf(result).has("stuck")) {
     return `passed, with ${count}: a request got no reply`;
@@ -128,19 +133,39 @@ function headlineOf(
   text: string,
   nodeIds: readonly string[],
 ): string {
-  const { challenge, verdict, passed } = summary;
+  const { challenge, verdict, passed, stuck } = summary;
+  const sentence = capitalized(text, nodeIds);
+  const name = challenge
+    ? `Challenge ${challenge.id}, ${CHALLENGES.get(challenge.id)!.title}: `
+    : "";
+  if (stuck) return `${name}${stuckText(stuck, gradeOf(summary))}. ${sentence}`;
   if (challenge === undefined) {
     const isStrict = verdict === "valid" && !passed;
     return `${isStrict ? "Invalid" : HEADINGS[verdict]}: ${text}`;
   }
-  const { title } = CHALLENGES.get(challenge.id)!;
   const grade = gradeOf(summary) === "unknown"
     ? "no verdict"
     : passed
     ? "passed"
     : "failed";
-  const sentence = capitalized(text, nodeIds);
-  return `Challenge ${challenge.id}, ${title}: ${grade}. ${sentence}`;
+  return `${name}${grade}. ${sentence}`;
+}
+
+/** Returns the verdict of a valid run with stuck nodes. */
+function stuckText(
+  { nodes, waitsForLock }: Stuck,
+  grade: TestResult["outcome"],
+): string {
+  const who = nodes.length > MAX_STUCK
+    ? `${nodes[0]} and ${nodes.length - 1} other nodes`
+    : listed(nodes);
+  const [one, many] = waitsForLock
+    ? ["is", "are"]
+    : ["seems to be", "seem to be"];
+  const verdict = grade === "invalid"
+    ? "and the test failed"
+    : "although Maelstrom accepts the run";
+  return `${who} ${nodes.length === 1 ? one : many} stuck, ${verdict}`;
 }
 
 /** Capitalizes a text, unless its first word is one of the case-sensitive `ids`. */
@@ -202,6 +227,11 @@ export function problemLines(result: TestResult): string[] {
     ...first?.check === "set" && first.kind === "missing-values"
       ? [describeMissing(first, history)]
       : listOf(problems),
+    ...result.outcome === "invalid" && failure !== undefined
+      ? [
+        `The test ended early (${failure}), so only the replies until then were checked.`,
+      ]
+      : [],
   ];
   const isUnanswered = first?.kind === "no-final-read" ||
     first?.kind === "no-set-up" ||

@@ -68,7 +68,7 @@ export async function playRun(
     const inMesh = 2 * run.nodeIds.length * requests;
     const perNode = inMesh + MAX_MESSAGES + MAX_MESSAGES_PER_SECOND * seconds;
     if (messages > perNode * run.nodeIds.length) {
-      return test.abandon(tooManyText(messages, seconds * 1000));
+      return test.cutShort(tooManyText(messages, seconds * 1000));
     }
     onProgress(test);
     checkedMs = performance.now();

@@ -1,0 +1,35 @@
+/** Finds the nodes that have stopped answering, which Maelstrom's checks accept. */
+import { isNeverAnswered } from "../../runner/resend.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { unansweredOf } from "../../runner/unanswered.ts";
+
+export interface Stuck {
+  nodes: readonly string[];
+  /** Whether their stacks show threads that wait for a lock. Otherwise they may only be very slow. */
+  waitsForLock: boolean;
+}
+
+/**
+ * A node is stuck if it never answered its final request, or its last requests of
+ * one type although no fault explains that. A single one may just have been
+ * dropped, so it counts only if a thread waits for a lock.
+ */
+export function stuckOf(result: TestResult): Stuck | undefined {
+  const { history, faults, stacks = [] } = result;
+  // A node whose output is ignored only seems to be stuck, and so may its peers.
+  if (faults.some(({ kind }) => kind === "invalid-output")) return undefined;
+  const waitsForLock = (id: string) =>
+    stacks.some(({ node, waits }) =>
+      node === id && waits.some(({ isLock }) => isLock)
+    );
+  const last = unansweredOf(result).filter(({ entries, isStuck, isExcused }) =>
+    isStuck && !isExcused &&
+    (entries.length > 1 || waitsForLock(entries[0]!.node))
+  ).flatMap(({ entries }) => entries);
+  const final = history.filter((one) => one.final && isNeverAnswered(one));
+  const nodes = [...new Set([...last, ...final].map(({ node }) => node))]
+    .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  return nodes.length > 0
+    ? { nodes, waitsForLock: nodes.some(waitsForLock) }
+    : undefined;
+}

@@ -1,0 +1,62 @@
+/** The first line of a verdict names what matters most. */
+import { assert, assertEquals } from "@std/assert";
+import { doesNotMatch, match } from "node:assert/strict";
+import { tableLines } from "../../lib/commands/challenges/table.ts";
+import { gradeOf, shadeOf } from "../../lib/report/analysis/summary.ts";
+import type { FakeProgram } from "../runner/fake_machine.ts";
+import { testProgram } from "../runner/test_program.ts";
+import { echo, NEVER } from "./advice_nodes.ts";
+
+const ECHO = "1 --node-count 2 --time-limit 20";
+
+/** An echo node. n1 never answers the requests with some numbers. */
+const hanging = (hangs: (count: number) => boolean): FakeProgram => (node) => {
+  let count = 0;
+  return ({ echo }) => node.id === "n1" && hangs(++count) ? NEVER : { echo };
+};
+
+Deno.test("a stuck node leads the verdict and its row, as a warning, although the run is valid", async () => {
+  const run = await testProgram(ECHO, hanging((count) => count > 3));
+  assertEquals([run.verdict, gradeOf(run)], ["valid", "valid"]);
+  const lead = "n1 seems to be stuck, although Maelstrom accepts the run";
+  assert(run.text.startsWith(`Challenge 1, echo: ${lead}. `), run.text);
+  const result = {
+    grade: gradeOf(run),
+    shade: shadeOf(run),
+    summary: run.row,
+    lines: [],
+  };
+  assertEquals(
+    tableLines(
+      [{ id: "1", program: "x", result }],
+      "",
+      (text, grade) => `<${grade}>${text}`,
+    ),
+    [`1   x   <unknown>${lead}`],
+  );
+});
+
+Deno.test("--strict fails for a stuck node, but not for one that drops a request", async () => {
+  const stuck = await testProgram(
+    `${ECHO} --strict`,
+    hanging((count) => count > 3),
+  );
+  assertEquals([stuck.verdict, gradeOf(stuck)], ["valid", "invalid"]);
+  assertEquals(stuck.row, "n1 seems to be stuck, and the test failed");
+  const dropping = await testProgram(
+    `${ECHO} --strict`,
+    hanging((count) => count === 3),
+  );
+  match(dropping.text, /^Challenge 1, echo: passed\./);
+});
+
+Deno.test("a second init_ok fails the test, and is called that", async () => {
+  const twice = echo((message, _, write) => {
+    write(message);
+    if (message.body.type === "init_ok") write(message);
+  });
+  const { text, verdict } = await testProgram("1", twice(false));
+  assertEquals(verdict, "invalid");
+  match(text, /^.*answered "init" twice.*Go library.*only sometimes/);
+  doesNotMatch(text, /which is gone/);
+});
