@@ -1,5 +1,6 @@
 /** `deno task sim`: options, exit codes, files. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { plan } from "../../lib/search/nodes/plan.ts";
 import { diagram } from "../../lib/sim/mod.ts";
 import { quoted } from "../../lib/util/shell.ts";
 import { outcome } from "../support/outcome.ts";
@@ -735,4 +736,39 @@ test("sim: --node with a challenge says if a failure needs more clients on a nod
   );
   const { stdout } = await sim("4", "--node", file, "--ops", "20");
   assertStringIncludes(stdout, "This failure needs 2 clients on one node.");
+});
+
+test("sim: a user's node has a low maxPending only with that fault, and a failure names its settings", async () => {
+  const file = write(
+    "eleven_rpcs",
+    `export function setUp(node) {
+    node.on("ping", () => ({}));
+    node.on("echo", ({ body: { echo } }) => {
+      try {
+        for (let i = 0; i < 11; i++) node.rpc(node.nodeId, { type: "ping" }, () => {});
+      } catch {
+        return { echo: "refused" };
+      }
+      return { echo };
+    });
+  }`,
+  );
+  const run = (line: string) =>
+    sim(...line.split(" "), "--node", file, "--ops", "3");
+  // Gyre's own nodes have the low limit with this seed.
+  const own = await plan({ seed: 8, workload: "echo" });
+  assertEquals(own.options.nodeOptions?.maxPending, 10);
+  assertEquals((await run("-w echo --seed 8 --faults none")).code, 0);
+  for (const line of ["-w echo --seed 8", "1 --seed 1"]) {
+    const { code, stdout } = await run(`${line} --faults max-pending`);
+    assertEquals(code, 1, stdout);
+    assertStringIncludes(
+      stdout,
+      "the nodes had maxPending 10 (default: 1000000).",
+    );
+  }
+  const { stdout } = await run(
+    "-w echo --seed 8 --faults max-pending --bytes yes",
+  );
+  assertStringIncludes(stdout, "maxLineBytes 70000 (default: 16777216)");
 });

@@ -97,7 +97,7 @@ const OWN_FLAGS = {
     help: `all, none, or some of ${
       SCRIPT_FAULTS.join(", ")
     }; without --bin also ${
-      [...FAULT_KINDS, "wipe"].filter((kind) =>
+      [...FAULT_KINDS, "wipe", "max-pending"].filter((kind) =>
         !SCRIPT_FAULTS.some((other) => other === kind)
       ).join(", ")
     }. They are added to those of a challenge or of --nemesis`,

@@ -1,7 +1,7 @@
 /** Reads the flags of `gyre sim` without `--bin`. */
 import { appendFileSync, statSync } from "node:fs";
 import type { NodeSettings } from "../../search/nodes/engine.ts";
-import { replayed } from "../../search/nodes/plan.ts";
+import { LOW_LIMIT, replayed } from "../../search/nodes/plan.ts";
 import type { SearchPlan } from "../../search/plan.ts";
 import { FAULT_KINDS } from "../../sim/mod.ts";
 import { SCENARIOS } from "../../sim/scenarios/scenarios.ts";
@@ -29,10 +29,10 @@ const SHRINK_SECONDS = 30;
 const SEEDS = 100;
 const WORKLOADS = Object.keys(SCENARIOS);
 /**
- * The values of `--faults`. A seed never chooses "wipe" unless the user asks
- * for it.
+ * The values of `--faults`. A user's node gets the last two only if they are
+ * named.
  */
-const FAULTS = [...FAULT_KINDS, "wipe"] as const;
+const FAULTS = [...FAULT_KINDS, "wipe", LOW_LIMIT] as const;
 
 /**
  * Checks the flags that depend on each other or on files.

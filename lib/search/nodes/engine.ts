@@ -4,6 +4,7 @@ import { createWorkload } from "../../maelstrom/workloads.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import { type DiagramOptions, diagrams, type LogLevel } from "../../sim/mod.ts";
 import { UsageError } from "../../util/command_line.ts";
+import { listed } from "../../util/listed.ts";
 import {
   type Engine,
   type Played,
@@ -79,7 +80,7 @@ export class NodeEngine implements Engine {
     this.#tables.add(counted);
     if (isFirst) this.#write(trace);
     const options = optionsOf(nodes, counted.workload);
-    const notes = this.#notesOn(ran);
+    const notes = [...settingsLines(ran), ...this.#notesOn(ran)];
     return { seed, cut, demands, result, logs, options, notes };
   }
 
@@ -186,6 +187,15 @@ export class NodeEngine implements Engine {
       if (pages.length > 1) this.#pages.push(`Diagram ${i + 1}: ${name}`);
     });
   }
+}
+
+function settingsLines({ settings }: Ran): string[] {
+  const texts = settings.map(({ name, value, usual = "none" }) =>
+    `${name} ${value} (default: ${usual})`
+  );
+  return texts.length > 0
+    ? [`In this run, the nodes had ${listed(texts)}.`]
+    : [];
 }
 
 /** Runs a stalled seed again, and describes the step that hangs. Throws all other errors. */

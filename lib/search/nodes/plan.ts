@@ -1,4 +1,5 @@
 /** Plans the run of a seed: the workload, the cluster and the faults. */
+import { NODE_DEFAULTS } from "../../node/options.ts";
 import {
   type BytesOptions,
   decodeLink,
@@ -20,6 +21,7 @@ import {
   SCENARIOS,
   WITHOUT_DUPLICATION,
 } from "../../sim/scenarios/scenarios.ts";
+import { SERVE_DEFAULTS } from "../../stdio/serve.ts";
 import type { Demands } from "../judge.ts";
 import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
 import { load, type NodeModule, urlOf } from "./load.ts";
@@ -37,6 +39,10 @@ const LONG_MESSAGES: Readonly<Record<string, number>> = {
   "txn-rw-register-raft": 40_000,
 };
 
+/** The fault that lowers `maxPending`. Only Gyre's own nodes get it without being asked. */
+export const LOW_LIMIT = "max-pending";
+const LOW_MAX_PENDING = 10;
+
 /** The user's choices. The seed chooses the rest. */
 export interface Choices {
   seed: number;
@@ -53,7 +59,7 @@ export interface Choices {
   needs?: number | undefined;
   operations?: number | undefined;
   topology?: TopologyShape | undefined;
-  faults?: readonly FaultKind[] | undefined;
+  faults?: readonly (FaultKind | typeof LOW_LIMIT)[] | undefined;
   /** Whether messages are sent as bytes. */
   bytes?: boolean | undefined;
   onlyFaults?: readonly number[] | undefined;
@@ -66,6 +72,13 @@ export interface Choices {
 
 /** The name of a workload that the node's module defines. */
 const CUSTOM = "custom";
+
+/** An option of the nodes, its value in a run, and its default. */
+export interface ChangedSetting {
+  name: string;
+  value: unknown;
+  usual: unknown;
+}
 
 /** A planned simulation. */
 export interface Planned {
@@ -160,10 +173,14 @@ export async function plan(choices: Choices): Promise<Planned> {
     : Math.max(patientMs, leastMs);
   // Many requests at once that each need an RPC would all be refused.
   const mayBeFull = !many || workload === "callbacks";
-  const maxPending = random.chance(0.2) && mayBeFull ? 10 : 1_000_000;
+  const isLow = random.chance(0.2) && !node ||
+    choices.faults?.includes(LOW_LIMIT);
+  const maxPending = isLow && mayBeFull
+    ? LOW_MAX_PENDING
+    : NODE_DEFAULTS.maxPending;
   // Users' nodes may not detect duplicate requests.
   const kinds = isReplicated && node ? WITHOUT_DUPLICATION : scenario.faults;
-  const faults = choices.faults ??
+  const faults = choices.faults?.filter((kind) => kind !== LOW_LIMIT) ??
     kinds.filter((kind) => random.chance(0.4) || (many && kind === "busy"));
   const maxMessageBytes = LONG_MESSAGES[workload] ?? 1024;
   const { needs } = choices;
@@ -208,12 +225,15 @@ export async function plan(choices: Choices): Promise<Planned> {
 
 function planChallenge(choices: Choices, node: NodeModule): Planned {
   const { challenge, seed, faults = [], demands = { strict: false } } = choices;
-  const chosen = challengeOptions(challenge!, seed, faults, demands);
+  const kinds = faults.filter((kind) => kind !== LOW_LIMIT);
+  const chosen = challengeOptions(challenge!, seed, kinds, demands);
   return {
     workload: challenge!.test.workload,
     faults: chosen.faults,
     options: {
       ...chosen,
+      ...faults.includes(LOW_LIMIT) &&
+        { nodeOptions: { maxPending: LOW_MAX_PENDING } },
       setUp: node.setUp,
       crashes: node.crashes,
       nodes: choices.nodes ?? chosen.nodes!,
@@ -223,6 +243,19 @@ function planChallenge(choices: Choices, node: NodeModule): Planned {
       onlyOperations: choices.onlyOperations,
     },
   };
+}
+
+/** Returns the settings of a simulation's nodes that differ from their defaults. */
+export function changedSettings(
+  { nodeOptions, bytes }: SimulationOptions,
+): ChangedSetting[] {
+  const defaults: Record<string, unknown> = {
+    ...NODE_DEFAULTS,
+    ...SERVE_DEFAULTS,
+  };
+  return Object.entries({ ...nodeOptions, ...bytes })
+    .map(([name, value]) => ({ name, value, usual: defaults[name] }))
+    .filter(({ value, usual }) => typeof value === "number" && value !== usual);
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { ShortRun } from "../../report/text/short_run.ts";
 import type { LogLevel } from "../../sim/mod.ts";
 import type { Cut } from "../engine.ts";
-import type { Choices } from "./plan.ts";
+import type { ChangedSetting, Choices } from "./plan.ts";
 import type { SeedResult } from "./tables.ts";
 
 /** A task for a worker. */
@@ -25,6 +25,7 @@ export type Task =
 export interface Ran extends Omit<ShortRun, "options"> {
   seed: number;
   nodes: number;
+  settings: ChangedSetting[];
   counted: SeedResult;
   /** The link for the playground, if the nodes are Gyre's own and the run did not pass. */
   link: string | undefined;

@@ -8,7 +8,13 @@ import { joinParent } from "../threads.ts";
 import type { Answer } from "../watched_worker.ts";
 import { beating, followed } from "./followed_node.ts";
 import { errorText, forbidProcess, framesOf, usageText } from "./load.ts";
-import { linkOf, plan, type Planned, runPlanned } from "./plan.ts";
+import {
+  changedSettings,
+  linkOf,
+  plan,
+  type Planned,
+  runPlanned,
+} from "./plan.ts";
 import { seedResult } from "./tables.ts";
 import type { Ran, Shrank, Task } from "./tasks.ts";
 import { EMPTY_RESULT, testResultOf } from "./test_result.ts";
@@ -91,6 +97,7 @@ async function run(task: Task & { task: "run" }): Promise<Ran> {
     logs: isShown ? logs : [],
     seed: options.seed,
     nodes: options.nodes ?? 3,
+    settings: changedSettings(options),
     counted: seedResult(planned, result),
     link: hasLink ? await linkOf(workload, options) : undefined,
     trace: inFull ? trace : [],
