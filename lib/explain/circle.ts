@@ -4,10 +4,9 @@
  * instead: on each link, the nth copy that a node sends forwards the nth copy that it got.
  * Nodes that gossip on a ticker break that count, or send long after the arrival.
  */
-import { canonical } from "../util/canonical.ts";
 import { groupBy } from "../util/group_by.ts";
 import type { PlainCause } from "./cause.ts";
-import { intervalOf } from "./repeats.ts";
+import { contentOf, intervalOf } from "./repeats.ts";
 import { isClient, type TracedMessage, type Traffic } from "./traffic.ts";
 
 /** The time that a program may need to pass a message on, in ms. */
@@ -136,11 +135,4 @@ function mayBeTicker(hops: readonly Hop[]): boolean {
   const waitMs = waits.reduce((sum, ms) => sum + ms, 0) / waits.length;
   return gapMs >= TICKER.leastMs &&
     waitMs >= TICKER.wait * gapMs;
-}
-
-/** Leaves out the fields that each sender fills in anew: the `msg_id`, and its own id. */
-function contentOf({ src, body }: TracedMessage): string {
-  const fields = Object.entries(body)
-    .filter(([name, value]) => name !== "msg_id" && value !== src);
-  return canonical(Object.fromEntries(fields));
 }

@@ -48,7 +48,9 @@ export function remedyForRepeats(
   const everyMs = intervalOf(copies);
   // Fewer repeats would only hide an error.
   const fails = traffic.at(copies[0]!.reply)?.body.type === "error";
-  if (everyMs === undefined || fails) return undefined;
+  if (everyMs === undefined || fails || mayBeForwarded(copies, traffic)) {
+    return undefined;
+  }
   const [, replyMs] = quartilesOf(
     copies.map((one) => roundTripMs(one, traffic)),
   );
@@ -61,6 +63,27 @@ export function remedyForRepeats(
   return isAnswered && hasOwnIds || everyMs < SHORT_MS
     ? { kind: "repeat-less", node, everyMs, isAnswered }
     : undefined;
+}
+
+/** Whether the last copies each left just after an equal message had arrived, as in a circle. */
+function mayBeForwarded(
+  copies: readonly TracedMessage[],
+  { messages }: Traffic,
+): boolean {
+  const content = contentOf(copies[0]!);
+  return copies.slice(-MIN_COPIES).every(({ src, sentMs }) =>
+    messages.some((one) =>
+      one.dest === src && one.arrivedMs <= sentMs &&
+      sentMs < one.arrivedMs + REACTION_MS && contentOf(one) === content
+    )
+  );
+}
+
+/** Leaves out the fields that each sender fills in anew: the `msg_id`, and its own id. */
+export function contentOf({ src, body }: TracedMessage): string {
+  const fields = Object.entries(body)
+    .filter(([name, value]) => name !== "msg_id" && value !== src);
+  return canonical(Object.fromEntries(fields));
 }
 
 function roundTripMs(

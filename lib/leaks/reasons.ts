@@ -1,4 +1,5 @@
 /** The reasons why a run has no verdict, and the facts behind them. */
+import { causeLines, seconds } from "../report/text/cause_lines.ts";
 import { listed } from "../util/listed.ts";
 import { amount, counted, rounded } from "./amounts.ts";
 import type { Effort, Flow, NoVerdict, Storm } from "./verdict.ts";
@@ -29,11 +30,12 @@ export function reasonText(verdict: NoVerdict): string {
   return `the nodes sent ${messages} in one round, too many to measure`;
 }
 
-export function stormLines({ loses, flows }: Storm): string[] {
+export function stormLines({ loses, flows, cause }: Storm): string[] {
   const network = loses
     ? "all messages between nodes were getting lost"
     : "the network was delivering all messages";
   return [
+    ...causeLines(cause ? [cause] : [], seconds, { hasTimeline: true }),
     `At the end, ${network}. The last ones were:`,
     ...indentedTable(flows.slice(0, MAX_FLOWS).map(flowRow)),
   ];

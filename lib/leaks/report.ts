@@ -5,6 +5,7 @@ import type { Usage } from "../process/machine.ts";
 import { COLOURS } from "../report/diagram/message_colours.ts";
 import { escape, page } from "../report/pages/html.ts";
 import { LEAK_GRADES, type StoredLeaks } from "../report/store/store.ts";
+import { stringifyExact } from "../util/exact_json.ts";
 import { rounded } from "./amounts.ts";
 import { idOf } from "./by_line/probes.ts";
 import { levelOf, type LineSample } from "./by_line/samples.ts";
@@ -44,7 +45,9 @@ export function saveLeaks(
 ): void {
   const write = (name: string, lines: readonly string[]) =>
     writeFileSync(join(directory, name), `${lines.join("\n")}\n`);
-  write("results.json", [JSON.stringify(stored, undefined, 2)]);
+  // The messages of a flood may have bigints.
+  const plain: unknown = JSON.parse(stringifyExact(stored));
+  write("results.json", [JSON.stringify(plain, undefined, 2)]);
   write("samples.jsonl", result.samples.map(lineOf));
   write(`node-logs/${node}.log`, result.log);
   if (result.library) write(FIX_FILE, [result.library.details]);

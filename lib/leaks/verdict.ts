@@ -1,4 +1,5 @@
 /** The verdicts of `gyre leaks`. */
+import type { Cause } from "../explain/cause.ts";
 import type { Usage } from "../process/machine.ts";
 import type { NodeErrors } from "../runner/result.ts";
 import type { LeakyLibrary, Site, Source } from "../runtimes/runtime.ts";
@@ -125,6 +126,7 @@ export interface Storm {
   /** Whether the messages between nodes were getting lost. */
   loses: boolean;
   flows: readonly Flow[];
+  cause?: Cause | undefined;
 }
 
 /** The messages of one type in a storm, and their directions, the most frequent first. */

@@ -194,7 +194,7 @@ test("leaks: a verdict says whether the growth follows requests, time or the out
   match(await textOf({ leak: "outage" }), /^Leak: in a long outage/);
 });
 
-test("leaks: a storm shows the types and directions of its messages", async () => {
+test("leaks: a storm shows its cause, and the types and directions of its messages", async () => {
   const type = "pass\u001b[2J";
   const program = changed(({ id, send }) => (body) => {
     if (id === "n2" || ![type, "read"].includes(body.type)) return;
@@ -204,9 +204,22 @@ test("leaks: a storm shows the types and directions of its messages", async () =
   const { text } = await experiment(program);
   match(
     text,
-    /^No verdict: the nodes sent 30,000 messages .*\n.*was delivering.*\n +100 % +"pass\\u001b\[2J" +n\d → n\d and n\d → n\d\nThe run had 3 nodes\.$/,
+    /^No verdict: the nodes sent 30,000 messages .*\nCause: .*the same "pass\\u001b\[2J".*\n.*was delivering.*\n +100 % +"pass\\u001b\[2J" +n\d → n\d and n\d → n\d\nThe run had 3 nodes\.$/,
   );
   doesNotMatch(text, /retry/);
+});
+
+test("leaks: a flood of errors gets the cause and the fix of gyre test", async () => {
+  const program = changed(({ id, send }) => ({ type }) => {
+    if (id === "n2" || !["error", "read"].includes(type)) return;
+    send(id === "n0" ? "n1" : "n0", { type: "error", code: 10 });
+    return type === "error";
+  });
+  const { text } = await experiment(program);
+  match(
+    text,
+    /\nCause: Errors answer errors .*\n {2}Fix: don't answer replies/,
+  );
 });
 
 test("leaks: when time runs out, the verdict says what took it", async () => {

@@ -102,12 +102,13 @@ const OPPOSITES: Record<Remedy["kind"] | "no-handler" | "windows", Opposite> = {
   },
   "repeat-less": {
     name: "it forwards each copy after a delay",
-    args: `${SHORT} --virtual-time --node-count 3 --latency 20`,
-    program: broadcast(
-      (node, message) => void node.sleep(15).then(() => tellAll(node, message)),
-      true,
-    ),
-    says: "too many to simulate.\nCause: ",
+    args: `${SHORT} --node-count 3`,
+    program: broadcast((node, message) => {
+      node.sleep(15).then(() =>
+        node.call(nextOf(node), { type: "tell", message })
+      );
+    }, true),
+    says: "sent the same",
   },
   "forward-once": {
     name: "its timeout is too short",

@@ -2,7 +2,13 @@
  * Counts the messages of a cluster, and detects a storm: a round with too many
  * messages to measure.
  */
+import type { Cause } from "../../explain/cause.ts";
+import { subjectOf } from "../../explain/explain.ts";
+import { floodOf } from "../../explain/programs.ts";
+import { isClient, isInternal } from "../../explain/traffic.ts";
+import { MessageLog } from "../../runner/message_log.ts";
 import type { SentMessage } from "../../runner/network.ts";
+import { eventsOf } from "../../runner/trace.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { asksForReply, type Counts, noCounts } from "../sample.ts";
 import type { Flow, Storm } from "../verdict.ts";
@@ -19,7 +25,7 @@ export class Traffic {
   };
   readonly #limit: number;
   readonly #onStorm: (storm: Omit<Storm, "loses">) => void;
-  #inRound = 0;
+  #round = new MessageLog();
   #last: SentMessage[] = [];
 
   constructor(nodes: number, onStorm: (storm: Omit<Storm, "loses">) => void) {
@@ -28,7 +34,7 @@ export class Traffic {
   }
 
   startRound(): void {
-    this.#inRound = 0;
+    this.#round = new MessageLog();
     this.#last = [];
   }
 
@@ -41,11 +47,26 @@ export class Traffic {
     if (kind === "delivered") counts.delivered++;
     if (kind === "lost") counts.unanswered++;
     if (kind === "lost" && asksForReply(message.line)) counts.rpcs++;
-    const left = this.#limit - ++this.#inRound;
+    this.#round.add(message);
+    const left = this.#limit - this.#round.count;
     if (left >= 0 && left < LAST_MESSAGES) this.#last.push(message);
     if (left !== 0) return;
-    this.#onStorm({ messages: this.#limit, flows: flowsOf(this.#last) });
+    this.#onStorm({
+      messages: this.#limit,
+      flows: flowsOf(this.#last),
+      cause: causeOf(this.#round.kept),
+    });
   }
+}
+
+/** Explains the messages of a round as `gyre test` explains a flood. */
+function causeOf(messages: readonly SentMessage[]): Cause | undefined {
+  const trace = eventsOf(messages, []);
+  const cause = floodOf(subjectOf({ findings: [], history: [], trace }));
+  if (cause?.kind !== "storm") return cause;
+  const requests = messages.filter(({ src }) => isClient(src)).length;
+  const perRequest = messages.filter(isInternal).length / Math.max(1, requests);
+  return { ...cause, perRequest: Math.round(perRequest) };
 }
 
 /** Groups messages by their type, and then by their direction. The most frequent come first. */
