@@ -202,7 +202,8 @@ const FLAGS = {
     traits: ["neutral", "needs-bin"],
   },
   strict: {
-    help: "let hints fail the test, although Maelstrom accepts them",
+    help:
+      "let hints and stuck nodes fail the test, although Maelstrom accepts them",
     traits: ["neutral", "needs-challenge"],
   },
   json: {
