@@ -78,10 +78,15 @@ const OPPOSITES: Record<Remedy["kind"] | "no-handler" | "windows", Opposite> = {
   },
   "repeat-on-timer": {
     name: "its timer is slow",
-    args: "3c --recovery-time 0",
-    program: retrying(200, { tries: 2 }),
-    says: "was lost in a partition",
-    not: "on a timer",
+    args: "3c --latency 1000",
+    program: (node) => {
+      const tick = node.sleep(29_500);
+      return broadcast((_, message) => {
+        tellAll(node, message);
+        tick.then(() => tellAll(node, message));
+      })(node);
+    },
+    says: "No node tried again until",
   },
   "send-sooner": {
     name: "the network is slow",
