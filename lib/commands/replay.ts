@@ -51,7 +51,7 @@ const FLAGS = {
   timeout: {
     value: "SECONDS",
     help:
-      "give up if a message of the node is this late (default: wait for Ctrl-C)",
+      "give up if a message of the node is this late (default: 3 to 30, to allow for its timers; no limit with --wait)",
     parse: numberIn({ min: 0, whole: false }),
   },
 } as const satisfies Flags;
@@ -60,7 +60,7 @@ const REPLAY: CommandLine<typeof FLAGS> = {
   name: "gyre replay",
   does: COMMANDS.replay,
   about:
-    "Starts one process, and marks the failing operation, and each reply to a client that differs from the stored one. Each input waits for the messages that the node had sent before it, so a breakpoint does no harm. RUN is a directory, or a challenge such as 3c for its latest run. The default is store/latest.",
+    "Starts one process, and marks the failing operation, and each reply to a client that differs from the stored one. Each input waits for the messages that the node had sent before it, and the replay ends if one of them never comes. Use --wait for breakpoints. RUN is a directory, or a challenge such as 3c for its latest run. The default is store/latest.",
   usage: ["NODE [RUN] [options] [-- ARGUMENTS]", "n1 --wait"],
   flags: FLAGS,
   positionals: true,
@@ -102,9 +102,10 @@ async function replay(parsed: Arguments<typeof FLAGS>): Promise<number> {
     view.note(text);
     await lines!.next();
   };
+  const timeout = values.timeout ?? (values.wait ? Infinity : undefined);
   let wasWatched = false;
   const replay: Replay = new Replay(script, program, view, {
-    timeoutMs: (values.timeout ?? Infinity) * 1000,
+    timeoutMs: timeout === undefined ? undefined : timeout * 1000,
     async started(pid) {
       view.note(`Started ${node}: ${command}`);
       if (!values.wait) return;
@@ -122,7 +123,7 @@ async function replay(parsed: Arguments<typeof FLAGS>): Promise<number> {
         return await sleep(view.unanswered.size > 0 ? REPLY_MS : CRASH_MS);
       }
       await sleep(CRASH_MS);
-      if (replay.isOver) return;
+      if (replay.isOver || view.hasMisprinted) return;
       view.note(
         `${node} has got all its input. Watching it for ${WATCH_MS / 1000} s …`,
       );

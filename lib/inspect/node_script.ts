@@ -18,7 +18,7 @@ export interface Input {
   message: TimedMessage;
   /** The time at which the node received the message. */
   atMs: number;
-  /** If the message is a reply, the node's request that it answers. */
+  /** If the message is a reply, the node's message that it answers. */
   request: TimedMessage | undefined;
 }
 
@@ -80,7 +80,10 @@ export async function readScript(
     }
     if (src !== node) return;
     outputs.push(event);
-    if (body.in_reply_to == null) requests.set(`${dest} ${body.msg_id}`, event);
+    // A peer may answer a reply, too. A request with the same id has priority,
+    // because some nodes copy the `msg_id` of a peer into their reply.
+    const id = `${dest} ${body.msg_id}`;
+    if (body.in_reply_to == null || !requests.has(id)) requests.set(id, event);
   });
   // After a rejected line, the node's output wasn't stored. Stop the replay
   // there, because later replies couldn't be compared with anything.

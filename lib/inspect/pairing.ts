@@ -6,18 +6,22 @@ import { roleOf, type TimedMessage } from "./node_script.ts";
 
 /**
  * Returns a key for comparing message bodies. It ignores `msg_id` and the order
- * of elements in sets, which both vary between runs.
+ * of elements in sets, which both vary between runs. It does tell whether a
+ * reply's `msg_id` has a wrong type, because that may be the failure.
  */
-export function contentOf({ msg_id: _, ...fields }: TracedBody): string {
+export function contentOf({ msg_id = 0, ...fields }: TracedBody): string {
   // Treat arrays as sets in replies to reads, and in requests, which list
   // values to pass on. In other replies, the order matters.
   const hasSets = fields.type === "read_ok" || fields.in_reply_to == null;
-  return canonical(
+  const hasWrongId = fields.in_reply_to != null &&
+    !Number.isInteger(msg_id) && typeof msg_id !== "bigint";
+  return canonical([
+    hasWrongId,
     Object.entries(fields).sort().map(([field, value]) => [
       field,
       hasSets && Array.isArray(value) ? value.map(canonical).sort() : value,
     ]),
-  );
+  ]);
 }
 
 interface Candidate {

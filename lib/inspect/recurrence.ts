@@ -12,6 +12,7 @@ import {
   type TimedMessage,
 } from "./node_script.ts";
 import { identityOf } from "./pairing.ts";
+import { withoutNumbers, WrongLine } from "./wrong_line.ts";
 
 /**
  * How long to watch a node before concluding that it won't send a message, in
@@ -38,11 +39,12 @@ function symptomOf({ node, blame }: NodeScript): Symptom | undefined {
 
 /**
  * Whether the node must keep running after its last input to show the symptom.
- * That applies to a missing message, and to a crash, which a timer may cause.
+ * That applies to a missing message, and to a crash or a wrong line, which a
+ * timer may cause.
  */
 export function needsWatch(script: NodeScript): boolean {
   const kind = symptomOf(script)?.kind;
-  return kind === "silence" || kind === "withheld" || kind === "crash";
+  return kind !== undefined && kind !== "messages";
 }
 
 /**
@@ -91,10 +93,14 @@ export class Recurrence {
   readonly errors: LogErrors = new LogErrors();
   readonly #script: NodeScript;
   readonly #sent: Envelope[] = [];
-  #hasMisprinted = false;
+  readonly misprint: WrongLine | undefined;
 
   constructor(script: NodeScript) {
     this.#script = script;
+    const symptom = symptomOf(script);
+    this.misprint = symptom?.kind === "misprint"
+      ? new WrongLine(symptom.text, script)
+      : undefined;
   }
 
   /**
@@ -103,14 +109,7 @@ export class Recurrence {
    */
   printed(line: string, message?: Envelope): void {
     if (message) this.#sent.push(message);
-    const symptom = symptomOf(this.#script);
-    if (symptom?.kind !== "misprint") return;
-    // Compare messages exactly, because the mistake may be a number. For other
-    // lines, ignore numbers, and compare only the start, because long lines are
-    // stored truncated.
-    this.#hasMisprinted ||= message
-      ? line === symptom.text
-      : withoutNumbers(line).startsWith(withoutNumbers(symptom.text));
+    this.misprint?.check(line);
   }
 
   /**
@@ -126,7 +125,7 @@ export class Recurrence {
           withoutNumbers(this.errors.ofCrash() ?? "") ===
             withoutNumbers(symptom.text);
       case "misprint":
-        return this.#hasMisprinted;
+        return this.misprint!.hasRecurred;
       case "messages":
         return wasMisled ? undefined : this.#repeatsMarked();
       case "silence":
@@ -180,11 +179,4 @@ export class Recurrence {
       !isClient(dest) && !known.has(body.type)
     );
   }
-}
-
-/**
- * Masks numbers, because addresses, times and line numbers differ between runs.
- */
-function withoutNumbers(text: string): string {
-  return text.replace(/0x[\da-f]+|\d+/g, "0");
 }

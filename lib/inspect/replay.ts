@@ -10,15 +10,19 @@ import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";
 import type { Envelope } from "../report/text/event_words.ts";
 import { parseLine } from "../runner/envelope.ts";
+import { INIT_MS } from "../runner/set_up.ts";
 import type { NodeCommand } from "../runtimes/runtime.ts";
 import { deferred } from "../util/deferred.ts";
 import { stringifyExact } from "../util/exact_json.ts";
 import type { Input, NodeScript, TimedMessage } from "./node_script.ts";
-import { Pairing } from "./pairing.ts";
+import { identityOf, Pairing } from "./pairing.ts";
 import { mayReplace } from "./recurrence.ts";
 
 /** A message is late if it takes this much longer than in the stored run, in ms. */
 const LATE_MS = 1000;
+/** The range of the default wait for a late message, in ms. */
+const MIN_TIMEOUT_MS = 3000;
+const MAX_TIMEOUT_MS = 30_000;
 /**
  * The longest pause before a client's request when there is no output to wait
  * for, in ms. It lets the node finish handling the previous input.
@@ -42,14 +46,19 @@ export interface ReplayListener {
    *
    * @param surplus The latest request since the last input that matches no
    * stored message, if any.
+   * @param timeoutMs The time until the replay gives up.
    */
-  late(stored: TimedMessage, surplus: Envelope | undefined): void;
+  late(
+    stored: TimedMessage,
+    surplus: Envelope | undefined,
+    timeoutMs: number,
+  ): void;
 }
 
 /** Controls where and for how long a replay waits. */
 export interface ReplayWaits {
-  /** The longest wait for a late message. */
-  timeoutMs: number;
+  /** The longest wait for a late message. The default is finite. */
+  timeoutMs?: number | undefined;
   /**
    * Called when a process has started. It gets no input until the promise
    * resolves.
@@ -69,6 +78,8 @@ export interface ReplayEnd {
   exit?: ProcessExit | undefined;
   /** The first request to a service for which the stored run had no reply. */
   surplus?: Envelope | undefined;
+  /** The stored request that equals `surplus`, but came after `missing`. */
+  early?: TimedMessage | undefined;
   isCancelled: boolean;
 }
 
@@ -126,8 +137,13 @@ export class Replay {
     try {
       const missing = await this.#play();
       const surplus = this.#surplus(0).find(({ dest }) => SERVICES.has(dest));
+      const early = missing && surplus &&
+        this.#script.awaited.find((one) =>
+          one.m > missing.m && identityOf(one) === identityOf(surplus)
+        );
       return {
         missing,
+        early,
         exit: this.#exit,
         surplus,
         isCancelled: this.#isCancelled,
@@ -140,7 +156,10 @@ export class Replay {
   async #play(): Promise<TimedMessage | undefined> {
     for (const input of this.#script.inputs) {
       const { src, body } = input.message;
-      const due = this.#takeDue(input.atMs, input.message.m);
+      // Output from before the first "init" is awaited once the process runs.
+      const due = this.#process
+        ? this.#takeDue(input.atMs, input.message.m)
+        : [];
       const missing = await this.#await(due);
       if (missing || this.isOver) return missing;
       if (isClient(src) && body.type === "init") await this.#start();
@@ -182,14 +201,23 @@ export class Replay {
     for (const stored of messages) {
       const lateMs = startMs + stored.t - this.#nowMs + LATE_MS;
       if (await this.#pairsBy(stored, lateMs)) continue;
-      if (!this.isOver) {
-        this.#listener.late(stored, this.#surplus(this.#earlier).at(-1));
-      }
-      if (!await this.#pairsBy(stored, lateMs + this.#waits.timeoutMs)) {
-        return stored;
-      }
+      if (this.isOver) return stored;
+      const timeoutMs = this.#waits.timeoutMs ?? this.#defaultTimeoutMs(stored);
+      const surplus = this.#surplus(this.#earlier).at(-1);
+      this.#listener.late(stored, surplus, timeoutMs);
+      if (!await this.#pairsBy(stored, lateMs + timeoutMs)) return stored;
     }
     return undefined;
+  }
+
+  /**
+   * A replay skips the pauses between inputs, so a timer of the node can be
+   * late by the sum of all pauses so far.
+   */
+  #defaultTimeoutMs({ body }: TimedMessage): number {
+    if (body.type === "init_ok") return INIT_MS;
+    const pausesMs = this.#nowMs - this.#script.inputs[0]!.atMs;
+    return Math.min(MIN_TIMEOUT_MS + pausesMs, MAX_TIMEOUT_MS);
   }
 
   /**

@@ -31,6 +31,7 @@ import {
 import { contentOf } from "./pairing.ts";
 import { isRepeatOf, Recurrence, WATCH_MS } from "./recurrence.ts";
 import type { ReplayEnd, ReplayListener } from "./replay.ts";
+import { WrongLine } from "./wrong_line.ts";
 
 /**
  * A blank time column for the node's output. Only inputs show a time, which is
@@ -44,6 +45,7 @@ export class ReplayView implements ReplayListener {
   readonly #lines: Folding;
   readonly #paint: Paint;
   readonly #recurrence: Recurrence;
+  readonly #rejected: WrongLine | undefined;
   /** The marked messages that the node has not sent again yet. */
   readonly #expected: Set<TimedMessage>;
   readonly #labels = new OperationLabels();
@@ -51,7 +53,7 @@ export class ReplayView implements ReplayListener {
   readonly #stored = new Map<string, Envelope>();
   /** The clients' unanswered requests, by the role of the expected reply. */
   readonly unanswered: Map<string, TimedMessage> = new Map();
-  readonly #counts = { replies: 0, different: 0, misprinted: 0 };
+  readonly #counts = { replies: 0, different: 0, misprinted: 0, ignored: 0 };
   #firstReplaced: TimedMessage | undefined;
   /** The number of inputs so far. */
   #given = 0;
@@ -64,19 +66,27 @@ export class ReplayView implements ReplayListener {
     showsAll = false,
     paint: Paint = PLAIN,
   ) {
-    const { node, awaited, marked, rejected = "" } = this.#script = script;
+    const { node, awaited, marked, rejected } = this.#script = script;
     this.#node = node;
     this.#paint = paint;
     this.#lines = new Folding(script, print, showsAll);
     this.#recurrence = new Recurrence(script);
+    this.#rejected = rejected === undefined
+      ? undefined
+      : new WrongLine(rejected, script);
     this.#expected = new Set(awaited.filter((one) => marked.has(one)));
     // The rejected line may be a valid reply that came after its client had
     // timed out. Compare with that reply too.
-    const parsed = parseLine(rejected);
+    const parsed = parseLine(rejected ?? "");
     const overdue = "message" in parsed ? [parsed.message] : [];
     for (const message of [...overdue, ...awaited.toReversed()]) {
       this.#stored.set(roleOf(message), message);
     }
+  }
+
+  /** Whether the failure is a wrong line, and the node has printed it again. */
+  get hasMisprinted(): boolean {
+    return this.#recurrence.misprint?.hasRecurred ?? false;
   }
 
   /** Prints a line that is never folded. */
@@ -106,16 +116,23 @@ export class ReplayView implements ReplayListener {
     const expected = [...this.#expected].find((one) =>
       this.#isDue(one) && isRepeatOf(this.#script, one, message)
     );
+    const isRejected = this.#rejected?.check(printed);
     if (expected) {
       this.#expected.delete(expected);
       this.#lines.show(line + this.#markOf(request?.op, expected.lost));
-    } else if (printed === this.#script.rejected) {
+    } else if (isRejected) {
       this.#lines.show(line + this.#markOf(request?.op));
     } else this.#lines.add(line, !request);
     if (!request) return;
     this.unanswered.delete(role);
-    this.#counts.replies++;
     const stored = this.#stored.get(role)?.body;
+    if (!stored && this.#rejected?.hasRecurred) {
+      this.#counts.ignored++;
+      return this.#own(
+        "Not compared: the run ignored all output from the wrong line on.",
+      );
+    }
+    this.#counts.replies++;
     if (stored && contentOf(stored) === contentOf(message.body)) return;
     const text = stored
       ? `the stored reply is ${contentText(stored)}${
@@ -155,6 +172,7 @@ export class ReplayView implements ReplayListener {
   misprinted(line: string, problem: string): void {
     this.#counts.misprinted++;
     this.#recurrence.printed(line);
+    this.#rejected?.check(line);
     this.note(`${NO_TIME}${this.#node} printed ${line.slice(0, MAX_LINE)}`);
     this.note(`${NO_TIME}That is ${problem}.`);
   }
@@ -170,13 +188,27 @@ export class ReplayView implements ReplayListener {
     this.#own(`That takes the place of ${describe(stored)}.`);
   }
 
-  late(stored: TimedMessage, surplus: Envelope | undefined): void {
-    const reason = surplus
-      ? `${sentText(surplus)}, and the stored run has no reply to that here`
-      : `${this.#node} is at a breakpoint, is slow, or has left the stored run`;
+  late(
+    stored: TimedMessage,
+    surplus: Envelope | undefined,
+    timeoutMs: number,
+  ): void {
     this.#lines.reveal();
     this.note(`Waiting for ${describe(stored)}.`);
-    this.note(`This time, ${reason}. Ctrl-C ends the replay.`);
+    if (surplus) {
+      this.note(
+        `This time, ${
+          sentText(surplus)
+        }, and the stored run has no reply to that here.`,
+      );
+    }
+    this.note(
+      timeoutMs === Infinity
+        ? "Ctrl-C ends the replay."
+        : `The replay ends unless the message comes within ${
+          Math.round(timeoutMs / 1000)
+        } s (see --timeout).`,
+    );
   }
 
   /**
@@ -185,11 +217,11 @@ export class ReplayView implements ReplayListener {
    * @param wasWatched Whether the node has run for {@linkcode WATCH_MS} after its last input.
    */
   conclude(
-    { missing, exit, surplus, isCancelled }: ReplayEnd,
+    { missing, exit, surplus, early, isCancelled }: ReplayEnd,
     wasWatched = false,
   ): boolean {
     const node = this.#node;
-    const { replies, different, misprinted } = this.#counts;
+    const { replies, different, misprinted, ignored } = this.#counts;
     const how = exit?.signal
       ? `got ${exit.signal}`
       : `exited with code ${exit?.code}`;
@@ -206,11 +238,14 @@ export class ReplayView implements ReplayListener {
       ? ` The first of these is for ${requestLabel(this.#firstDifferent)}.`
       : "";
     const wasMisled = this.#firstReplaced !== undefined;
-    const hasRecurred = isCancelled ? undefined : this.#recurrence.hasRecurred({
+    const hasShown = isCancelled ? undefined : this.#recurrence.hasRecurred({
       hasExited: exit !== undefined,
       wasWatched,
       wasMisled,
     });
+    // A node that has left the run may not have got the input that makes it fail.
+    const lacksInput = !exit && this.#given < this.#script.inputs.length;
+    const hasRecurred = lacksInput ? hasShown || undefined : hasShown;
     const error = exit && this.#recurrence.errors.ofCrash();
     const lines = [
       exit && `${node} ${how}${last}.`,
@@ -220,9 +255,11 @@ export class ReplayView implements ReplayListener {
         describe(missing)
       }. This time, it did not.`,
       !isSame && surplus &&
-      `${
-        sentText(surplus)
-      }, and got no reply: a replay has only those of the stored run.`,
+      `${sentText(surplus)}, and got no reply: ${
+        early
+          ? `the stored run has that request only later, as message ${early.m}, and a replay keeps the stored order`
+          : "a replay has only those of the stored run"
+      }.`,
       this.#firstReplaced &&
       `From message ${this.#firstReplaced.m} on, ${node} got stored replies to requests that had another content.`,
       silent.length > 0 &&
@@ -233,9 +270,13 @@ export class ReplayView implements ReplayListener {
         replies - different
       } as in the stored run, ${different} different.${first}`,
       !isCancelled &&
-      failureText(this.#script, hasRecurred, !hasLeft && !wasMisled),
+      failureText(
+        this.#script,
+        hasRecurred,
+        !hasLeft && !wasMisled && ignored === 0,
+      ),
       hasLeft && !surplus &&
-      "Differences come from changes to the program, or from its clock, threads and random numbers.",
+      "Differences come from changes to the program, or from its clock, threads and random numbers. A replay skips the pauses between inputs.",
       (hasLeft || wasMisled || hasRecurred === false) &&
       "Only a new run can check a fix.",
       isCancelled && "The replay was interrupted.",

@@ -77,7 +77,7 @@ interface Parcel {
 }
 
 /** The maximum length of a line in a fault. */
-const MAX_SHOWN = 1000;
+export const MAX_SHOWN = 1000;
 
 /** In Maelstrom, the second reply races with the end of the client that sent `init`. */
 const SECOND_INIT_OK =

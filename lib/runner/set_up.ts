@@ -9,7 +9,7 @@ import type { Scheduler } from "../util/scheduler.ts";
 import type { TestNetwork } from "./network.ts";
 
 /** Maelstrom's time limits, in ms. */
-const INIT_MS = 10_000;
+export const INIT_MS = 10_000;
 const REQUEST_MS = 5000;
 /** The `msg_id` of a client's first request. */
 const MSG_ID = 1;

@@ -13,6 +13,8 @@ function send(dest, body) {
   console.log(JSON.stringify({ src: id, dest, body }));
 }
 
+if (mode === "swaps") setInterval(() => id && send("n1", { type: "tick" }), 50);
+
 function call(body) {
   send("lin-kv", { ...body, msg_id: nextId });
   return new Promise((resolve) => calls.set(nextId++, resolve));
@@ -25,6 +27,7 @@ async function handle({ type, node_id, delta, message }) {
   if (type !== "add") return {};
   if (mode === "crashes") throw new Error("no additions");
   if (mode === "syncs") await call({ type: "write", key: "sync" });
+  if (mode === "swaps") await call({ type: "read", key: "other" });
   const more = mode === "asks-more" && { exact: true };
   const { value } = await call({ type: "read", key: "sum", ...more });
   if (mode === "retries") {

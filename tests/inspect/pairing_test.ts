@@ -21,3 +21,10 @@ Deno.test("the order of a list counts in any other reply", () => {
       contentOf({ ...reply, txn: [write, read] }),
   );
 });
+
+Deno.test("a reply with a malformed msg_id differs from a correct one", () => {
+  const [none, integer, text] = [{}, { msg_id: 1 }, { msg_id: "1" }].map((
+    id: object,
+  ) => contentOf({ type: "echo_ok", in_reply_to: 1, ...id }));
+  assertEquals([none === integer, text === integer], [true, false]);
+});

@@ -135,3 +135,27 @@ test("a replay marks the failing operation, and folds the distant ones unless it
     /DIFFERS[^]*has not shown again with the same messages\.$/m,
   );
 });
+
+test("a wrong line with another msg_id is the same failure, and the ignored reply after it doesn't differ", async () => {
+  const text = '{"src":"n0","dest":"n5","body":{"type":"gossip","msg_id":1}}';
+  const output = await replay([
+    operation(1, "misaddress")[0],
+    { t: 9000, e: "rejected", node: "n0", text },
+  ], { symptom: { kind: "misprint", text } });
+  match(
+    output,
+    /to n5 {2}<- part of[^]* 0 different\.\nThe failure has shown again/,
+  );
+});
+
+test("a replay that ends before the failing input can't tell whether the node still fails", () => {
+  const symptom = { kind: "crash", text: "oops" };
+  const blame = { node: "n0", atMs: 0, operations: [], messages: [], symptom };
+  return inFolder(storeOf(operation(1, "init"), { blame }), async (folder) => {
+    const script = await readScript(await openRun(`${folder}/${RUN}`), "n0");
+    const lines: string[] = [];
+    new ReplayView(script, (line) => lines.push(line))
+      .conclude({ missing: script.awaited[0], isCancelled: false });
+    match(lines.join("\n"), /can't tell/);
+  });
+});

@@ -238,3 +238,70 @@ Deno.test("requests that threads have swapped get their own replies", () => {
     10,
   ]);
 });
+
+test("a replay ends by itself if a node with a ticker sends its requests in another order", async () => {
+  const read = (key: string, id: number) => [
+    message(1, "n0", "lin-kv", { type: "read", key, msg_id: id }),
+    message(1, "lin-kv", "n0", { type: "read_ok", in_reply_to: id }),
+  ];
+  const events = [
+    ...ADDITION.slice(0, 3),
+    ...read("sum", 1),
+    ...read("other", 2),
+  ];
+  const { code, stdout } = await replay(events, inMode("swaps"));
+  match(
+    stdout,
+    /left the stored run at message 3.*\n.*"other".* only later, as message 5/,
+  );
+  assertEquals(code, 1);
+});
+
+test("the wait for a late message allows for the pauses that the replay has skipped", async () => {
+  const timeoutAt = async (t: number) => {
+    const events = [
+      ...start(0, "c0"),
+      message(t, "n1", "n0", { type: "tell", msg_id: 1 }),
+      message(t, "n0", "n1", { type: "retry", msg_id: 1 }),
+      message(t, "n1", "n0", { type: "retry_ok", in_reply_to: 1 }),
+    ];
+    let result = 0;
+    await inFolder(storeOf(events), async (folder) => {
+      const script = await readScript(await openRun(`${folder}/${RUN}`), "n0");
+      const view = new ReplayView(script, () => {});
+      const now = () => Promise.resolve();
+      const replay = new Replay(script, program, view, {
+        started: now,
+        finished: now,
+      });
+      view.late = ({ body }, _, timeoutMs) => {
+        result = timeoutMs;
+        if (body.type === "retry") replay.cancel();
+      };
+      await replay.run();
+    });
+    return result;
+  };
+  assertEquals(await Promise.all([13_000, 3_600_000].map(timeoutAt)), [
+    16_000,
+    30_000,
+  ]);
+});
+
+test("an error that answers a reply is linked to it, unless a request has the same id", () => {
+  const events = [
+    ...start(-2, "c0"),
+    message(1, "n0", "n1", { type: "gossip", msg_id: 1 }),
+    ...[1, 2].flatMap((id) => [
+      message(2, "n0", "n1", { type: "error", msg_id: id, in_reply_to: id }),
+      message(2, "n1", "n0", { type: "error", in_reply_to: id }),
+    ]),
+  ];
+  return inFolder(storeOf(events), async (folder) => {
+    const { inputs } = await readScript(
+      await openRun(`${folder}/${RUN}`),
+      "n0",
+    );
+    assertEquals(inputs.map(({ request }) => request?.m), [undefined, 2, 5]);
+  });
+});

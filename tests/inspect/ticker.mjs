@@ -22,6 +22,7 @@ createInterface(process.stdin).on("line", (line) => {
   }
   if (type === "crash") throw new Error(mode ?? "oops");
   if (type === "hang" && !mode) return;
+  if (type === "misaddress") send("n5", { type: "gossip", msg_id: 77 });
   reply();
   if (type !== "broadcast") return;
   // A tick without the value comes first.

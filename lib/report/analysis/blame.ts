@@ -131,8 +131,9 @@ function ofOutput(fault: Fault, { history }: TestResult): Blame {
   const entry = history.findLast((one) =>
     one.index === fault.operations?.[0] || clientOf(one) === goneClient
   );
+  // A reply to an operation whose client is gone was only late.
   const isMisprint = kind === "misread-output" ||
-    kind === "invalid-output" && !goneClient;
+    kind === "invalid-output" && !(goneClient && entry);
   return {
     ...nodeAt(nodes![0]!, entry?.invokedAt ?? (atUs ?? 0) / 1000),
     operations: entry ? [entry.index] : [],
