@@ -46,7 +46,7 @@ function skips(polls: readonly Poll[]): Problem[] {
       const refused = readers.get(reader);
       if (refused && !failed) {
         const text =
-          `${refused.node} refused operation ${refused.index}, "commit_offsets", with error ${refused.error}. That fails the poll before it, so the client skips those messages of key "${key}" in operation ${poll.index}. Retry a commit instead of refusing it`;
+          `${refused.node} refused operation ${refused.index}, "commit_offsets", with error ${refused.error}. That fails the poll before it, so the client skips those messages of key "${key}" in operation ${poll.index}`;
         return [problem("unavailable", [refused, poll], text, { keys: [key] })];
       }
       if (!failed || readers.has(reader)) {
@@ -94,7 +94,7 @@ function unseen(
   const text =
     `no successful poll returned ${what}. Among the last polls and their commits, operation ${index}, "${
       request!.type
-    }", got "${error}"`;
+    }", got ${error === undefined ? "no reply" : `"${error}"`}`;
   return [problem("missing-values", [failed, first], text, facts)];
 }
 

@@ -163,7 +163,7 @@ export interface LeakResult {
   /** The source that the program was built from. */
   source?: Source | undefined;
   effort?: Effort;
-  /** The library that has caused a leak. */
+  /** The library that has caused a leak. Without `byLine`, the program only contains it. */
   library?: LeakyLibrary | undefined;
   /** The reason why a program with a probe was judged by its size. */
   probeFailure?: string | undefined;

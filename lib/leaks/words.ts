@@ -34,14 +34,20 @@ export function verdictLines(
     return [`No verdict: ${reasonText(verdict)}.`, ...lines, ...step];
   }
   if (library === undefined) return lines;
-  const [call] =
-    byLine?.sites.flatMap(({ calls = "" }) =>
-      library.calls.exec(calls)?.[1] ?? []
-    ) ?? [];
+  const fixFile = join(store, FIX_FILE);
+  if (byLine === undefined) {
+    return [
+      ...lines,
+      `Seen: the program contains code that can leak, but its size doesn't show whether that code ran: ${library.cause()}. ${fixFile} has the details.`,
+    ];
+  }
+  const [call] = byLine.sites.flatMap(({ calls = "" }) =>
+    library.calls.exec(calls)?.[1] ?? []
+  );
   return [
     ...lines,
-    `${byLine ? "Cause" : "Likely cause"}: ${library.cause(call)}.`,
-    `Fix: ${library.fix}. The code is in ${join(store, FIX_FILE)}.`,
+    `Cause: ${library.cause(call)}.`,
+    `Fix: ${library.fix}. The code is in ${fixFile}.`,
   ];
 }
 

@@ -125,10 +125,7 @@ function problemWith(
     }`;
   };
   if (typeof schema === "string") {
-    if (IS_OF_TYPE[schema](value)) return undefined;
-    const isNumber = schema === "integer" || schema === "number";
-    return wrong() +
-      (isNumber && value === null ? ", which NaN becomes in JSON" : "");
+    return IS_OF_TYPE[schema](value) ? undefined : wrong();
   }
   if ("literal" in schema) {
     return value === schema.literal ? undefined : wrong();
@@ -150,7 +147,8 @@ function problemWith(
   if ("listOf" in schema && value === null) return undefined;
   if (!Array.isArray(value)) {
     const isSet = canonical(value) === "{}";
-    return wrong() + (isSet ? ": JSON has no Set, so send [...set]" : "");
+    return wrong() +
+      (isSet ? ", which is an empty map or a JavaScript Set" : "");
   }
   if ("listOf" in schema) {
     const { listOf } = schema;

@@ -17,6 +17,9 @@ export function parseLine(line: string): ParsedLine {
   const text = whole === undefined ? firstObject(line) ?? "" : line;
   const value = whole ?? parse(text);
   if (value === undefined) return { problem: notJson(line) };
+  if (typeof value === "string" && isObject(parse(value))) {
+    return { problem: "an object that is encoded as JSON twice" };
+  }
   if (!isObject(value)) {
     return { problem: `a line that is no message: ${ONLY_MESSAGES}` };
   }
@@ -44,7 +47,7 @@ function problemWith(message: Record<string, unknown>): string | undefined {
   }
   const extra = Object.keys(message).find((key) => !FIELDS.includes(key));
   if (extra !== undefined) {
-    return `a message with the field '${extra}', which belongs in 'body'`;
+    return `a message with the field '${extra}' beside 'src', 'dest' and 'body'`;
   }
   const { id = 0, body } = message;
   if (!Number.isInteger(id) && typeof id !== "bigint") {
@@ -67,10 +70,17 @@ function notJson(line: string): string {
   if (line.trim() === "") {
     return "an empty line: end each message with exactly one line break";
   }
+  if (line.startsWith("\ufeff")) {
+    return "a line that starts with a byte order mark";
+  }
+  // This may be a log line, or a message that was never encoded.
+  if (/^\s*\{\s*'?(id|src|dest|body)'?:/.test(line)) {
+    return "an object whose keys lack the double quotes of JSON";
+  }
   if (!/^[ \t]*\{\s*("|$)/.test(line)) {
     return `text to stdout: ${ONLY_MESSAGES}`;
   }
   return /[{[,]\s*$/.test(line)
     ? "an incomplete JSON object: print each message on one line, without indentation"
-    : "invalid JSON: each line must be exactly one message";
+    : "invalid JSON";
 }

@@ -100,7 +100,8 @@ function problemWith(
     const advice = reply["code"] === ErrorCode.notSupported
       ? ". This workload's nodes must reply to it, even if they don't need it"
       : "";
-    return `error ${reply["code"]}: ${reply["text"]}${advice}`;
+    const text = reply["text"] == null ? "" : `: ${reply["text"]}`;
+    return `error ${reply["code"] ?? "(no code)"}${text}${advice}`;
   }
   if (reply.type !== `${type}_ok`) {
     return `"${reply.type}" instead of "${type}_ok"`;

@@ -1,6 +1,8 @@
 /** Leaks that need a silent service or an earlier loss, memory that stays for long, and errors that aren't the node's. */
 import { assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
+import { verdictLines } from "../../lib/leaks/words.ts";
+import type { LeakOptions } from "../../lib/leaks/sample.ts";
 import { PROBE_MARK } from "../../lib/runtimes/shared/probe.ts";
 import { test } from "../support/permissions.ts";
 import { experiment, type Setting } from "./experiment.ts";
@@ -94,7 +96,7 @@ test("leaks: memory that stays for long is measured, and is a leak in the reaper
   const setting = { workload: "callbacks", nodes: 1 } as const;
   match(
     (await run(calling("n2", 2e6), setting)).text,
-    /^Leak: .* stays for about 2,000 s, but in this workload it must be gone after 3 s\.\n {2}node.go:5 +384 objects/,
+    /^Leak: .* stays for about 2,000 s, but in this workload it must be gone after 3 s\.\n {2}node.go:5 +384 objects$/,
   );
   match(
     (await run(calling("n2", 2000), setting)).text,
@@ -140,4 +142,18 @@ test("leaks: a probe's failure is Gyre's", async () => {
     (await run(broken, { isRealTime: true })).text,
     /^No verdict: Gyre's probe failed, which is no fault of the node: KeyError: 7\.$/,
   );
+});
+
+test("leaks: the library's fix needs a probe that has seen its table grow", async () => {
+  const { text, verdict, samples, library } = await run(
+    programOf({ ...PLAIN, leak: "library" }),
+  );
+  match(text, /\nFix: /);
+  const options = { nodeIds: ["n0"], load: {} as LeakOptions["load"] };
+  const bySize = verdictLines(
+    { verdict, samples, library, log: [] },
+    options,
+    "store",
+  );
+  doesNotMatch(bySize.join("\n"), /cause:|Fix:/i);
 });

@@ -49,3 +49,7 @@ Deno.test("classes are no places", () => {
   match(text, /and 2 more\n.*objects of each class/);
   doesNotMatch(text, /place|allocated/);
 });
+
+Deno.test("open files have no place, and so no next step", () => {
+  assertEquals(nextStep([{ unit: "open file", objects: 4, bytes: 64 }]), []);
+});

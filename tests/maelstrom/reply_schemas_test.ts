@@ -140,7 +140,7 @@ Deno.test("malformed names the first invalid part of a field", () => {
       [
         null,
         "integer",
-        "'value' must be an integer, got null, which NaN becomes in JSON",
+        "'value' must be an integer, got null",
       ],
       [
         "[object Promise]4",
@@ -176,7 +176,7 @@ Deno.test("malformed says how to send a Set, which is {} in JSON", () => {
   );
   assertEquals(
     malformed(body, { messages: { listOf: "any" } }),
-    "'messages' must be a list, got {}: JSON has no Set, so send [...set]",
+    "'messages' must be a list, got {}, which is an empty map or a JavaScript Set",
   );
 });
 

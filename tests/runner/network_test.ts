@@ -2,6 +2,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { maelstromServices } from "../../lib/maelstrom/services.ts";
 import { type Fault, TestNetwork } from "../../lib/runner/network.ts";
+import { askOnce } from "../../lib/runner/set_up.ts";
 import { Random } from "../../lib/util/random.ts";
 import { ManualScheduler } from "./manual_scheduler.ts";
 
@@ -47,12 +48,14 @@ Deno.test("network: after a line that Maelstrom rejects, a node's output is igno
       ["got an echo", "print logs to stderr"],
       ["[1]", "print logs to stderr"],
       ["{", "on one line"],
-      ['{"src":n0}', "exactly one message"],
-      ["\ufeff" + from("n0", "n1", "{}"), "text to stdout"],
+      ['{"src":n0}', "invalid JSON. "],
+      ["\ufeff" + from("n0", "n1", "{}"), "byte order mark"],
+      ["{'src': 'n0'}", "lack the double quotes"],
+      [JSON.stringify(from("n0", "n1", "{}")), "encoded as JSON twice"],
       ['{"src":"n0"}', "without 'dest'"],
       ['{"src":"n0","dest":"n1","id":null}', "'id' is not an integer"],
       ['{"src":"n0","dest":"n1","id":1.0}', "'id' is not an integer"],
-      ['{"src":"n0","dest":"n1","type":"x"}', "belongs in 'body'"],
+      ['{"src":"n0","dest":"n1","Body":{}}', "'Body' beside 'src'"],
       [from("n0", "n1", "1.0"), "'body' is not an object"],
       [from("n0", "n9", "{}"), "does not exist"],
     ] as const
@@ -119,4 +122,14 @@ Deno.test("network: a client's request waits behind the next message of a node, 
     "110 n0",
     "200 c0",
   ]);
+});
+
+Deno.test("set-up: an error may lack its code and its text", async () => {
+  const { network, time } = setUp();
+  const asked = askOnce(network, time, "n1", { type: "init" });
+  network.fromNode("n1", from("n1", "c0", '{"type":"error","in_reply_to":1}'));
+  assertEquals(
+    await asked.catch(({ message }) => message),
+    'n1 replied to "init" with error (no code)',
+  );
 });

@@ -109,10 +109,11 @@ export function nextStep(sites: readonly GrownSite[]): string[] {
       "Gyre shows where the tasks were started: look for a task that never ends, or a handle that is kept.",
     ];
   }
+  if (!site?.file && !site?.dependency) return [];
   // Either side may hold the memory: a parser returns what it allocates to its
   // caller, while an RPC client may keep it.
   return [
-    site?.dependency
+    site.dependency
       ? `The memory was allocated inside ${
         dependencyOf(site)
       }. Either your code keeps what it got from there, or ${site.dependency} keeps it: then look for a way to cancel or remove it.`

@@ -82,7 +82,6 @@ export function lineWords(
         workload.leakLoad.goneMs! / 1000
       } s.`,
       ...siteTable(run.sites),
-      "Check the threshold of the reaper, and whether it counts seconds or milliseconds.",
     ];
   }
   return [
@@ -115,7 +114,7 @@ function openLines({ reason }: NoVerdict, run: Run): string[] {
     return [
       `A healthy cluster answered only ${rounded(replies)} of ${
         counted(requests, "request")
-      }. gyre test shows why.`,
+      }.`,
     ];
   }
   const lines: string[] = [];

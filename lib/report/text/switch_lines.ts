@@ -8,7 +8,7 @@ import { indentedTable } from "../../util/columns.ts";
  * Not every switch is at a lock: Gyre also delays goroutines before channel and
  * atomic operations.
  */
-const LOCK = /lock|\.(read|write)\(\)|…$/i;
+const LOCK = /(?<![bc])lock|\.(read|write)\(\)|…$/i;
 
 export function switchLines({ unit, place }: ThreadSwitch): string[] {
   if (place === undefined) {
@@ -27,7 +27,7 @@ export function switchLines({ unit, place }: ThreadSwitch): string[] {
     ),
     "  The run fails if it waits only there, and passes if it doesn't.",
     ...frames[0]?.line ? [] : [
-      "  For the line, name the source with --bin, or build with -g. Gyre also needs addr2line, from binutils.",
+      "  For the line, Gyre needs both addr2line, from binutils, and debug information, which comes with -g or with the source as --bin.",
     ],
   ];
 }
