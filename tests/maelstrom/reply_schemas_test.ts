@@ -170,7 +170,7 @@ Deno.test("malformed names the first invalid part of a field", () => {
   );
 });
 
-Deno.test("malformed says how to send a Set, which is {} in JSON", () => {
+Deno.test("malformed mentions a Set, which is {} in JSON", () => {
   const body = JSON.parse(
     JSON.stringify({ type: "read_ok", messages: new Set([1]) }),
   );

@@ -222,7 +222,7 @@ Deno.test("leaks: without virtual time, a probe runs in real time", async () => 
 Deno.test("leaks: the stored fix is the code of go/fixed, which passes gyre sim with its race detector", async () => {
   await using project = new Project();
   const found = await leaks(project, PATIENT, ...argsOf("go-binary/table"));
-  const [, path] = /\nFix: .* The code is in (.*)\.\n/.exec(found.stdout)!;
+  const [, path] = /\nSeen: .*\. (.*) has the details\.\n/.exec(found.stdout)!;
   const [, fix] = /^```go\n([^`]+)```/m.exec(project.read(path!))!;
   assertStringIncludes(
     Deno.readTextFileSync(`${GO_NODE}/call.go`),
