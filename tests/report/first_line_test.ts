@@ -2,6 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { tableLines } from "../../lib/commands/challenges/table.ts";
+import { blameOf } from "../../lib/report/analysis/blame.ts";
 import { gradeOf, shadeOf } from "../../lib/report/analysis/summary.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
@@ -55,8 +56,20 @@ Deno.test("a second init_ok fails the test, and is called that", async () => {
     write(message);
     if (message.body.type === "init_ok") write(message);
   });
-  const { text, verdict } = await testProgram("1", twice(false));
+  const { text, verdict, result } = await testProgram("1", twice(false));
   assertEquals(verdict, "invalid");
   match(text, /^.*answered "init" twice.*Go library.*only sometimes/);
   doesNotMatch(text, /which is gone/);
+  assertEquals(blameOf(result)?.symptom?.kind, "misprint");
+});
+
+Deno.test("an error without a text is named by its code", async () => {
+  const refusing = echo((message, _, write) => {
+    const { type, in_reply_to } = message.body;
+    const body = { type: "error", code: 11, in_reply_to };
+    write(type === "init_ok" ? message : { ...message, body });
+  });
+  const { text } = await testProgram("1", refusing(false));
+  match(text, /^.* 11\b/);
+  doesNotMatch(text, /undefined/);
 });

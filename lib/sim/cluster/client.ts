@@ -327,9 +327,8 @@ export class Client {
   #failed(entry: HistoryEntry, body: Body): void {
     const { type: _, msg_id: __, in_reply_to: ___, code, text, ...details } =
       body;
-    entry.error = code === undefined
-      ? `an error without a 'code': ${text}`
-      : `${code}: ${text}`;
+    const name = code === undefined ? "an error without a 'code'" : `${code}`;
+    entry.error = text === undefined ? name : `${name}: ${text}`;
     if (typeof code === "number") entry.code = code;
     if (Object.keys(details).length > 0) entry.details = details;
     const isCertain = typeof code === "number" && isDefinite(code);
