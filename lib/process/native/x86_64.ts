@@ -11,6 +11,8 @@ export const SYSCALL = {
   wait4: 61, kill: 62, gettimeofday: 96, getrusage: 98, sysinfo: 99, times: 100,
   ptrace: 101, setpgid: 109, getppid: 110, getpgrp: 111, setsid: 112,
   getpgid: 121, getsid: 124, rt_sigtimedwait: 128, rt_sigsuspend: 130,
+  sched_setparam: 142, sched_getparam: 143, sched_setscheduler: 144,
+  sched_getscheduler: 145, sched_rr_get_interval: 148,
   prctl: 157, gettid: 186, tkill: 200, time: 201, futex: 202,
   sched_setaffinity: 203, sched_getaffinity: 204, getdents64: 217,
   set_tid_address: 218,
@@ -20,7 +22,8 @@ export const SYSCALL = {
   waitid: 247, openat: 257, newfstatat: 262, pselect6: 270, ppoll: 271,
   epoll_pwait: 281, timerfd_create: 283, timerfd_settime: 286,
   timerfd_gettime: 287, signalfd4: 289, eventfd2: 290, rt_tgsigqueueinfo: 297,
-  prlimit64: 302, sendmmsg: 307, getcpu: 309, seccomp: 317, getrandom: 318,
+  prlimit64: 302, sendmmsg: 307, getcpu: 309, sched_setattr: 314,
+  sched_getattr: 315, seccomp: 317, getrandom: 318,
   statx: 332, rseq: 334, io_uring_setup: 425, pidfd_open: 434, clone3: 435,
   pidfd_getfd: 438, epoll_pwait2: 441, futex_waitv: 449,
 } as const;

@@ -54,6 +54,14 @@ while time.time() < end: pass
 print("over")`),
     ["0 s: over"],
   ],
+  "a thread can ask for its scheduling policy by its id": [
+    python(`
+tid, param, attr = threading.get_native_id(), os.sched_param(0), ctypes.create_string_buffer(48)
+os.sched_setscheduler(tid, os.SCHED_OTHER, param); os.sched_setparam(tid, param)
+print(os.sched_getscheduler(tid), *os.sched_getparam(tid), os.sched_rr_get_interval(tid))
+print(libc.syscall(315, tid, attr, 48, 0), attr.raw[0], libc.syscall(314, tid, attr, 0))`),
+    ["0 s: 0 0 0.01", "0 s: 0 48 0"],
+  ],
   "a signal from one thread wakes another": [
     python(`
 done = threading.Event()

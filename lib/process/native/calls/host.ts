@@ -9,6 +9,8 @@ const CORES = 4;
 const MEMORY_BYTES = 2 ** 33;
 /** The unit of the result of `times`, in ns. */
 const CLOCK_TICK_NS = 1e7;
+const SCHED_OTHER = 0;
+const SCHED_ATTR_SIZE = 48;
 
 /** Writes a call's answer to the address in one of its arguments. */
 function answer(thread: Thread, position: number, bytes: Uint8Array): number {
@@ -22,6 +24,15 @@ export const HOST_CALLS: Handlers = {
   },
   sched_getaffinity: (thread) => answer(thread, 2, longs(2 ** CORES - 1)) + 8,
   sched_setaffinity: () => 0,
+  // The kernel doesn't know virtual thread ids. Every thread keeps the default policy.
+  sched_getscheduler: () => SCHED_OTHER,
+  sched_getparam: (thread) => answer(thread, 1, ints(0)),
+  sched_getattr: (thread) =>
+    answer(thread, 1, longs(SCHED_ATTR_SIZE, 0, 0, 0, 0, 0)),
+  sched_rr_get_interval: (thread) => answer(thread, 1, longs(0, CLOCK_TICK_NS)),
+  sched_setscheduler: () => 0,
+  sched_setparam: () => 0,
+  sched_setattr: () => 0,
   getcpu: (thread) => answer(thread, 0, ints(0)) + answer(thread, 1, ints(0)),
   getrusage: (thread) => answer(thread, 1, new Uint8Array(RUSAGE_SIZE)),
   times: (thread) =>
