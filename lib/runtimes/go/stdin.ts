@@ -21,6 +21,10 @@ const YIELD = /^runtime\.(Gosched|gosched_m)$/;
 /** The packages that use those functions only for their own descriptors, or on behalf of their callers. */
 const TRUSTED =
   /^(runtime|internal|syscall|os|time|net|crypto|golang\.org\/x\/sys\/unix)[./]/;
+/** The sections with variables and function values. Go 1.27 keeps the latter in `.go.func`. */
+const DATA = /^\.(data|rodata|go\.func)/;
+/** Every program uses this function as a value. A search that misses it would miss others, too. */
+const KNOWN_VALUE = /^runtime\.forcegchelper$/;
 /** The opcodes of `call` and `lea`, and the offsets of their relative addresses. */
 const REFERENCES = [[0xe8, 1], [0x8d, 2]] as const;
 
@@ -38,7 +42,9 @@ export function canPollInput(elf: Elf): boolean {
   const starts = [RAW_ACCESS, YIELD].flatMap((name) =>
     startsOf(functions, name)
   );
-  const data = elf.sections.filter(({ name }) => /^\.(ro)?data/.test(name));
+  const data = elf.sections.filter(({ name }) => DATA.test(name));
+  const known = pointersTo(startsOf(functions, KNOWN_VALUE), data);
+  if (known.length === 0) return false;
   const values = pointersTo(starts, data);
   const isInVariable = pointersTo(values, data).length > 0;
   const targets = new Set([...starts, ...values]);

@@ -94,6 +94,19 @@ Deno.test("Go's stdin: it blocks for old versions of Go, and if names are obfusc
     }
   }));
 
+Deno.test("Go's stdin: function values are found in Go 1.27's section, and it blocks if they are elsewhere", async () => {
+  for (const name of ["plain", "variable", "value"]) {
+    await withReader(name, [], (bin) => {
+      const elf = new Elf(readFileSync(bin));
+      const values = elf.section(".go.func") ?? elf.section(".rodata")!;
+      values.name = ".go.func";
+      assertEquals(canPollInput(elf), name === "plain", name);
+      values.name = ".unknown";
+      assert(!canPollInput(elf), name);
+    });
+  }
+});
+
 Deno.test("Go's stdin: a 3d with tickers needs few stops for each message", () =>
   withGoBuild(["../../../bench/peers/ticker", "main.go"], async (bin) => {
     const stops = await stopsPerMessage(bin, ["3d", "--time-limit", "3"]);
