@@ -1,7 +1,8 @@
 /** Measures how many real processes this machine can take. */
-import { availableParallelism, cpus, freemem, totalmem } from "node:os";
+import { availableParallelism, cpus } from "node:os";
 import process from "node:process";
 import { type CpuShare, cpuShare } from "./cpu_share.ts";
+import { type MemoryShare, memoryShare } from "./memory_share.ts";
 import { system } from "./system/system.ts";
 
 /** A process costs three pipes, and a descriptor that reports its end. */
@@ -27,12 +28,14 @@ export interface Capacity {
   load(): Promise<Load>;
 }
 
-export function capacityOfMachine(): Capacity {
+export function capacityOfMachine(
+  memory: MemoryShare = memoryShare(),
+): Capacity {
   const processes = Math.min(
     (system.maxOpenFiles() - OWN_FILES) / FILES_PER_PROCESS,
-    totalmem() / BYTES_PER_PROCESS,
+    memory.totalBytes / BYTES_PER_PROCESS,
   );
-  return { processes, load };
+  return { processes, load: () => load(memory) };
 }
 
 /** Watches a machine for a third of a second. Returns whether it had CPU time to spare nearly throughout. */
@@ -46,16 +49,17 @@ export async function staysFree(
   return free >= MIN_FREE_SAMPLES;
 }
 
-async function load(): Promise<Load> {
+async function load(memory: MemoryShare = memoryShare()): Promise<Load> {
   const spareCores = watchCores(cpuShare());
   const startMs = performance.now();
   await new Promise((resolve) => setTimeout(resolve, SAMPLE_MS));
   const ms = performance.now() - startMs;
-  // macOS keeps almost no memory free. Unlike freemem, availableMemory knows a container's limit.
+  const isIdle = spareCores(ms) >= MIN_IDLE_CORES;
+  // macOS keeps almost no memory free.
   const lacksMemory = process.platform !== "darwin" &&
-    (process.availableMemory?.() ?? freemem()) < SPARE_BYTES;
+    memory.freeBytes() < Math.min(SPARE_BYTES, memory.totalBytes / 2);
   if (lacksMemory || ms > SAMPLE_MS + MAX_LATE_MS) return "full";
-  return spareCores(ms) >= MIN_IDLE_CORES ? "free" : "busy";
+  return isIdle ? "free" : "busy";
 }
 
 /**

@@ -1,12 +1,7 @@
 /** The CPU time that Linux lets this process use, under `taskset` or in a container. */
-import { spawnSync } from "node:child_process";
 import { posix } from "node:path";
 import process from "node:process";
-
-const CGROUPS = "/sys/fs/cgroup";
-
-/** Returns the text of a file, or "" if it is missing. */
-export type Read = (path: string) => string;
+import { CGROUPS, groupsOf, type Read, readWithCat } from "./cgroups.ts";
 
 export interface CpuShare {
   /** The numbers of the cores that it may run on; missing if they aren't known. */
@@ -35,21 +30,12 @@ export function shareIn(read: Read): CpuShare {
     const [from, to = from] = range.split("-").map(Number) as [number, number?];
     return Array.from({ length: to - from + 1 }, (_, i) => from + i);
   });
-  const quotas = read("/proc/self/cgroup").split("\n").flatMap((line) => {
-    const [, controllers, path] = /^\d+:(.*?):(\/.*)/.exec(line) ?? [];
-    const quotaOf = controllers === ""
-      ? quotaInV2
-      : controllers?.split(",").includes("cpu") && quotaInV1;
-    return quotaOf ? withParents(path!).map((one) => quotaOf(one, read)) : [];
-  });
+  const quotas = groupsOf("cpu", read).map(({ version, path }) =>
+    (version === 2 ? quotaInV2 : quotaInV1)(path, read)
+  );
   const [quota] = quotas.filter(({ cores }) => cores > 0)
     .sort((a, b) => a.cores - b.cores);
   return { cores, quota };
-}
-
-/** A parent's quota applies, too. A container may also see its own group as the root. */
-function withParents(path: string): string[] {
-  return path === "/" ? [path] : [path, ...withParents(posix.dirname(path))];
 }
 
 /** Without a quota, `cores` is not positive. */
@@ -71,9 +57,4 @@ function quotaInV1(group: string, read: Read): Quota {
       number("cpu", "cpu.cfs_period_us"),
     usedMs: () => number("cpuacct", "cpuacct.usage") / 1e6,
   };
-}
-
-/** Deno needs all permissions to read `/proc` and `/sys`. A child has the same cores and groups. */
-function readWithCat(path: string): string {
-  return spawnSync("/bin/cat", [path], { encoding: "utf8" }).stdout ?? "";
 }

@@ -1,0 +1,55 @@
+/** The memory that this process may use. Deno reports that of the host, even in a container. */
+import { freemem, totalmem } from "node:os";
+import { posix } from "node:path";
+import process from "node:process";
+import { CGROUPS, groupsOf, type Read, readWithCat } from "./cgroups.ts";
+
+export interface MemoryShare {
+  totalBytes: number;
+  freeBytes(): number;
+}
+
+/** The files of each version of cgroups. The usage includes cached files, which Linux drops when it needs room. */
+const FILES = {
+  1: {
+    folder: "memory",
+    limit: "memory.limit_in_bytes",
+    usage: "memory.usage_in_bytes",
+    cached: /^total_(?:in)?active_file (\d+)/gm,
+  },
+  2: {
+    folder: "",
+    limit: "memory.max",
+    usage: "memory.current",
+    cached: /^(?:in)?active_file (\d+)/gm,
+  },
+};
+
+let own: MemoryShare | undefined;
+
+export function memoryShare(): MemoryShare {
+  const host = { totalBytes: totalmem(), freeBytes: freemem };
+  return own ??= process.platform === "linux"
+    ? memoryIn(readWithCat, host)
+    : host;
+}
+
+/** Applies the limits of this process's control groups to the host's memory. */
+export function memoryIn(read: Read, host: MemoryShare): MemoryShare {
+  const shares = [host];
+  for (const { version, path } of groupsOf("memory", read)) {
+    const { folder, limit, usage, cached } = FILES[version];
+    const file = (name: string) =>
+      read(posix.join(CGROUPS, folder, path, name));
+    const totalBytes = Number(file(limit)) || Infinity;
+    const cachedBytes = () =>
+      [...file("memory.stat").matchAll(cached)]
+        .reduce((sum, [, bytes]) => sum + Number(bytes), 0);
+    const freeBytes = () => totalBytes - Number(file(usage)) + cachedBytes();
+    if (totalBytes < host.totalBytes) shares.push({ totalBytes, freeBytes });
+  }
+  return {
+    totalBytes: Math.min(...shares.map((one) => one.totalBytes)),
+    freeBytes: () => Math.min(...shares.map((one) => one.freeBytes())),
+  };
+}
