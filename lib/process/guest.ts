@@ -68,7 +68,7 @@ export interface Guests {
 
 /** A guest does something that can't be simulated. */
 export class Unsupported extends Error {
-  /** The user's next step, as a sentence without its full stop. */
+  /** The user's next step, as a sentence without its full stop; empty if there is none. */
   readonly nextStep: string;
 
   /** @param action Continues "n1 …", as in "stops a process with a signal". */

@@ -40,7 +40,7 @@ export interface ProcessOptions {
   onLog?(line: string): void;
   /** It has ended, and all of its output has been read. */
   onExit?(exit: ProcessExit): void;
-  /** It was ended because it did something that can't be simulated, such as "is a 32-bit program". The text ends with a next step. */
+  /** It was ended because it did something that can't be simulated, such as "is a 32-bit program". The text may end with a next step. */
   onUnsupported?(action: string): void;
   /** It seems to be in an endless loop. Its stacks follow in its log, and then `onUnsupported` is called. */
   onLoop?(): void;

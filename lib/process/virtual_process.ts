@@ -252,7 +252,8 @@ export class VirtualProcess implements NodeProcess {
       this.#options.onLoop?.();
       this.dumpStacks(true);
     }
-    this.#options.onUnsupported?.([...sentences, error.nextStep].join(". "));
+    if (error.nextStep) sentences.push(error.nextStep);
+    this.#options.onUnsupported?.(sentences.join(". "));
     this.#end(KILLED);
   }
 

@@ -8,7 +8,4 @@ export const haskell: Runtime = {
     bugs: "races between threads",
     step: "look for a read and a write of an IORef or MVar in separate steps",
   }],
-  advice: {
-    spinning: "Virtual time doesn't support Haskell with -N: remove -N",
-  },
 };

@@ -347,12 +347,10 @@ export interface LeakyLibrary {
 
 /** Advice in the language's terms. */
 export interface Advice {
-  /** The next step for a thread that keeps computing. */
-  spinning?: string;
   /** A command that builds a program before it starts it, such as "go run". */
   launcher?: string;
-  /** A sentence on why a program in WebAssembly may yield forever. */
-  yielding?: string;
+  /** A function that makes a program in WebAssembly yield forever, and a sentence that says so. */
+  yielding?: { symbol: string; reason: string };
   /** Imports that show a build for browsers, and the change that avoids them. */
   browserBuild?: { imports: RegExp; fix: string };
   /** A function that rounds large numbers. */

@@ -106,7 +106,7 @@ Deno.test("a loop without system calls ends the test without a verdict, and its 
   withProgram([print(STDERR, "looping\n"), forever()], async (bin) => {
     match(
       await gyreTest(bin, "1 --virtual-time", EXIT.unknown),
-      /n0 computes for 5 s without a system call.* a loop that never ends/,
+      /n0 computes for 5 s without a system call.* a loop that never ends(?!\. For its stack)/,
     );
     assertEquals(stored("node-logs/n0.log"), "looping\n");
   }));

@@ -3,8 +3,8 @@
  * who isn't root, and beyond that limit it grants only the smallest.
  */
 import { MachineError } from "../machine.ts";
-import { cString, libc } from "./libc.ts";
-import { FCNTL, OPEN, PIPE_BUF } from "./linux.ts";
+import { cString, errno, libc } from "./libc.ts";
+import { ERRNO, FCNTL, OPEN, PIPE_BUF } from "./linux.ts";
 
 /** The capacity of stdout and stderr, in bytes. It takes a tick to notice that one is full. */
 const OUTPUT_CAPACITY = 1 << 18;
@@ -73,5 +73,10 @@ function pipeOf(capacity: number): Pipe {
 
 function checked(result: number): number {
   if (result >= 0) return result;
-  throw new MachineError("Gyre has too many open files: raise ulimit -n");
+  const error = errno();
+  throw new MachineError(
+    error === ERRNO.EMFILE
+      ? "Gyre has too many open files: raise ulimit -n"
+      : `Gyre can't open a pipe: error ${error}`,
+  );
 }

@@ -1,7 +1,7 @@
 /** Notices a thread that doesn't come to its next stop. */
+import { basename } from "node:path";
 import { allAdvice } from "../../runtimes/runtimes.ts";
 import { EndlessLoop, MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
-import { executableOf } from "./executable.ts";
 import { cString, libc, readProc, syscall } from "./libc.ts";
 import { ints, longs, SIGNAL, viewOf } from "./linux.ts";
 import { SYSCALL } from "./x86_64.ts";
@@ -17,10 +17,6 @@ const [CLOCK_MONOTONIC, SIGEV_THREAD_ID, SA_NOCLDSTOP] = [1, 4, 1];
 const [ACTION_SIZE, ACTION_FLAGS] = [152, 136];
 /** The unit of CPU time in `/proc`, in ms. */
 const CPU_UNIT_MS = 10;
-
-const REAL_TIME = "test it in real time, with gyre test";
-const AFTER_POLLING =
-  "If a loop polls a variable, make it wait. Otherwise look for a loop that never ends";
 
 /** Interrupts the system calls of this thread at each tick. Returns a function that stops that. */
 export function startTicks(): () => void {
@@ -69,12 +65,11 @@ export class Watchdog {
     const { state, cpuMs } = statOf(`${this.#tid}/task/${this.#tid}`);
     this.#firstCpuMs ??= cpuMs;
     if (cpuMs - this.#firstCpuMs > MAX_COMPUTE_MS) {
-      const { runtime } = executableOf(this.#tid);
       throw new EndlessLoop(
         `computes for ${
           MAX_COMPUTE_MS / 1000
         } s without waiting or reading the clock`,
-        `${runtime?.advice?.spinning ?? AFTER_POLLING}, or ${REAL_TIME}`,
+        "Look for a loop that never ends, or test it in real time, with gyre test",
       );
     }
     const isAsleep = state !== "R" && state !== "D";
@@ -82,11 +77,19 @@ export class Watchdog {
     if (!isAsleep) return false;
     const call = parseInt(readProc(`${this.#tid}/syscall`));
     if (this.#sleepingTicks < MAX_SLEEPING_TICKS) return call === SYSCALL.write;
+    const launcher = launcherIn(readProc(`${this.#tid}/cmdline`).split("\0"));
     throw new Unsupported(
-      `waits for something outside the node, such as a file lock, in system call ${call}`,
-      `If a script starts it with ${
-        allAdvice("launcher").join(" or ")
-      }, name the built program with --bin. Otherwise ${REAL_TIME}`,
+      `waits for something outside the node, in system call ${call}`,
+      launcher &&
+        `The waiting process is ${launcher}: build the program first, and name it with --bin`,
     );
   }
+}
+
+/** Returns the launcher that a command line calls, such as "cargo run", if any. */
+function launcherIn(
+  [file = "", ...args]: readonly string[],
+): string | undefined {
+  const command = `${basename(file)} ${args.find((arg) => /^\w/.test(arg))}`;
+  return allAdvice("launcher").find((launcher) => launcher === command);
 }

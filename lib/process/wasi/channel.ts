@@ -59,6 +59,8 @@ export const Value = {
   place: 12,
   /** The result of its call before that lock. */
   holdNs: 13,
+  /** 1 if it was ended because it kept yielding. */
+  keptYielding: 14,
 } as const;
 
 /** The exit code of a program that has trapped. */

@@ -62,12 +62,14 @@ function problemWith(module: WebAssembly.Module): string | undefined {
   for (const [pattern, problem] of REFUSED_IMPORTS) {
     if (imports.some((name) => pattern.test(name))) return problem;
   }
+  const isWasi = (name: string) => name.startsWith("wasi_snapshot_preview1.");
   const foreign = imports.find((name) =>
-    !name.startsWith("wasi_snapshot_preview1.") &&
+    !isWasi(name) &&
     name !== `${HOLD_IMPORT.module}.${HOLD_IMPORT.name}`
   );
   if (foreign !== undefined) {
-    return `imports ${foreign}, which is not part of WASI preview 1: build it for wasip1`;
+    const fix = imports.some(isWasi) ? "" : ": build it for wasip1";
+    return `imports ${foreign}, which is not part of WASI preview 1${fix}`;
   }
   const exports = WebAssembly.Module.exports(module).map(({ name }) => name);
   const missing = ["_start", "memory"].find((name) => !exports.includes(name));

@@ -1,5 +1,4 @@
 /** The descriptors of stdin, stdout and stderr. */
-import { allAdvice } from "../../runtimes/runtimes.ts";
 import { Unsupported } from "../guest.ts";
 import { Value } from "./channel.ts";
 import type { Pipe } from "./pipe.ts";
@@ -8,6 +7,9 @@ import { Fd, wasi } from "./shim.ts";
 
 /** A program may yield this often while it ignores its input. */
 const MAX_YIELDS = 1000;
+
+/** A program keeps yielding, and never polls for its input. */
+export class EndlessYield extends Unsupported {}
 
 /** One end of a pipe. WASI has no file type for pipes. */
 abstract class Stream extends Fd {
@@ -60,17 +62,12 @@ export class Input extends Stream {
    * Counts a `sched_yield`. After `signal.Notify`, Go yields forever and never
    * polls, although the same program is correct as a native one.
    *
-   * @throws {Unsupported} The program is in that state.
+   * @throws {EndlessYield} The program is in that state.
    */
   countYield(): void {
     const mustPoll = this.flags & wasi.FDFLAGS_NONBLOCK;
     if (mustPoll && this.#scheduler.hasInput && ++this.#yields > MAX_YIELDS) {
-      throw new Unsupported(
-        [
-          "yields forever instead of reading its input",
-          ...allAdvice("yielding"),
-        ].join(". "),
-      );
+      throw new EndlessYield("yields forever instead of reading its input");
     }
   }
 

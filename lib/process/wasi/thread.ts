@@ -6,9 +6,6 @@ import { EndlessLoop, MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
 import { MachineError } from "../machine.ts";
 import { Channel, type Launch, Turn, Value } from "./channel.ts";
 
-/** The next step for a program that can't run here, in real time either. */
-export const WITHOUT_WASI =
-  "Change that, or test a build for your system instead of WebAssembly";
 /** The time limit for a thread to load its modules, in ms. */
 const MAX_START_MS = 60_000;
 /** The interval of checks whether a program still makes system calls, in ms. */
@@ -67,7 +64,7 @@ export class Thread {
     if (!channel.waitWhile(Turn.starting, MAX_START_MS)) {
       this.#end();
       const action = `got no thread within ${MAX_START_MS / 1000} s`;
-      throw new Unsupported(action, WITHOUT_WASI);
+      throw new Unsupported(action, "");
     }
     channel.values.fill(0);
     channel.values[Value.keepsFiles] = Number(this.#hasFiles);
@@ -81,9 +78,10 @@ export class Thread {
   /**
    * Lets the program run, and returns the reason why it stopped.
    *
+   * @param hasNativeStacks Whether a native build of the program can print its stacks.
    * @throws {EndlessLoop} It computed for too long.
    */
-  resume(): Turn {
+  resume(hasNativeStacks: boolean): Turn {
     const { channel } = this;
     let calls = channel.values[Value.calls];
     let silentMs = 0;
@@ -96,7 +94,11 @@ export class Thread {
         this.#end();
         throw new EndlessLoop(
           `computes for ${MAX_COMPUTE_MS / 1000} s without a system call`,
-          "Look for a loop that never ends. For its stack, test a build for your system instead of WebAssembly",
+          `Look for a loop that never ends${
+            hasNativeStacks
+              ? ". For its stack, test a build for your system instead of WebAssembly"
+              : ""
+          }`,
         );
       }
     }

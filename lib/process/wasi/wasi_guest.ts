@@ -3,14 +3,18 @@ import process from "node:process";
 import {
   type Coverage,
   HOLD_IMPORT,
+  type ProgramFile,
   type Runtime,
 } from "../../runtimes/runtime.ts";
 import { END_OF_STACKS } from "../../runtimes/shared/stacks.ts";
 import { type Guest, type GuestHost, Unsupported } from "../guest.ts";
 import type { ProcessExit, Usage } from "../machine.ts";
 import { type Launch, TRAPPED, Turn, Value } from "./channel.ts";
-import { type Thread, WITHOUT_WASI } from "./thread.ts";
+import type { Thread } from "./thread.ts";
 
+/** The next step for a program that can't run here, in real time either. */
+const WITHOUT_WASI =
+  "Change that, or test a build for your system instead of WebAssembly";
 /** A trap is reported like the `abort` of a native program. */
 const ABORTED: ProcessExit = { code: null, signal: "SIGABRT" };
 
@@ -18,6 +22,7 @@ const ABORTED: ProcessExit = { code: null, signal: "SIGABRT" };
 export class WasiGuest implements Guest {
   readonly #thread: Thread;
   readonly #host: GuestHost;
+  readonly #file: ProgramFile;
   readonly #runtime: Runtime | undefined;
   /** The program, until its first run. */
   #launch: Launch | undefined;
@@ -33,8 +38,10 @@ export class WasiGuest implements Guest {
     thread: Thread,
     launch: Launch,
     host: GuestHost,
+    file: ProgramFile,
     runtime?: Runtime,
   ) {
+    this.#file = file;
     this.#runtime = runtime;
     this.#thread = thread;
     this.#launch = launch;
@@ -129,7 +136,7 @@ export class WasiGuest implements Guest {
     const { stdout, stderr } = this.#thread.channel;
     this.#fillStdin();
     try {
-      return this.#thread.resume();
+      return this.#thread.resume(this.#runtime?.stacks !== undefined);
     } finally {
       // Text decoders don't accept shared memory.
       if (stderr.length > 0) this.#host.log(stderr.read().slice());
@@ -150,6 +157,10 @@ export class WasiGuest implements Guest {
   #reportEnd(): void {
     const { unsupported, values } = this.#thread.channel;
     const action = new TextDecoder().decode(unsupported.read().slice());
+    const known = values[Value.keptYielding] && this.#runtime?.advice?.yielding;
+    if (known && this.#file.has(known.symbol)) {
+      throw new Unsupported(`${action}. ${known.reason}`, WITHOUT_WASI);
+    }
     if (action !== "") throw new Unsupported(action, WITHOUT_WASI);
     if (this.#printsStacks && !values[Value.failsCall]) {
       this.#host.log(new TextEncoder().encode(`${END_OF_STACKS}\n`));

@@ -20,7 +20,8 @@ export async function openWasiGuests(
   pace?: Pace,
 ): Promise<Guests> {
   const module = loadModule(path);
-  const runtime = runtimeOf(programFile(path, () => readFileSync(path)));
+  const file = programFile(path, () => readFileSync(path));
+  const runtime = runtimeOf(file);
   await Thread.prepare();
   /** The thread of each node, which holds its files. */
   const threads = new Map<string | number, Thread>();
@@ -32,7 +33,7 @@ export async function openWasiGuests(
       const seed = host.random("bytes").int(SEEDS);
       const asksAtLocks = host.experiment !== undefined;
       const launch = { module, args, seed, pace, asksAtLocks };
-      return new WasiGuest(thread, launch, host, runtime);
+      return new WasiGuest(thread, launch, host, file, runtime);
     },
     close() {
       for (const thread of threads.values()) thread.release();

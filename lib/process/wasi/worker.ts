@@ -4,6 +4,7 @@ import { Unsupported } from "../guest.ts";
 import { Channel, type Launch, TRAPPED, Turn, Value } from "./channel.ts";
 import { Disk } from "./disk.ts";
 import { Killed, Scheduler } from "./scheduler.ts";
+import { EndlessYield } from "./streams.ts";
 import { runProgram } from "./system_calls.ts";
 
 const channel = new Channel(workerData);
@@ -18,6 +19,9 @@ parentPort!.on("message", (launch: Launch) => {
     channel.values[Value.exitCode] = runProgram(launch, scheduler, disk);
   } catch (error) {
     if (error instanceof Unsupported) {
+      channel.values[Value.keptYielding] = Number(
+        error instanceof EndlessYield,
+      );
       channel.unsupported.write(encoder.encode(error.message));
     } else if (!(error instanceof Killed)) reportTrap(error);
   }

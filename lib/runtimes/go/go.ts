@@ -36,12 +36,13 @@ export const go: Runtime = {
   hasFramePointers: true,
   probe: { leakyLibrary },
   advice: {
-    spinning:
-      "If a select in a loop has an empty default, remove that default. Otherwise look for a loop that never ends",
     launcher: "go run",
-    yielding: "In WebAssembly, Go does so after a call of signal.Notify",
+    yielding: {
+      symbol: "os/signal.Notify",
+      reason: "In WebAssembly, Go does so after a call of signal.Notify",
+    },
     browserBuild: {
-      imports: /^go(js)?\./,
+      imports: /^go(js)?\.runtime\.wasmExit$/,
       fix: "use GOOS=wasip1 instead of GOOS=js",
     },
     rounding: "Reply in Maelstrom's Go library",

@@ -97,7 +97,7 @@ function typeOf({ name, args }: Call): number[] {
 
 function importOf({ name }: Call, index: number): number[] {
   const path = name.includes(".") ? name : `wasi_snapshot_preview1.${name}`;
-  return [...path.split(".").flatMap(text), KIND.func, ...leb(index)];
+  return [...path.split(/\.(.*)/, 2).flatMap(text), KIND.func, ...leb(index)];
 }
 
 function section(id: number, items: number[][]): number[] {

@@ -59,7 +59,10 @@ type Start = (
 ) => Observed;
 
 /** Runs one test of a program. `use` may start it several times. */
-function withGuests<T>(code: Code, use: (start: Start) => T): Promise<T> {
+function withGuests<T>(
+  code: Code | Uint8Array,
+  use: (start: Start) => T,
+): Promise<T> {
   return withProgram(code, async (file) => {
     const guests = await openWasiGuests(file);
     const started: Guest[] = [];
@@ -305,9 +308,10 @@ test("wasi: sockets, unknown calls, and too much memory or disk are unsupported"
 
 test("wasi: a file that is no WASI program is refused in one line", async () => {
   const files: [Code | Uint8Array, string][] = [
-    [call("gojs.debug"), "use GOOS=wasip1 instead of GOOS=js"],
+    [call("gojs.runtime.wasmExit"), "use GOOS=wasip1 instead of GOOS=js"],
     [call("wasi.thread-spawn"), "uses threads"],
     [call("sock_open"), "uses network sockets"],
+    [call("go.custom"), "imports go.custom"],
     [call("env.abort"), "imports env.abort"],
     [assemble([], "_initialize"), "doesn't export _start"],
     [assemble(CAT).subarray(0, -1), "is not valid WebAssembly"],
@@ -345,3 +349,42 @@ test("wasi: a machine runs a program in real and in virtual time", () =>
       machine.close();
     }
   }));
+
+test("wasi: only a program that isn't built for wasip1 is told to be", async () => {
+  for (const isWasi of [false, true]) {
+    const code = [call("env.abort"), isWasi ? call("sched_yield") : []];
+    const { message } = await assertRejects(
+      () => withProgram(code, (bin) => openMachine({ bin, seed: 1 })),
+      MachineError,
+    );
+    assertEquals(message.endsWith("build it for wasip1"), !isWasi);
+  }
+});
+
+test("wasi: signal.Notify is blamed only if a Go program has it, and keeps yielding", async () => {
+  const yields = [
+    call("fd_fdstat_set_flags", STDIN, NONBLOCK),
+    forever(call("sched_yield")),
+  ];
+  const cases: [string, Code, boolean][] = [
+    ["go:buildid os/signal.Notify", yields, true],
+    ["go:buildid", yields, false],
+    ["os/signal.Notify", yields, false],
+    ["go:buildid os/signal.Notify", call("sock_accept", FILE, 0, 0), false],
+  ];
+  for (const [symbols, code, isBlamed] of cases) {
+    const customSection = [0, symbols.length + 1, 0, ...Buffer.from(symbols)];
+    await withGuests(
+      Uint8Array.of(...assemble(code), ...customSection),
+      (start) => {
+        const { guest } = start();
+        guest.write(Buffer.of(1));
+        const { message } = assertThrows(
+          () => guest.run(10 * CALLS),
+          Unsupported,
+        );
+        assertEquals(message.includes("signal.Notify"), isBlamed, symbols);
+      },
+    );
+  }
+});

@@ -241,11 +241,19 @@ Deno.test("native: a crash of any thread ends the program", async () => {
   assertEquals((await exitOf("ctypes.string_at(0)")).signal, "SIGSEGV");
 });
 
+const LOCK_TWICE =
+  `import fcntl; files = [open("f", "w") for _ in "ab"]\nfor f in files: fcntl.flock(f, fcntl.LOCK_EX)`;
+/** Returns code that blocks in a process whose command line is `cargo -q SUBCOMMAND`. */
+const asCargo = (subcommand: string) => `
+with open("${subcommand}", "w") as f: f.write(${JSON.stringify(LOCK_TWICE)})
+os.execve(sys.executable, ["bin/cargo", "-q", "${subcommand}"], {**os.environ, "PYTHONHOME": sys.base_prefix})`;
+
 const UNSUPPORTED: [string, RegExp][] = [
-  ["while True: pass", /^computes for 5 s .* make it wait/],
+  ["while True: pass", /^computes for 5 s [^.]*\. Look for a loop that never/],
+  [asCargo("run"), / 73\. The waiting process is cargo run: build the program/],
   [
-    `import fcntl; files = [open("f", "w") for _ in "ab"]\nfor f in files: fcntl.flock(f, fcntl.LOCK_EX)`,
-    /^waits for something outside the node.* 73\. .* cargo run.* name the built program/,
+    asCargo("other"),
+    /^waits for something outside.* 73\. Test it in real time/,
   ],
 ];
 
