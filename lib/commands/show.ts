@@ -161,7 +161,7 @@ function leftOutLines({ leftOut }: OpenRun): string[] {
       ? [`${plural(echoes, "log line")} in which a node only repeats a message`]
       : [],
   ];
-  const where = logs + echoes > 0 ? " node-logs/ has the whole logs." : "";
+  const where = logs + echoes > 0 ? " The logs are in node-logs/." : "";
   return parts.length > 0 ? [`Left out: ${listed(parts)}.${where}`] : [];
 }
 

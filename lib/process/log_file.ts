@@ -1,14 +1,31 @@
 /** The file with a program's stderr. */
-import { closeSync, openSync, writeSync } from "node:fs";
+import { Buffer } from "node:buffer";
+import {
+  closeSync,
+  fstatSync,
+  openSync,
+  readFileSync,
+  writeFileSync,
+  writeSync,
+} from "node:fs";
 
 /** The size of a batch in bytes, and the longest time for which it waits, in ms of real time. */
 const BATCH = { bytes: 1 << 16, ms: 200 };
+/** A log that grows beyond this size loses its middle. */
+export const MAX_LOG_BYTES = 100e6;
+/** A cut keeps about this much of the start, and as much of the end. */
+const KEPT_BYTES = 2e6;
+/** A cut moves at most this far to reach a line break, in bytes. */
+const MAX_SHIFT = 10_000;
+const CUT_NOTE = /^\n\[Gyre cut (\d+) bytes here, .*\]\n/;
 
 /** A log file that can't be written is no fault of the program, which goes on without it. */
 export class LogFile {
+  readonly #path: string;
   readonly #onError: ((error: Error) => void) | undefined;
   readonly #batch: Uint8Array;
   #length = 0;
+  #fileBytes = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #file: number | undefined;
 
@@ -18,10 +35,12 @@ export class LogFile {
     isBatched: boolean,
     onError?: (error: Error) => void,
   ) {
+    this.#path = path;
     this.#onError = onError;
     this.#batch = new Uint8Array(isBatched ? BATCH.bytes : 0);
     try {
       this.#file = openSync(path, "a");
+      this.#fileBytes = fstatSync(this.#file).size;
     } catch (error) {
       onError?.(error as Error);
     }
@@ -35,6 +54,12 @@ export class LogFile {
     this.#batch.set(bytes, this.#length);
     this.#length += bytes.length;
     this.#timer ??= setTimeout(() => this.#flush(), BATCH.ms);
+  }
+
+  /** Removes the middle of a long log. */
+  cut(): void {
+    this.#flush();
+    this.#attempt(() => this.#cut());
   }
 
   close(): void {
@@ -52,15 +77,50 @@ export class LogFile {
   }
 
   #store(bytes: Uint8Array): void {
-    if (this.#file === undefined) return;
-    try {
+    this.#attempt((file) => {
       // A full disk first takes a part of the bytes, and only the next write fails.
       for (let at = 0; at < bytes.length;) {
-        at += writeSync(this.#file, bytes.subarray(at));
+        // Real time decides on the batches, so they must not decide on the cut.
+        if (this.#fileBytes >= MAX_LOG_BYTES) this.#cut();
+        const room = MAX_LOG_BYTES - this.#fileBytes;
+        const count = writeSync(file, bytes.subarray(at, at + room));
+        this.#fileBytes += count;
+        at += count;
       }
+    });
+  }
+
+  #cut(): void {
+    const kept = withoutMiddle(readFileSync(this.#path));
+    writeFileSync(this.#path, kept);
+    this.#fileBytes = kept.length;
+  }
+
+  #attempt(action: (file: number) => void): void {
+    if (this.#file === undefined) return;
+    try {
+      action(this.#file);
     } catch (error) {
       this.close();
       this.#onError?.(error as Error);
     }
   }
+}
+
+/** Replaces the middle of a log with a note. Its count includes that of an earlier note. */
+function withoutMiddle(log: Buffer): Buffer {
+  if (log.length < 2 * (KEPT_BYTES + MAX_SHIFT)) return log;
+  const textAt = (at: number) => log.toString("latin1", at, at + MAX_SHIFT);
+  const lineEnd = (at: number) => at + Math.max(0, textAt(at).indexOf("\n"));
+  const from = lineEnd(KEPT_BYTES);
+  const to = lineEnd(log.length - KEPT_BYTES) + 1;
+  const [oldNote = "", oldCount = 0] = CUT_NOTE.exec(textAt(from)) ?? [];
+  const count = to - from - oldNote.length + Number(oldCount);
+  const note =
+    `\n[Gyre cut ${count} bytes here, because the log was too long]\n`;
+  return Buffer.concat([
+    log.subarray(0, from),
+    Buffer.from(note),
+    log.subarray(to),
+  ]);
 }

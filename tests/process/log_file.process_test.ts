@@ -1,7 +1,7 @@
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { LogFile } from "../../lib/process/log_file.ts";
+import { LogFile, MAX_LOG_BYTES } from "../../lib/process/log_file.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
 
 const encode = (text: string) => new TextEncoder().encode(text);
@@ -37,4 +37,32 @@ test({
     file.close();
     assertEquals(errors.length, 1);
   },
+});
+
+test("a long log keeps its start and its end, and counts the rest across restarts", () => {
+  const path = join(temporaryFolder(), "n0.log");
+  const line = `${"é".repeat(500)}\n`;
+  const chunk = encode(line.repeat(1000));
+  let total = 0;
+  for (const run of [1, 2, 3]) {
+    const file = new LogFile(path, run === 2);
+    for (
+      const bytes of [
+        encode(`start ${run}\n`),
+        ...Array(66).fill(chunk),
+        encode("end\n"),
+      ]
+    ) {
+      file.write(bytes);
+      total += bytes.length;
+    }
+    file.close();
+    const { size } = Deno.statSync(path);
+    assert(run === 1 ? size === total : size <= MAX_LOG_BYTES);
+  }
+  const [start, count, end] = Deno.readTextFileSync(path).split(
+    /\n\[Gyre cut (\d+) bytes .*\n/,
+  );
+  assertEquals(`${start}\n${end}`.replaceAll(line, ""), "start 1\nend\n");
+  assertEquals(encode(start! + end).length + Number(count), total);
 });

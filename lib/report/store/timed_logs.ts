@@ -11,8 +11,8 @@ const MAX_LINES = 500_000;
 const MAX_CHARACTERS = 50_000_000;
 
 /**
- * Collects log lines, except those that only repeat a message. The complete
- * logs are in `node-logs/`.
+ * Collects log lines, except those that only repeat a message. Those are only
+ * in `node-logs/`.
  */
 export class TimedLogs {
   readonly lines: LogLine[] = [];
