@@ -19,6 +19,8 @@ export interface Guest {
    * @throws {Unsupported}
    */
   run(calls: number): number | undefined;
+  /** Whether Gyre delays one of its threads, which would otherwise run. */
+  isHeldUp?(): boolean;
   usage(): Usage;
   coverage?(): Coverage | undefined;
   /** Measures its CPU time. Only the difference across a call of `run` has a meaning. */

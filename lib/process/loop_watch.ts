@@ -1,4 +1,4 @@
-/** Notices an endless loop that makes system calls, as each loop does that allocates memory. */
+/** Notices an endless loop that makes system calls, to allocate memory, to log or to read the clock. */
 import { EndlessLoop, type Guest } from "./guest.ts";
 
 /** A guest may use this much CPU time without output, in ms. Before its first output, it may be compiling itself. */
@@ -10,8 +10,16 @@ const PERIOD_US = 1e6;
 const UNMEASURED_MS = 100;
 /** A guest that has used this much CPU time without output may be the reason for a stall, in ms. */
 const SUSPECT_MS = 500;
+/** A guest may log this much without output, unless it waits in between. */
+const MAX_LOGGED_BYTES = 32e6;
+/** That count restarts after this much virtual time, in µs, so a node that polls may keep a modest log. */
+const LOG_PERIOD_US = 10e6;
+/** A guest that has logged this much may already be in its loop. */
+const SUSPECT_BYTES = 100_000;
+/** A guest spins once it has neither waited nor sent a message for this long, in µs. */
+const SPIN_US = 500_000;
 
-/** Adds up the CPU time that a guest uses without output. A busy machine makes no difference. */
+/** Adds up the CPU time and the log of a guest without output. A busy machine makes no difference. */
 export class LoopWatch {
   readonly #guest: Guest;
   readonly #isStalled: (() => boolean) | undefined;
@@ -19,6 +27,12 @@ export class LoopWatch {
   #untilUs = 0;
   #realMs = 0;
   #cpuMs = 0;
+  #loggedBytes = 0;
+  #loggedSinceUs = 0;
+  #nowUs = 0;
+  #outputUs = 0;
+  /** The end of its last wait; `Infinity` while it waits. */
+  #busySinceUs = Infinity;
 
   /** @param isStalled Called while the guest computes. Returns whether the search has run out of patience. */
   constructor(guest: Guest, isStalled?: () => boolean) {
@@ -31,8 +45,30 @@ export class LoopWatch {
     return this.#realMs >= UNMEASURED_MS;
   }
 
+  /** Whether the guest is still logging or computing, so that new input is not the reason. */
+  get isOccupied(): boolean {
+    return this.#loggedBytes > SUSPECT_BYTES || this.isComputing;
+  }
+
+  /** Whether the guest fell silent when it stopped waiting. One that polls by design goes on sending. */
+  get isSpinning(): boolean {
+    return this.#outputUs < this.#busySinceUs + SPIN_US &&
+      this.#nowUs > Math.max(this.#outputUs, this.#busySinceUs) + SPIN_US;
+  }
+
+  /** Notes that the guest has written to stderr. */
+  logged(bytes: number): void {
+    if (this.#nowUs > this.#loggedSinceUs + LOG_PERIOD_US) {
+      this.#loggedBytes = 0;
+    }
+    if (this.#loggedBytes === 0) this.#loggedSinceUs = this.#nowUs;
+    this.#loggedBytes += bytes;
+  }
+
   /** Notes that the guest has written to stdout. */
   wentOn(): void {
+    this.#outputUs = this.#nowUs;
+    this.#loggedBytes = 0;
     this.#maxMs = MAX_SILENT_MS;
     this.#untilUs = 0;
   }
@@ -44,6 +80,8 @@ export class LoopWatch {
    */
   run(calls: number, nowUs: number): number | undefined {
     this.#restartIfDue(nowUs);
+    this.#nowUs = nowUs;
+    this.#busySinceUs = Math.min(this.#busySinceUs, nowUs);
     const guest = this.#guest;
     const cpuMs = this.isComputing ? guest.cpuMs?.() : undefined;
     const startMs = performance.now();
@@ -52,6 +90,18 @@ export class LoopWatch {
     // The sum falls when one of its processes ends.
     if (cpuMs !== undefined) this.#cpuMs += Math.max(0, guest.cpuMs!() - cpuMs);
     this.#restartIfDue(nowUs);
+    if (untilNs !== undefined && !guest.isHeldUp?.()) {
+      this.#busySinceUs = Infinity;
+      this.#loggedBytes = 0;
+    }
+    if (this.#loggedBytes > MAX_LOGGED_BYTES) {
+      throw new EndlessLoop(
+        `logs ${
+          MAX_LOGGED_BYTES / 1e6
+        } MB without waiting or sending a message`,
+        "Look for a loop that never ends",
+      );
+    }
     if (this.#cpuMs >= this.#maxMs) {
       this.#giveUp("test it in real time, with gyre test");
     }

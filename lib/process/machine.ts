@@ -42,7 +42,7 @@ export interface ProcessOptions {
   onExit?(exit: ProcessExit): void;
   /** It was ended because it did something that can't be simulated, such as "is a 32-bit program". The text may end with a next step. */
   onUnsupported?(action: string): void;
-  /** It seems to be in an endless loop. Its stacks follow in its log, and then `onUnsupported` is called. */
+  /** It seems to be in an endless loop. Its stacks follow in its log. Then `onUnsupported` is called, unless the test is already over. */
   onLoop?(): void;
   /** It has run in virtual time until it had to wait. That took `ms` of real time. */
   onRun?: ((ms: number, hadInput: boolean) => void) | undefined;

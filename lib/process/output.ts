@@ -65,6 +65,11 @@ export class ProcessOutput {
     this.#stderr.write(bytes);
   }
 
+  /** Removes the middle of the log file, if that is long. */
+  cutLog(): void {
+    this.#file?.cut();
+  }
+
   /** Passes on a last line of stdout without a line break. */
   endStdout(): void {
     this.#stdout.end();

@@ -106,6 +106,7 @@ export class VirtualProcess implements NodeProcess {
       },
       log: (bytes) => {
         this.#logBytes += bytes.length;
+        this.#watch.logged(bytes.length);
         this.#output.stderr(bytes);
       },
       refused: (refusal) => this.#refusals.add(refusal),
@@ -169,6 +170,7 @@ export class VirtualProcess implements NodeProcess {
   dumpStacks(loops = false): void {
     try {
       if (this.#isOver || !this.#guest.askForStacks?.(loops)) return;
+      if (!loops && this.#watch.isSpinning) this.#options.onLoop?.();
       this.#output.divert();
       this.#awaitStacks(loops);
     } catch (error) {
@@ -251,6 +253,7 @@ export class VirtualProcess implements NodeProcess {
       if (line) sentences.push(`Its last input before that was ${line}`);
       this.#options.onLoop?.();
       this.dumpStacks(true);
+      this.#output.cutLog();
     }
     if (error.nextStep) sentences.push(error.nextStep);
     this.#options.onUnsupported?.(sentences.join(". "));
@@ -258,7 +261,7 @@ export class VirtualProcess implements NodeProcess {
   }
 
   #passInput(): void {
-    if (!this.#watch.isComputing) this.#lastInput = this.#input;
+    if (!this.#watch.isOccupied) this.#lastInput = this.#input;
     if (this.#input !== "") this.#guest.write(encoder.encode(this.#input));
     if (this.#endsInput) this.#guest.endInput();
     this.#input = "";

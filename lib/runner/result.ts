@@ -40,7 +40,7 @@ export interface TestResult {
   stacks?: readonly Stacks[];
   /** The thread switch that the failure needs, if experiments have shown one. */
   threadSwitch?: ThreadSwitch | undefined;
-  /** The node whose endless loop ended the test. */
+  /** The node that was in an endless loop when the test ended. */
   looping?: string | undefined;
   /** For each node of a short run, the kinds of bugs that it could show. */
   coverage?: readonly (Coverage | undefined)[];

@@ -1,5 +1,5 @@
 /** Data races, the stacks of stuck nodes, and the blind spots of a search, with real programs. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { echoInPython, GYRE } from "./native/gyre.ts";
@@ -220,4 +220,25 @@ Deno.test("threads: a search names the node, the input and the stack of an endle
   match(stdout, /^No verdict for seed 1: n0 computes .* was {.*"type":"echo"/);
   match(stdout, /at +loop.go:[78] +retry\n +from +loop.go:15 +main.func1\n/);
   assertEquals(code, 3);
+});
+
+Deno.test("threads: a loop that logs ends the test with its line, and leaves a short log", async () => {
+  const loop = `while "echo" in body: print("x" * 2000, file=sys.stderr)`;
+  using project = new Project({ "node.py": echoInPython("", loop) });
+  const { stdout } = await project.gyre(`${ECHO} --virtual-time --bin node.py`);
+  match(stdout, /no verdict. n0 logs 32 MB [^]* at +node.py:5 /);
+  const log = project.read("store/latest/node-logs/n0.log");
+  assert(log.length < 5e6 && log.includes("[Gyre cut "));
+});
+
+Deno.test("threads: a loop that reads the clock gets its line", async () => {
+  using project = withGo("loop.go");
+  project.write({
+    "loop.go": project.read("loop.go").replace(
+      "var kept []byte",
+      'import "time"',
+    ).replace(/kept = .*/, "time.Now()"),
+  });
+  const { stdout } = await project.gyre(`${ECHO} --virtual-time --bin .`);
+  match(stdout, /at +loop.go:8 +retry\n/);
 });

@@ -25,6 +25,8 @@ export type Handlers = Partial<Record<CallName, Handler>>;
 export interface Wait {
   /** Its timeout on the node's monotonic clock. */
   untilNs: number;
+  /** Whether Gyre imposes the wait, and the program has not asked for it. */
+  isImposed?: boolean;
   isReady?(): boolean;
   /** Like `isReady`, but all other threads go first. */
   isReadyWhenIdle?(): boolean;

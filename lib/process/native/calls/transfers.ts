@@ -58,6 +58,7 @@ export function awaitRoom(thread: Thread): Wait | undefined {
   ) return undefined;
   return {
     untilNs: thread.node.clock.ns + FULL_PIPE_NS,
+    isImposed: true,
     finish: () => whenReady(thread, copyOf(thread, thread.int(0)), POLL.OUT),
   };
 }
