@@ -1,5 +1,6 @@
 /** Notices an endless loop that makes system calls, to allocate memory, to log or to read the clock. */
 import { EndlessLoop, type Guest } from "./guest.ts";
+import type { ProcessOptions } from "./machine.ts";
 
 /** A guest may use this much CPU time without output, in ms. Before its first output, it may be compiling itself. */
 const MAX_SILENT_MS = 10_000;
@@ -14,30 +15,37 @@ const SUSPECT_MS = 500;
 const MAX_LOGGED_BYTES = 32e6;
 /** That count restarts after this much virtual time, in µs, so a node that polls may keep a modest log. */
 const LOG_PERIOD_US = 10e6;
-/** A guest that has logged this much may already be in its loop. */
+/** A guest that has logged this much, or ignored a request for this long, may already be in its loop. */
+const SUSPECT_US = 5000;
 const SUSPECT_BYTES = 100_000;
 /** A guest spins once it has neither waited nor sent a message for this long, in µs. */
 const SPIN_US = 500_000;
+/** A guest that spins may ignore a request for this long, in µs. Its client has given up by then. */
+const MAX_IGNORED_US = 6e6;
+/** A longer gap between two runs of a busy guest is a pause, and counts only this much, in µs. */
+const MAX_GAP_US = 100_000;
+
+type WatchOptions = Pick<ProcessOptions, "isStalled" | "hasRequest">;
 
 /** Adds up the CPU time and the log of a guest without output. A busy machine makes no difference. */
 export class LoopWatch {
   readonly #guest: Guest;
-  readonly #isStalled: (() => boolean) | undefined;
+  readonly #options: WatchOptions;
   #maxMs = MAX_STARTING_MS;
   #untilUs = 0;
   #realMs = 0;
   #cpuMs = 0;
   #loggedBytes = 0;
   #loggedSinceUs = 0;
+  #ignoredUs = 0;
   #nowUs = 0;
   #outputUs = 0;
   /** The end of its last wait; `Infinity` while it waits. */
   #busySinceUs = Infinity;
 
-  /** @param isStalled Called while the guest computes. Returns whether the search has run out of patience. */
-  constructor(guest: Guest, isStalled?: () => boolean) {
+  constructor(guest: Guest, options: WatchOptions) {
     this.#guest = guest;
-    this.#isStalled = isStalled;
+    this.#options = options;
   }
 
   /** Whether the guest has been computing without output. */
@@ -47,12 +55,14 @@ export class LoopWatch {
 
   /** Whether the guest is still logging or computing, so that new input is not the reason. */
   get isOccupied(): boolean {
-    return this.#loggedBytes > SUSPECT_BYTES || this.isComputing;
+    return this.#loggedBytes > SUSPECT_BYTES || this.#ignoredUs > SUSPECT_US ||
+      this.isComputing;
   }
 
   /** Whether the guest fell silent when it stopped waiting. One that polls by design goes on sending. */
   get isSpinning(): boolean {
-    return this.#outputUs < this.#busySinceUs + SPIN_US &&
+    const hasStarted = this.#maxMs === MAX_SILENT_MS;
+    return hasStarted && this.#outputUs < this.#busySinceUs + SPIN_US &&
       this.#nowUs > Math.max(this.#outputUs, this.#busySinceUs) + SPIN_US;
   }
 
@@ -68,7 +78,7 @@ export class LoopWatch {
   /** Notes that the guest has written to stdout. */
   wentOn(): void {
     this.#outputUs = this.#nowUs;
-    this.#loggedBytes = 0;
+    this.#loggedBytes = this.#ignoredUs = 0;
     this.#maxMs = MAX_SILENT_MS;
     this.#untilUs = 0;
   }
@@ -80,6 +90,9 @@ export class LoopWatch {
    */
   run(calls: number, nowUs: number): number | undefined {
     this.#restartIfDue(nowUs);
+    if (this.#busySinceUs < nowUs && this.#options.hasRequest?.()) {
+      this.#ignoredUs += Math.min(nowUs - this.#nowUs, MAX_GAP_US);
+    }
     this.#nowUs = nowUs;
     this.#busySinceUs = Math.min(this.#busySinceUs, nowUs);
     const guest = this.#guest;
@@ -92,7 +105,7 @@ export class LoopWatch {
     this.#restartIfDue(nowUs);
     if (untilNs !== undefined && !guest.isHeldUp?.()) {
       this.#busySinceUs = Infinity;
-      this.#loggedBytes = 0;
+      this.#loggedBytes = this.#ignoredUs = 0;
     }
     if (this.#loggedBytes > MAX_LOGGED_BYTES) {
       throw new EndlessLoop(
@@ -102,10 +115,21 @@ export class LoopWatch {
         "Look for a loop that never ends",
       );
     }
+    if (this.#ignoredUs > MAX_IGNORED_US && this.isSpinning) {
+      throw new EndlessLoop(
+        `runs for ${
+          MAX_IGNORED_US / 1e6
+        } s after a request without waiting or sending a message`,
+        "Look for a loop that never ends",
+      );
+    }
     if (this.#cpuMs >= this.#maxMs) {
       this.#giveUp("test it in real time, with gyre test");
     }
-    if (this.isComputing && this.#isStalled?.() && this.#cpuMs >= SUSPECT_MS) {
+    if (
+      this.isComputing && this.#options.isStalled?.() &&
+      this.#cpuMs >= SUSPECT_MS
+    ) {
       this.#giveUp("raise --stall-seconds");
     }
     return untilNs;

@@ -48,6 +48,8 @@ export interface ProcessOptions {
   onRun?: ((ms: number, hadInput: boolean) => void) | undefined;
   /** Called while it computes in virtual time without output. Returns whether to take that for an endless loop now. */
   isStalled?: (() => boolean) | undefined;
+  /** Returns whether a client's request has arrived since its last message. */
+  hasRequest?: (() => boolean) | undefined;
 }
 
 /** The errors of a node's clocks. */

@@ -112,7 +112,7 @@ export class VirtualProcess implements NodeProcess {
       refused: (refusal) => this.#refusals.add(refusal),
       exited: (exit) => this.#exit = exit,
     });
-    this.#watch = new LoopWatch(this.#guest, options.isStalled);
+    this.#watch = new LoopWatch(this.#guest, options);
     this.#output = new ProcessOutput(options, { batchesLog: true });
     this.#runAt(time.nowUs() + this.#random.int(MAX_START_US));
   }

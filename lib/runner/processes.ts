@@ -1,5 +1,6 @@
 /** The nodes of a test as processes: their starts, signals, crashes and logs. */
 import { join } from "node:path";
+import { isClient } from "../explain/traffic.ts";
 import { IN_REAL_TIME } from "../process/guest.ts";
 import type {
   ClockFault,
@@ -101,6 +102,7 @@ export class Processes {
     const read = this.threads.follow(node, () => this.#counts(node));
     const errors = new LogErrors();
     this.#errors.set(node, errors);
+    let hasRequest = false;
     const process = await machine.start({
       file: bin,
       node,
@@ -110,6 +112,7 @@ export class Processes {
       onLine: (line) => {
         if (this.#isOver) return;
         if (this.starts(node) === 1) this.#heldBack ??= gate.firstWaiting;
+        hasRequest = false;
         gate.open();
         errors.sentMs = machine.time.nowUs() / 1000;
         network.fromNode(node, line);
@@ -123,6 +126,7 @@ export class Processes {
         this.threads.looping ??= node;
       },
       isStalled: this.#context.isStalled,
+      hasRequest: () => hasRequest,
       onRun: this.#context.onRun,
       onLog: (line) => {
         const isDump = read(line);
@@ -137,7 +141,10 @@ export class Processes {
     this.#processes.set(node, process);
     if (this.#isOver) return void process.stop();
     this.#starts.set(node, this.starts(node) + 1);
-    network.started(node, (line, src) => gate.write(line, src));
+    network.started(node, (line, src) => {
+      hasRequest ||= isClient(src);
+      gate.write(line, src);
+    });
   }
 
   kill(node: string): void {

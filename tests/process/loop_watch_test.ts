@@ -5,6 +5,8 @@ import { LoopWatch } from "../../lib/process/loop_watch.ts";
 
 /** The actions of a guest in one run. */
 interface Step {
+  hasRequest?: boolean;
+  pausedUs?: number;
   logs?: number;
   sends?: boolean;
   waits?: boolean;
@@ -22,10 +24,12 @@ function watched(stepAt: (index: number) => Step): LoopWatch {
       return step.waits || step.isHeldUp ? 1 : undefined;
     },
   };
-  const watch = new LoopWatch(guest as Guest);
-  for (let i = 0; i < 1000; i++) {
+  const watch = new LoopWatch(guest as Guest, {
+    hasRequest: () => step.hasRequest ?? false,
+  });
+  for (let i = 0, us = 0; i < 1000; i++) {
     step = stepAt(i);
-    watch.run(1, i * 100_000);
+    watch.run(1, us += step.pausedUs ?? 100_000);
   }
   return watch;
 }
@@ -49,6 +53,17 @@ Deno.test("a chatty node that waits, sends, or logs slowly is in no loop", () =>
 Deno.test("a node spins only if it fell silent when it stopped waiting", () => {
   assert(watched((i) => ({ waits: i < 900, sends: i <= 900 })).isSpinning);
   assert(!watched((i) => ({ sends: i <= 900 })).isSpinning);
-  assert(!watched((i) => ({ waits: i % 4 === 0 })).isSpinning);
-  assert(!watched(() => ({ waits: true })).isSpinning);
+  assert(!watched((i) => ({ waits: i % 4 === 0, sends: i === 0 })).isSpinning);
+  assert(!watched((i) => ({ sends: i === 0, waits: true })).isSpinning);
+});
+
+Deno.test("a node that spins is ended only if it ignores a request for 6 s", () => {
+  const asked = (stepAt: (index: number) => Step) =>
+    watched((i) => ({ sends: i === 0, hasRequest: true, ...stepAt(i) }));
+  assertThrows(() => asked(() => ({})), EndlessLoop, "runs for 6 s");
+  asked((i) => ({ hasRequest: i > 950 }));
+  asked((i) => ({ hasRequest: i > 990, pausedUs: 60e6 }));
+  asked((i) => ({ waits: i % 50 === 0 }));
+  asked((i) => ({ sends: i < 50 })); // it polls by design
+  asked(() => ({ sends: false })); // it is still starting
 });

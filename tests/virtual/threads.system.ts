@@ -231,7 +231,7 @@ Deno.test("threads: a loop that logs ends the test with its line, and leaves a s
   assert(log.length < 5e6 && log.includes("[Gyre cut "));
 });
 
-Deno.test("threads: a loop that reads the clock gets its line", async () => {
+Deno.test("threads: a loop that reads the clock gets its line, and ends a long test", async () => {
   using project = withGo("loop.go");
   project.write({
     "loop.go": project.read("loop.go").replace(
@@ -241,4 +241,6 @@ Deno.test("threads: a loop that reads the clock gets its line", async () => {
   });
   const { stdout } = await project.gyre(`${ECHO} --virtual-time --bin .`);
   match(stdout, /at +loop.go:8 +retry\n/);
+  const long = await project.gyre("test 1 --seed 1 --virtual-time --bin .");
+  match(long.stdout, /n0 runs for 6 s [^]*at +loop.go:[78] +retry\n/);
 });
