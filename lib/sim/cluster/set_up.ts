@@ -149,8 +149,8 @@ export class SetUp {
         : "";
       return this.#world.failed(
         `${src} replied to ${JSON.stringify(type)} with error ${
-          body["code"]
-        }: ${body["text"]}`,
+          body["code"] ?? "(no code)"
+        }: ${body["text"] ?? "(no text)"}`,
         src,
         { kind: isUnsupported ? "unsupported" : "no-set-up", type },
         hint,
