@@ -55,11 +55,14 @@ async function load(memory: MemoryShare = memoryShare()): Promise<Load> {
   await new Promise((resolve) => setTimeout(resolve, SAMPLE_MS));
   const ms = performance.now() - startMs;
   const isIdle = spareCores(ms) >= MIN_IDLE_CORES;
-  // macOS keeps almost no memory free.
-  const lacksMemory = process.platform !== "darwin" &&
-    memory.freeBytes() < Math.min(SPARE_BYTES, memory.totalBytes / 2);
-  if (lacksMemory || ms > SAMPLE_MS + MAX_LATE_MS) return "full";
+  if (lacksMemory(memory) || ms > SAMPLE_MS + MAX_LATE_MS) return "full";
   return isIdle ? "free" : "busy";
+}
+
+export function lacksMemory(memory: MemoryShare): boolean {
+  // macOS keeps almost no memory free.
+  return process.platform !== "darwin" &&
+    memory.freeBytes() < Math.min(SPARE_BYTES, memory.totalBytes / 2);
 }
 
 /**
