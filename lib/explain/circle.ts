@@ -43,6 +43,9 @@ export function findCircle(
     if (copies.length < FORWARDED.least || !isClient(start?.src ?? "")) {
       continue;
     }
+    // Copies that have died out were in no circle.
+    const halfwayMs = (start!.sentMs + traffic.messages.at(-1)!.sentMs) / 2;
+    if (copies.at(-1)!.sentMs < halfwayMs) continue;
     // Many nodes skip the sender. Only those that can't have done so have a circle of two.
     const hops = paired(copies, true) ?? paired(copies, false);
     const circle = hops?.map(circleOf).find(Boolean);

@@ -188,6 +188,12 @@ function reusedId(traffic: Traffic): ProgramCause | undefined {
       !before || canonical(before.body) === canonical(body) ||
       traffic.crashOf(node, before.sentMs, atMs)
     ) continue;
+    // A node that passes bodies on unchanged doesn't choose their ids.
+    const isPassedOn = traffic.messages.some((one) =>
+      one.dest === node && one.arrivedMs <= atMs &&
+      canonical(one.body) === canonical(body)
+    );
+    if (isPassedOn) return undefined;
     return {
       kind: "reused-id",
       node,

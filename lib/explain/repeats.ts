@@ -14,8 +14,9 @@ const REACTION_MS = 20;
 const JITTER = 0.25;
 /** An interval below this is short, in ms. */
 const SHORT_MS = 50;
-/** Fewer copies show no interval. */
+/** Fewer copies, or copies within a shorter time in ms, show no interval. */
 const MIN_COPIES = 5;
+const MIN_SPAN_MS = 250;
 
 function gapsOf(copies: readonly TracedMessage[]): number[] {
   return copies.slice(1).map(({ sentMs }, i) => sentMs - copies[i]!.sentMs);
@@ -49,6 +50,11 @@ export function remedyForRepeats(
   // Fewer repeats would only hide an error.
   const fails = traffic.at(copies[0]!.reply)?.body.type === "error";
   if (everyMs === undefined || fails || mayBeForwarded(copies, traffic)) {
+    return undefined;
+  }
+  // The gaps within a burst are no timer's.
+  const spanMs = copies.at(-1)!.sentMs - copies[0]!.sentMs;
+  if (spanMs < MIN_SPAN_MS || spanMs > 2 * everyMs * copies.length) {
     return undefined;
   }
   const [, replyMs] = quartilesOf(

@@ -3,6 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { tableLines } from "../../lib/commands/challenges/table.ts";
 import { blameOf } from "../../lib/report/analysis/blame.ts";
+import { stuckOf } from "../../lib/report/analysis/stuck.ts";
 import { gradeOf, shadeOf } from "../../lib/report/analysis/summary.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
@@ -72,4 +73,14 @@ Deno.test("an error without a text is named by its code", async () => {
   const { text } = await testProgram("1", refusing(false));
   match(text, /^.* 11\b/);
   doesNotMatch(text, /undefined/);
+});
+
+Deno.test("a deadlock also leads a run that isn't valid, if no final read succeeded", async () => {
+  const { result, stuck } = await testProgram("3a", () => () => NEVER);
+  assertEquals([result.outcome, stuck], ["invalid", undefined]);
+  const stacks = [{ node: "n0", waits: [{ isLock: true }] }] as never;
+  assertEquals(stuckOf({ ...result, stacks }), {
+    nodes: ["n0"],
+    waitsForLock: true,
+  });
 });

@@ -245,15 +245,18 @@ const OPPOSITES: Record<Remedy["kind"] | "no-handler" | "windows", Opposite> = {
     says: "both got",
   },
   "new-msg-id": {
-    name: "it stores nothing",
-    args: `${COUNTER} --node-count 1 --concurrency 1`,
-    program: (node) => async ({ type, delta }) => {
-      const sum = await read((body) =>
-        node.call("lin-kv", { ...body, key: delta ?? 0 })
-      );
-      return type === "read" ? sum : {};
+    name: "it passes its clients' bodies on, to only one peer",
+    args: "3b --concurrency 2n",
+    program: (node) => {
+      const handle = broadcast(() => {})(node);
+      return (body, src) => {
+        if (body.type === "broadcast" && src.startsWith("c")) {
+          node.send(nextOf(node), body);
+        }
+        return handle(body, src);
+      };
     },
-    says: "but the sum of",
+    says: "although it reached n",
   },
   "copy-msg-id": {
     name: "it replies to itself",

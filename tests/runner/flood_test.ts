@@ -222,3 +222,33 @@ for (
     doesNotMatch(text, /round and round/);
   });
 }
+
+Deno.test("flood: copies that die out are no circle", async () => {
+  const { text } = await testProgram(
+    "3b --node-count 2 --latency 5 --time-limit 1",
+    (node) => {
+      const counts: number[] = [];
+      return broadcast((_, message) => {
+        counts[message] = (counts[message] ?? 0) + 1;
+        if (counts[message] < 200) tellAll(node, message);
+      }, true)(node);
+    },
+  );
+  match(text, /Hint: The nodes sent \d+ messages per request/);
+  doesNotMatch(text, /round and round/);
+});
+
+Deno.test("flood: the gaps within bursts are no interval", async () => {
+  const { text } = await testProgram(
+    "3b --time-limit 1",
+    broadcast((node, message) => {
+      every(node, 1000, async () => {
+        for (let i = 0; i < 20; i++) {
+          await node.sleep(2).then(() => tellAll(node, message));
+        }
+      });
+    }),
+  );
+  match(text, /sent the same "tell"/);
+  doesNotMatch(text, /Fix:/);
+});

@@ -29,7 +29,10 @@ export function stuckOf(result: TestResult): Stuck | undefined {
   const final = history.filter((one) => one.final && isNeverAnswered(one));
   const nodes = [...new Set([...last, ...final].map(({ node }) => node))]
     .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
-  return nodes.length > 0
-    ? { nodes, waitsForLock: nodes.some(waitsForLock) }
-    : undefined;
+  const stuck = { nodes, waitsForLock: nodes.some(waitsForLock) };
+  // Another failure matters more, unless a deadlock has left nothing to check.
+  const leads = result.outcome === "valid" ||
+    stuck.waitsForLock && final.length > 0 &&
+      !history.some((one) => one.final && one.status === "ok");
+  return nodes.length > 0 && leads ? stuck : undefined;
 }

@@ -72,7 +72,7 @@ export interface Summary {
   hints: readonly string[];
   /** The reason why a valid run proves less than it should. */
   gap?: Gap | undefined;
-  /** The nodes of a valid run that have stopped answering. */
+  /** The nodes that have stopped answering. */
   stuck?: Stuck | undefined;
   figures: Figures;
   /**
@@ -118,7 +118,7 @@ export function summaryOf(
     : lateRunOf(result, options, wasFree, isValid && isSet);
   const limits = checked ? checkLimits(figures, checked, late) : [];
   const missed = limits.filter(({ met }) => !met);
-  const stuck = isValid ? stuckOf(result) : undefined;
+  const stuck = stuckOf(result);
   const passesChecks = isValid && !(strict && (hints.length > 0 || stuck));
   return {
     command: ["gyre", "test", ...args].map(quoted).join(" "),

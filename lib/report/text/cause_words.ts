@@ -6,8 +6,13 @@ import type {
   StoreCause,
   ValueCause,
 } from "../../explain/cause.ts";
-import { clientOf, type TracedMessage } from "../../explain/traffic.ts";
+import {
+  clientOf,
+  isBetweenNodes,
+  type TracedMessage,
+} from "../../explain/traffic.ts";
 import { canonicalStart } from "../../util/canonical.ts";
+import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
 
 /** A part of a sentence. A page links it to a time, or to the message with the number `m`. */
@@ -15,6 +20,8 @@ export type Phrase = string | { atMs: number } | { text: string; m: number };
 
 /** The maximum length of a value in a sentence. */
 const MAX_VALUE = 80;
+/** The maximum number of nodes that are named as having a value. */
+const MAX_HOLDERS = 4;
 
 /**
  * A template tag that builds a sentence as phrases, so that a page can turn its
@@ -111,12 +118,21 @@ function aboutValue(
       return say`${it} was still spreading when ${node} was read at ${{
         atMs,
       }}`;
-    case "value-not-sent":
+    case "value-not-sent": {
+      const others = new Set(
+        messages.filter(isBetweenNodes).flatMap(({ dest, arrivals }) =>
+          arrivals > 0 && dest !== origin ? dest : []
+        ),
+      );
+      const holders = others.size > MAX_HOLDERS
+        ? `${others.size} others`
+        : listed([...others]);
       return say`${origin} got ${it}${
         code === undefined ? "" : ` and answered with error ${error}`
       }, but no message with it was sent to ${node}${
-        crash ? say`. ${origin} crashed at ${{ atMs: crash.fromMs }}` : ""
-      }`;
+        others.size > 0 ? `, although it reached ${holders}` : ""
+      }${crash ? say`. ${origin} crashed at ${{ atMs: crash.fromMs }}` : ""}`;
+    }
   }
 }
 

@@ -68,7 +68,7 @@ export function fixText(remedy: Remedy, usesLibrary = false): string {
     case "create-key":
       return "a cas got error 20, because its key has no value yet: set 'create_if_not_exists'";
     case "own-ids":
-      return `different nodes make the same ids: start each id with the 'node_id' from "init" and a separator, as in "n1-7"`;
+      return `different nodes make the same ids: build each id from the 'node_id' from "init", a separator and a counter, as in "n1-7"`;
     case "id-as-string":
       return "return the id as a string";
     case "new-msg-id":

@@ -151,7 +151,7 @@ function headlineOf(
   return `${name}${grade}. ${sentence}`;
 }
 
-/** Returns the verdict of a valid run with stuck nodes. */
+/** Returns the verdict of a run with stuck nodes. */
 function stuckText(
   { nodes, waitsForLock }: Stuck,
   grade: TestResult["outcome"],
@@ -162,9 +162,11 @@ function stuckText(
   const [one, many] = waitsForLock
     ? ["is", "are"]
     : ["seems to be", "seem to be"];
-  const verdict = grade === "invalid"
-    ? "and the test failed"
-    : "although Maelstrom accepts the run";
+  const verdict = grade === "valid"
+    ? "although Maelstrom accepts the run"
+    : grade === "unknown"
+    ? "and the test has no verdict"
+    : "and the test failed";
   return `${who} ${nodes.length === 1 ? one : many} stuck, ${verdict}`;
 }
 
