@@ -6,7 +6,13 @@ import { groupBy } from "../util/group_by.ts";
 import type { ValueCause } from "./cause.ts";
 import { contains, ENVELOPE } from "./relevance.ts";
 import type { Remedy } from "./remedy.ts";
-import { remedyForLastTry, remedyForLateTry, STOPPED_MS } from "./repeats.ts";
+import {
+  isReply,
+  precedesReply,
+  remedyForLastTry,
+  remedyForLateTry,
+  STOPPED_MS,
+} from "./repeats.ts";
 import type { Subject } from "./subject.ts";
 import {
   isBetweenNodes,
@@ -19,6 +25,8 @@ import {
 const SPREADING_MS = 5000;
 /** A node that keeps a value for this long delays it, in ms. */
 const KEPT_MS = 1000;
+/** Nodes that retry mostly begin within this time, in ms. */
+const FIRST_RETRY_MS = 2000;
 
 /** Returns the addition of the first value that a set lacks. */
 export function missingAddition(
@@ -127,7 +135,9 @@ function remedyForLoss(
   if (tries.length > 1) {
     return remedyForLastTry(tries, read!.invokedAt, traffic);
   }
-  const hadTime = read!.invokedAt - sentMs >= STOPPED_MS;
+  // A reply to another message may have cancelled the first retry by mistake.
+  const hadTime = read!.invokedAt - sentMs >= STOPPED_MS &&
+    !precedesReply(tries[0]!, FIRST_RETRY_MS, traffic);
   return hadTime && !repeatsValues(subject) ? { kind: "repeat" } : undefined;
 }
 
@@ -148,9 +158,10 @@ function repeatsValues(subject: Subject): boolean {
   const added = new Set(subject.history.map(({ value }) => `${value}`));
   const sent = new Set<string>();
   for (
-    const { src, dest, body } of subject.traffic.messages.filter(isBetweenNodes)
+    const message of subject.traffic.messages.filter(isBetweenNodes)
   ) {
-    if (body.in_reply_to || /_ok$|^error$/.test(body.type)) continue;
+    if (isReply(message)) continue;
+    const { src, dest, body } = message;
     for (const word of new Set(wordsIn(payloadOf(body)))) {
       const key = `${src} ${dest} ${word}`;
       if (sent.has(key)) return true;

@@ -117,6 +117,24 @@ function isStaleCas(
   return later < reads.length && 2 * later < copies.length;
 }
 
+/** Whether the sender of a lost message got a reply to another one from the same peer within some ms. */
+export function precedesReply(
+  { src, dest, sentMs }: TracedMessage,
+  withinMs: number,
+  traffic: Traffic,
+): boolean {
+  return traffic.messages.some((one) =>
+    one.src === dest && one.dest === src && isReply(one) &&
+    one.body.type !== "error" &&
+    sentMs <= one.arrivedMs && one.arrivedMs <= sentMs + withinMs
+  );
+}
+
+/** An acknowledgement need not have an `in_reply_to`. */
+export function isReply({ body }: TracedMessage): boolean {
+  return Boolean(body.in_reply_to) || /_ok$|^error$/.test(body.type);
+}
+
 /**
  * @param tries Two or more lost messages with the same value, on one link.
  * @param untilMs The time until which no other one followed.
@@ -126,15 +144,12 @@ export function remedyForLastTry(
   untilMs: number,
   traffic: Traffic,
 ): Remedy | undefined {
-  const { src: node, dest, sentMs } = tries.at(-1)!;
+  const { src: node, sentMs } = tries.at(-1)!;
   const gapMs = gapsOf(tries).reduce((a, b) => Math.max(a, b));
   if (untilMs - sentMs < Math.max(STOPPED_MS, MAX_BACKOFF * gapMs)) {
     return undefined;
   }
-  const followsOtherReply = traffic.messages.some((one) =>
-    one.src === dest && one.dest === node && one.request !== undefined &&
-    sentMs <= one.arrivedMs && one.arrivedMs <= sentMs + gapMs
-  );
+  const followsOtherReply = precedesReply(tries.at(-1)!, gapMs, traffic);
   return {
     kind: "keep-repeating",
     node,

@@ -382,3 +382,24 @@ for (const [name, { command, args, fix, program }] of Object.entries(ADVICE)) {
     assertEquals(code, 0, text);
   });
 }
+
+test("advice: a node isn't told to retry if its smallest run is too short to show its retries", async () => {
+  const clearing: FakeProgram = (node) => {
+    const queues: Record<string, number[]> = {};
+    const tell = (peer: string, message: number) =>
+      node.call(peer, { type: "tell", message }).then(() => queues[peer] = []);
+    every(node, 1000, () => {
+      for (const peer of node.peers) {
+        queues[peer]?.forEach((one) => tell(peer, one));
+      }
+    });
+    return broadcast((_, message) => {
+      for (const peer of node.peers) {
+        (queues[peer] ??= []).push(message);
+        tell(peer, message);
+      }
+    })(node);
+  };
+  const { text } = await sim(`3c --bin BIN --seeds ${SEEDS}`, clearing);
+  assert(text.includes("No node tried again.") && !text.includes("Fix:"), text);
+});
