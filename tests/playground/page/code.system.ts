@@ -1208,7 +1208,7 @@ inPage(
   node.on("read", () => ({ messages: new Set() }));
 }`);
     await playground.page.locator(".code .error").getByText(
-      /^Line 3: .*JSON has no Set/,
+      /^Line 3: .*a JavaScript Set/,
     ).waitFor();
   },
 );
