@@ -9,7 +9,6 @@ import { readPackage } from "../lib/commands/new/package.ts";
 import { writeFiles } from "../lib/process/files.ts";
 import { nonEmpty } from "../lib/util/command_line.ts";
 import { buildAsset } from "./assets.ts";
-import { commitOf, stampCommit } from "./commit.ts";
 import { create } from "./npm/tar.ts";
 import { readTask } from "./options.ts";
 
@@ -32,9 +31,6 @@ const stage = Deno.makeTempDirSync({ prefix: "gyre-npm-" });
 try {
   await buildAsset("package.json.gz"); // and with it `dist/npm/`
   writeFiles(join(stage, "package"), readPackage(root, config.version));
-  // Not in `dist/npm/` itself, which a new commit alone doesn't rebuild.
-  const dispatcher = "package/dist/npm/lib/commands/dispatcher.js";
-  stampCommit(join(stage, dispatcher), commitOf(root));
   Deno.mkdirSync(dirname(output), { recursive: true });
   create({ file: output, cwd: stage, gzip: true, portable: true, sync: true }, [
     "package",

@@ -3,7 +3,7 @@ import { run, type RunOptions } from "../stdio/mod.ts";
 import { type Command, COMMANDS, type Self } from "./commands.ts";
 import { SUBCOMMANDS } from "./nodes.ts";
 
-/** Empty in a checkout. `scripts/commit.ts` fills it in for the binary and the npm archive. */
+/** Empty in a checkout. `scripts/commit.ts` fills it in for the binary. */
 const BUILD_COMMIT: string = "";
 
 /** The differences between the binary, the npm package and a checkout. */

@@ -1,9 +1,7 @@
 /** Builds the npm package, and the nodes for Node.js and Bun, for the checks that follow. */
 import { succeed } from "../support/succeed.ts";
-import { assertNamesCommit } from "../support/version.ts";
 
 Deno.test("deno task npm builds the package", async () => {
   await succeed([Deno.execPath(), "task", "npm"]);
   await succeed([Deno.execPath(), "run", "-A", "tests/npm/node_project.ts"]);
-  await assertNamesCommit(["node", "dist/node/main.mjs"]);
 });
