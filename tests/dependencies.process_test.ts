@@ -118,6 +118,7 @@ const LAYERS = [
   "lib/runner",
   "lib/report",
   "lib/inspect",
+  "lib/lines",
   "lib/sim/mod.ts",
   "lib/sim/scenarios",
   "lib/search",

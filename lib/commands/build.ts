@@ -1,6 +1,6 @@
 /** Builds the source that `--bin` names, once, before a command's tests. */
 import { lackOfNative } from "../process/native/open.ts";
-import type { Source } from "../runtimes/runtime.ts";
+import type { Source, Target } from "../runtimes/runtime.ts";
 import { keepProgram } from "../runtimes/shared/cache.ts";
 import {
   BuildFailure,
@@ -21,7 +21,18 @@ export type Purpose =
   | "virtual-time"
   | "search"
   | "real-time-search"
-  | "debugger";
+  | "debugger"
+  | "lines";
+
+/** The target of each purpose, and the one in WebAssembly if virtual time needs that. */
+const TARGETS: Readonly<Record<Purpose, readonly [Target, Target?]>> = {
+  "real-time": ["plain"],
+  "virtual-time": ["plain", "wasm"],
+  "search": ["race", "wasm-with-switches"],
+  "real-time-search": ["race"],
+  "debugger": ["debug"],
+  "lines": ["observed", "wasm-observed"],
+};
 
 /**
  * Builds a program, and says so on stderr.
@@ -58,18 +69,10 @@ export async function build(
   isProbed = false,
 ): Promise<string> {
   const { compiler } = source;
-  const isVirtual = purpose === "virtual-time" || purpose === "search";
-  const lack = compiler.wasmCommand && isVirtual
-    ? await lackOfNative()
-    : undefined;
+  const [native, wasm] = TARGETS[purpose];
+  const lack = compiler.wasmCommand && wasm ? await lackOfNative() : undefined;
   const needsWasm = lack !== undefined;
-  const target = purpose.endsWith("search")
-    ? needsWasm ? "wasm-with-switches" : "race"
-    : needsWasm
-    ? "wasm"
-    : purpose === "debugger"
-    ? "debug"
-    : "plain";
+  const target = needsWasm ? wasm! : native;
   const timer = setTimeout(
     () => note(`Building ${source.typed} …`),
     LONG_BUILD_MS,

@@ -23,6 +23,7 @@ import {
 } from "../util/command_line.ts";
 import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
+import { quoted } from "../util/shell.ts";
 import { COMMANDS } from "./commands.ts";
 
 const SECONDS = numberIn({ min: -1e6, max: 1e6, whole: false });
@@ -113,14 +114,14 @@ async function show(
     toMs,
   });
   const output = new Output();
-  const listing = new Listing(filter, (line) => output.add(line));
+  const listing = new Listing(filter, (line) => output.add(line), run.stacks);
   let nowMs = -Infinity;
   try {
     await eachEvent(run, (event, line) => {
       nowMs = event.t;
       if (!values.json) return listing.add(event);
       if (filter.matches(event) && filter.overlaps(event.t, endOf(event))) {
-        output.add(withoutControls(line));
+        output.add(withoutControls(withSender(line, event, run)));
       }
     }, async () => await output.flush() && !filter.isOver(nowMs));
     listing.flush(Infinity);
@@ -129,9 +130,28 @@ async function show(
   }
   if (output.error) return failedWrite(output.error);
   for (const line of leftOutLines(run)) console.error(line);
+  if (run.repeat) {
+    console.error(
+      `The lines that sent the messages are known for another run, which failed in the same way. To show that one, name ${
+        quoted(run.repeat)
+      }`,
+    );
+  }
   if (output.lines > 0) return 0;
   console.error(`${SHOW.name}: nothing in this run matches`);
   return 1;
+}
+
+/** Adds the calls that sent a message to its JSON, because the header with the stacks is not printed. */
+function withSender(
+  json: string,
+  event: StoredEvent,
+  { stacks }: OpenRun,
+): string {
+  const stack = event.e === "send" && stacks?.[event.stack ?? -1];
+  return stack
+    ? `${json.trimEnd().slice(0, -1)},"sentBy":${JSON.stringify(stack)}}`
+    : json;
 }
 
 /** Returns the time of a message's last arrival, or of a fault's end. */

@@ -1,20 +1,22 @@
 /** `gyre sim`: searches many short runs for a failure. */
 import process from "node:process";
-import type {
-  CommandResult,
-  Grade,
-} from "../report/terminal/command_result.ts";
+import { summaryOf } from "../report/analysis/summary.ts";
+import type { Grade } from "../report/terminal/command_result.ts";
 import { NodeEngine } from "../search/nodes/engine.ts";
 import { prepareNode } from "../search/nodes/prepare.ts";
 import type { Task as NodeTask } from "../search/nodes/tasks.ts";
-import { Search } from "../search/search.ts";
+import type { ScriptedRun } from "../search/programs/draw_run.ts";
+import { playRun } from "../search/programs/play_run.ts";
+import { type RunRecord, SHORT_GRADING } from "../search/record.ts";
+import { Search, type SearchResult } from "../search/search.ts";
 import { WorkerError } from "../search/watched_worker.ts";
 import { Workers } from "../search/workers.ts";
 import { UsageError, withTrait } from "../util/command_line.ts";
 import { onAbort } from "../util/on_abort.ts";
-import type { RunContext } from "./challenges/command.ts";
+import type { RunContext, TaskResult } from "./challenges/command.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
+import { linesStep, type Repeater } from "./lines_step.ts";
 import { argumentsWith, SIM, type SimRequest } from "./sim/flags.ts";
 import { nodeSearchOf } from "./sim/node_options.ts";
 import { forProgram, type Prepared } from "./sim/program_search.ts";
@@ -98,7 +100,7 @@ async function search(
   { plan, workers, start, forRaces, args }: SimOptions,
   program: string,
   context: RunContext,
-): Promise<CommandResult> {
+): Promise<TaskResult<SimOptions>> {
   const { signal, progress, isRow } = context;
   const cleanUps = [() => workers.end(), onAbort(signal, () => workers.end())];
   const commandWith = (flags: Record<string, string | undefined>) =>
@@ -116,7 +118,7 @@ async function search(
       const again = argumentsWith(args, { seed, ...seeds });
       console.log(`Seeds from ${seed}: ${program} ${again}`);
     }
-    return await new Search(plan, {
+    const search = new Search(plan, {
       engine,
       width: workers.size,
       forRaces: forRaces && (() => forRaces(context)),
@@ -125,7 +127,20 @@ async function search(
       progress,
       isRow,
       directory: process.cwd(),
-    }).run();
+    });
+    const result = await search.run();
+    const { record } = search;
+    if (record === undefined) return result;
+    const repeater = repeaterOf(record, result, program);
+    return {
+      ...result,
+      ...await linesStep(
+        result.json.run!.directory,
+        record.test,
+        repeater,
+        context,
+      ),
+    };
   } catch (error) {
     if (!(error instanceof WorkerError)) throw error;
     if (error.kind === "usage") throw new UsageError(error.message);
@@ -136,4 +151,23 @@ async function search(
   } finally {
     for (const cleanUp of cleanUps) cleanUp();
   }
+}
+
+/** @param program The words before the arguments in the command that repeats the run. */
+function repeaterOf(
+  { test, demands }: RunRecord,
+  { json, lines: verdict }: SearchResult,
+  program: string,
+): Repeater {
+  return {
+    args: `sim${test.stored.command.slice(program.length)}`,
+    play: async (options, machine, watch) =>
+      (await playRun(options as ScriptedRun, demands, machine, watch)).result,
+    grade: (repeat) => summaryOf(repeat, test.options, SHORT_GRADING, 0),
+    jsonWith: (lines, text) => ({
+      ...json,
+      text: json.text.toSpliced(verdict.length, 0, ...text),
+      run: { ...json.run, text: [...test.stored.text, ...text], lines },
+    }),
+  };
 }

@@ -40,6 +40,7 @@ import type {
 } from "./challenges/command.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
+import { linesStep } from "./lines_step.ts";
 import { randomSeed, type TestCommand, testCommandOf } from "./test_options.ts";
 import { canShrink, simArguments } from "./test_to_sim.ts";
 import { typedCommand } from "./typed_command.ts";
@@ -178,6 +179,7 @@ async function run(
   const summary = summaryOf(result, options, { ...grading, wasFree }, ms);
   const lines = verdictLines(result, options, summary, lastRun(summary));
   const stored = { ...summary, text: lines };
+  const ended = { stored, result, options, logs };
   const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
   const grade = context.signal.aborted ? "interrupted" : gradeOf(summary);
   const verdict = withStore({
@@ -195,17 +197,41 @@ async function run(
       ...canShrink(result, options) && { sim, run: directory },
     },
   }, () => {
-    saveTest(directory, stored, result, options, logs);
+    saveTest(directory, ended);
     return context.isRow ? directory : shown();
   });
   const isDoubtful = !options.pace && grade !== "interrupted" &&
     (summary.passed
       ? result.history.some(({ unanswered }) => unanswered)
       : mayBeDelay(result, options));
+  const step = await linesStep(directory, ended, {
+    args: ["test", ...withSeed(grading.args, options.seed)].map(quoted).join(
+      " ",
+    ),
+    play(options, machine, watch) {
+      const repeat = new TestRun(options, machine, { print() {} });
+      watch(repeat);
+      return repeat.run();
+    },
+    grade: (repeat) => summaryOf(repeat, options, grading, 0),
+    jsonWith: (found, text) => ({
+      ...stored,
+      text: [...lines, ...text],
+      lines: found,
+    }),
+  }, context);
   return {
     ...verdict,
+    ...step,
     ...isDoubtful && { retry: { test: options, grading, sim } },
   };
+}
+
+/** Adds a seed to a command line that has none, before the program's arguments. */
+function withSeed(args: readonly string[], seed: number): readonly string[] {
+  const end = [...args, "--"].indexOf("--");
+  const hasSeed = args.slice(0, end).some((word) => /^--seed(=|$)/.test(word));
+  return hasSeed ? args : args.toSpliced(end, 0, "--seed", String(seed));
 }
 
 /** Runs a test and shows its progress, until it ends or the user interrupts. */

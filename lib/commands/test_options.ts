@@ -37,7 +37,7 @@ export const NO_WORDS: TestWords = {
 /**
  * The timing that `--virtual-time` simulates, which resembles an idle machine.
  */
-const USUAL_PACE: Pace = { busyMs: 0.1, interleaves: false };
+export const USUAL_PACE: Pace = { busyMs: 0.1, interleaves: false };
 
 /** Picks a seed for a command line without `--seed`. */
 export function randomSeed(): number {

@@ -15,6 +15,8 @@ import type {
   StoredEvent,
   StoredMessage,
 } from "../report/store/messages_file.ts";
+import { placeNamer } from "../report/text/place_lines.ts";
+import type { Stack } from "../runtimes/shared/observer.ts";
 import type { Fault } from "../sim/trace/fault.ts";
 import { DeadlineHeap, type HeapEntry } from "../util/deadline_heap.ts";
 import type { Filter } from "./filter.ts";
@@ -64,8 +66,17 @@ export class Listing {
    */
   readonly #arrivals = new DeadlineHeap<HeapEntry & { text: string }>();
 
+  /** The place that leads each stack, in words. */
+  readonly #places: readonly string[];
+
   /** @param print Gets each line, and its time unless it is about a fault. */
-  constructor(filter: Filter, print: (line: string, t?: number) => void) {
+  constructor(
+    filter: Filter,
+    print: (line: string, t?: number) => void,
+    stacks: readonly Stack[] = [],
+  ) {
+    const leads = stacks.map(([lead]) => lead!);
+    this.#places = leads.map(placeNamer(leads));
     this.#filter = filter;
     this.#print = print;
   }
@@ -101,10 +112,11 @@ export class Listing {
   }
 
   #addMessage(message: StoredMessage, t: number, label: string): void {
-    const { src, dest, arrived, lost, turn = 0 } = message;
+    const { src, dest, arrived, lost, turn = 0, stack = -1 } = message;
+    const place = this.#places[stack] ? `  [${this.#places[stack]}]` : "";
     const showsArrivals = this.#filter.follows(dest) && arrived.length > 0;
     for (const at of showsArrivals ? arrived : []) {
-      const text = label + gotText(message);
+      const text = label + gotText(message) + place;
       this.#arrivals.push({ id: turn, position: -1, text }, at);
     }
     if (showsArrivals && !this.#filter.follows(src)) return;
@@ -113,7 +125,10 @@ export class Listing {
     const arrival = first - t < 1
       ? ""
       : `, arrived at ${preciseSeconds(first)}`;
-    this.#line(t, label + sentText(message) + (fate && `, ${fate}`) + arrival);
+    this.#line(
+      t,
+      label + sentText(message) + (fate && `, ${fate}`) + arrival + place,
+    );
   }
 
   #line(t: number, text: string): void {

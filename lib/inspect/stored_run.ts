@@ -12,6 +12,7 @@ import { plainText } from "../report/text/event_words.ts";
 import {
   FORMAT,
   MESSAGES_FILE,
+  REPEAT_FILE,
   type RunHeader,
   type StoredEvent,
 } from "../report/store/messages_file.ts";
@@ -54,6 +55,8 @@ export interface OpenRun extends RunHeader {
   overview: RunOverview | undefined;
   /** Whether it is in `store/` of the working directory. Someone else may have written any other run. */
   isOwn: boolean;
+  /** The file of another run, whose messages have the lines that sent them. */
+  repeat?: string | undefined;
 }
 
 /**
@@ -90,10 +93,16 @@ export async function openRun(name: string = latestRun()): Promise<OpenRun> {
     if (!Array.isArray(header.nodes) || !header.leftOut) break;
     const { operations = [], messages = [] } = header.blame ?? {};
     if (!Array.isArray(operations) || !Array.isArray(messages)) break;
+    const { stacks = [] } = header;
+    const isStack = (one: unknown) =>
+      Array.isArray(one) && typeof one[0]?.file === "string";
+    if (!Array.isArray(stacks) || !stacks.every(isStack)) break;
+    const repeat = join(shown, REPEAT_FILE);
     return {
       ...header,
       file,
       isOwn,
+      repeat: !isCopy && existsSync(repeat) ? repeat : undefined,
       overview: isCopy ? undefined : overviewOf(shown),
     };
   }

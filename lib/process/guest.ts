@@ -30,10 +30,13 @@ export interface Guest {
   executables?(): Uint8Array[];
   /**
    * Makes its runtimes print their stacks. Returns whether any of its processes can.
+   * An observer inside a process writes its report instead.
    *
    * @param loops Whether it is in an {@linkcode EndlessLoop}.
    */
   askForStacks?(loops: boolean): boolean;
+  /** Whether an observer inside one of its processes waits for `askForStacks`. */
+  owesReport?(): boolean;
   /** Ends it, if it still runs, and frees its resources. */
   kill(): void;
 }
@@ -61,7 +64,10 @@ export interface GuestHost {
 export interface Guests {
   /** Prepares a program, without running any of its code. */
   create(
-    program: Pick<ProcessOptions, "file" | "args" | "node" | "probe">,
+    program: Pick<
+      ProcessOptions,
+      "file" | "args" | "node" | "probe" | "reports"
+    >,
     host: GuestHost,
   ): Guest;
   /** Frees its resources, after all guests were killed. */

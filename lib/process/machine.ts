@@ -32,6 +32,8 @@ export interface ProcessOptions {
     /** Gets each line of stderr first. Returns whether it is a probe's, and no part of the log. */
     takes(line: string): boolean;
   } | undefined;
+  /** The folder for the reports of observers, if it is observed. That needs virtual time. */
+  reports?: string | undefined;
   /** Gets each line of its stdout, without the line break. */
   onLine(line: string): void;
   /** Gets the start of each line of its stdout that is too long. */

@@ -270,6 +270,7 @@ export class VirtualProcess implements NodeProcess {
 
   #end(exit: ProcessExit): void {
     if (this.#isOver) return;
+    if (!this.#exit && this.#guest.owesReport?.()) this.dumpStacks();
     this.#isOver = true;
     this.#next?.cancel();
     this.#guest.kill();

@@ -31,6 +31,8 @@ export interface SentMessage {
   dest: string;
   /** The message as JSON, as its receiver gets it. */
   line: string;
+  /** If a node has printed it: the number of lines that all nodes had printed before. */
+  printed?: number | undefined;
 }
 
 /** An output of a node that Maelstrom does not accept, or misreads. */
@@ -105,6 +107,7 @@ export class TestNetwork {
   #nextClient = 0;
   #nextId = 0;
   #arrivals = 0;
+  #printed = 0;
 
   constructor(nodeIds: readonly string[], options: TestNetworkOptions) {
     this.#options = options;
@@ -167,6 +170,7 @@ export class TestNetwork {
 
   /** Takes a line that a node printed. */
   fromNode(node: string, line: string): void {
+    const printed = this.#printed++;
     if (this.isIgnored(node) || this.#killed.has(node)) return;
     const parsed = parseLine(line);
     if ("problem" in parsed) return this.#reject(node, line, parsed.problem);
@@ -184,7 +188,7 @@ export class TestNetwork {
     if (warning !== undefined) {
       this.#fault("misread-output", node, line, warning);
     }
-    this.send(message);
+    this.send(message, printed);
   }
 
   /** Takes the start of a line that a node did not end in time. */
@@ -198,7 +202,7 @@ export class TestNetwork {
   }
 
   /** Sends a message. It gets the next `id`, as in Maelstrom. */
-  send({ src, dest, body }: Message): void {
+  send({ src, dest, body }: Message, printed?: number): void {
     const { time, latency, random, delaysUs } = this.#options;
     const message = { id: this.#nextId++, src, dest, body };
     const sentUs = time.nowUs();
@@ -207,6 +211,7 @@ export class TestNetwork {
       src,
       dest,
       line: stringifyExact(message),
+      printed,
     };
     this.#options.onSend(sent);
     const mailbox = this.#mailboxes.get(dest);

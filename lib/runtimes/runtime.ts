@@ -1,6 +1,7 @@
 /** All that Gyre knows of one language. Only `name`, `recognizes` and `blindSpots` are required. */
 import type { Buffer } from "node:buffer";
 import type { Elf } from "./shared/elf.ts";
+import type { Observer } from "./shared/observer.ts";
 
 export interface Runtime {
   /** The language, as users name it. */
@@ -31,6 +32,7 @@ export interface Runtime {
   /** Whether each of its functions keeps a frame pointer, however it was built. */
   hasFramePointers?: boolean;
   probe?: Probe;
+  observer?: Observer;
   advice?: Advice;
 }
 
@@ -84,8 +86,18 @@ export interface Source {
   file: string | undefined;
 }
 
-/** The kind of program to build. A compiler without a race detector builds "race" as "plain". */
-export type Target = "plain" | "debug" | "race" | "wasm" | "wasm-with-switches";
+/**
+ * The kind of program to build. A compiler without a race detector builds "race" as "plain".
+ * An observed program has whatever the runtime's observer needs, such as line counters.
+ */
+export type Target =
+  | "plain"
+  | "debug"
+  | "race"
+  | "observed"
+  | "wasm"
+  | "wasm-with-switches"
+  | "wasm-observed";
 
 /**
  * The target "wasm-with-switches" calls this function before each lock, with 0. It returns the
@@ -192,12 +204,19 @@ export interface VirtualRun {
   collectsEarly?: boolean;
 }
 
-/** A call in a stack. A program without debug information has no files or lines. */
-export interface Frame {
-  /** The function, without its types. */
-  name: string;
+/** A place in the source. A program without debug information has no files or lines. */
+export interface Place {
   file?: string | undefined;
   line?: number | undefined;
+  /** The function, without its types. */
+  name?: string | undefined;
+  /** The start of the line's text, if Gyre has read it. */
+  code?: string | undefined;
+}
+
+/** A call in a stack. */
+export interface Frame extends Place {
+  name: string;
   /** Whether it is the user's code, and not that of the language or of a library. */
   isOwn: boolean;
 }
@@ -305,9 +324,7 @@ export interface ProbedProgram extends NodeCommand {
 }
 
 /** The line that has allocated memory. Some runtimes know a function, a class or a variable instead. */
-export interface Site {
-  file?: string;
-  line?: number;
+export interface Site extends Place {
   /** The function or the class, if the line is not that of the allocation. */
   name?: string;
   /**

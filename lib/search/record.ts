@@ -3,13 +3,13 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { leadOf } from "../inspect/lead.ts";
 import type { CommandResult } from "../report/terminal/command_result.ts";
-import { saveTest } from "../report/store/save.ts";
+import { type EndedTest, saveTest } from "../report/store/save.ts";
 import {
   createStore,
   type Store,
   type StoredResults,
 } from "../report/store/store.ts";
-import { summaryOf } from "../report/analysis/summary.ts";
+import { type Grading, summaryOf } from "../report/analysis/summary.ts";
 import { TimedLogs } from "../report/store/timed_logs.ts";
 import { nodeErrorOf } from "../report/analysis/node_error.ts";
 import type { SearchedChallenge } from "./beyond_challenge.ts";
@@ -18,6 +18,13 @@ import type { Played } from "./engine.ts";
 /** The largest number of lines of a timeline in the terminal, and in the report. */
 const TERMINAL_STEPS = 30;
 const REPORT_STEPS = 300;
+
+/** The limits of a challenge don't apply to a short run. */
+export const SHORT_GRADING: Grading = {
+  args: [],
+  challenge: undefined,
+  strict: false,
+};
 
 /** The facts about a search that are stored with its run. */
 interface SearchFacts {
@@ -32,6 +39,8 @@ interface SearchFacts {
 /** A run that is ready to be stored. Its verdict can be printed even if `save` fails. */
 export interface RunRecord extends Pick<CommandResult, "lead" | "nodeError"> {
   results: StoredResults;
+  test: EndedTest;
+  demands: Played["demands"];
   /** @param parent The directory that contains `store`. */
   save(parent: string): StoredResults & Store;
 }
@@ -42,21 +51,27 @@ export function recordOf(
 ): RunRecord {
   const { seed, options, result } = run;
   const text = linesOf(TERMINAL_STEPS);
-  // The limits of a challenge don't apply to a short run.
-  const grading = { args: [], challenge: undefined, strict: false };
-  const summary = summaryOf(result, options, grading, elapsedMs);
+  const summary = summaryOf(result, options, SHORT_GRADING, elapsedMs);
   const challenge = chosen && { id: chosen.id, changed: chosen.changed };
   const results = { ...summary, command, seed, challenge, text };
   const logs = new TimedLogs(run.logs);
+  const test = {
+    stored: results,
+    result,
+    options,
+    logs,
+    verdict: linesOf(REPORT_STEPS),
+  };
   return {
     results,
+    test,
+    demands: run.demands,
     lead: summary.passed ? undefined : leadOf(result, options, summary, logs),
     nodeError: summary.passed ? undefined : nodeErrorOf(result),
     save(parent) {
       const store = createStore(options.workload, parent);
-      const report = linesOf(REPORT_STEPS);
       writeLogs(store.directory, run);
-      saveTest(store.directory, results, result, options, logs, report);
+      saveTest(store.directory, test);
       return { ...results, ...store };
     },
   };

@@ -48,6 +48,16 @@ export interface SearchContext {
   directory: string;
 }
 
+export interface SearchResult extends CommandResult {
+  json: {
+    verdict: TestResult["outcome"];
+    passed: boolean;
+    seeds: { first: number; passed: number; failed: readonly number[] };
+    text: readonly string[];
+    run: StoredResults & { directory: string; shown: undefined } | undefined;
+  };
+}
+
 /** One use of `gyre sim`. */
 export class Search {
   readonly #plan: SearchPlan;
@@ -57,7 +67,6 @@ export class Search {
   /** The lines so far, and the index of the verdict among them. */
   readonly #text: string[] = [];
   #headline = 0;
-  /** The run that the lines show, if any. */
   #record: RunRecord | undefined;
 
   constructor(plan: SearchPlan, context: SearchContext) {
@@ -66,8 +75,13 @@ export class Search {
     this.#seeds = new Seeds(plan, context.engine);
   }
 
+  /** The run that the verdict shows, if any. */
+  get record(): RunRecord | undefined {
+    return this.#record;
+  }
+
   /** @throws {LateError} */
-  async run(): Promise<CommandResult> {
+  async run(): Promise<SearchResult> {
     const verdict = await this.#search();
     try {
       return this.#result(verdict, this.#record?.save(this.#context.directory));
@@ -79,7 +93,7 @@ export class Search {
   #result(
     verdict: TestResult["outcome"],
     stored?: StoredResults & Store,
-  ): CommandResult {
+  ): SearchResult {
     const { firstSeed, noVerdictGrade } = this.#plan;
     const { signal, isRow, directory: parent } = this.#context;
     const { passed, failed } = this.#seeds;

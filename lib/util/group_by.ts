@@ -1,14 +1,14 @@
-/** Groups items by a text. Older engines lack `Map.groupBy`. */
-export function groupBy<T>(
+/** Groups items by a key. Older engines lack `Map.groupBy`. */
+export function groupBy<T, Key = string>(
   items: readonly T[],
-  textOf: (item: T) => string,
-): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
+  keyOf: (item: T) => Key,
+): Map<Key, T[]> {
+  const groups = new Map<Key, T[]>();
   for (const item of items) {
-    const text = textOf(item);
-    const group = groups.get(text);
+    const key = keyOf(item);
+    const group = groups.get(key);
     if (group) group.push(item);
-    else groups.set(text, [item]);
+    else groups.set(key, [item]);
   }
   return groups;
 }

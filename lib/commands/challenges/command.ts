@@ -101,6 +101,8 @@ export interface Task<Options> {
 export interface TaskResult<Options> extends CommandResult {
   /** The options that repeat the run, if a busy machine could be the reason for its failure or its hints. */
   retry?: Options | undefined;
+  /** Finds the lines of the user's code, after the verdict is printed. Returns them, and the new output of `--json`. */
+  addLines?(context: RunContext): Promise<{ text: string[]; json: object }>;
 }
 
 /** A command that takes challenges. */

@@ -1,7 +1,6 @@
 /** Runs a command for one challenge or workload, and prints its verdict. */
 import process from "node:process";
 import {
-  type CommandResult,
   detailsLines,
   type Grade,
   leadLines,
@@ -13,7 +12,13 @@ import { stringifyExact } from "../../util/exact_json.ts";
 import { builder } from "../build.ts";
 import { interruptibly } from "../../process/system/interrupt.ts";
 import { attempt } from "./attempt.ts";
-import type { ChallengeCommand, Request, Task } from "./command.ts";
+import type {
+  ChallengeCommand,
+  Request,
+  RunContext,
+  Task,
+  TaskResult,
+} from "./command.ts";
 import { withProgramFor } from "./programs.ts";
 import { withProgram } from "./arguments.ts";
 
@@ -25,18 +30,11 @@ export async function runOne<T extends Flags, Options>(
   const task = await prepare(command, request);
   const isJson = Boolean(request.parsed.values["json"]);
   for (let left = task.count ?? 1;; left--) {
-    const status = new StatusLine(task.logMs);
-    const result = await interruptibly((signal, stopListening) =>
-      attempt(command, task, {
-        signal,
-        isRow: false,
-        note: (line) => status.note(line),
-        progress: (text) => status.show(text),
-        started() {},
-        blocks: stopListening,
-      })
-    ).finally(() => status.end());
-    print(command, result, isJson);
+    const result = await withContext(
+      task,
+      (context) => attempt(command, task, context),
+    );
+    await print(command, task, result, isJson);
     if (result.grade !== "valid" || left === 1) return result.grade;
   }
 }
@@ -55,21 +53,55 @@ function prepare<T extends Flags, Options>(
   );
 }
 
-function print<T extends Flags, Options>(
+/** Runs a step that shows its progress, and that the user can interrupt. */
+function withContext<Result>(
+  { logMs }: Task<unknown>,
+  step: (context: RunContext) => Promise<Result>,
+): Promise<Result> {
+  const status = new StatusLine(logMs);
+  return interruptibly((signal, stopListening) =>
+    step({
+      signal,
+      isRow: false,
+      note: (line) => status.note(line),
+      progress: (text) => status.show(text),
+      started() {},
+      blocks: stopListening,
+    })
+  ).finally(() => status.end());
+}
+
+/** Prints the verdict at once, and the lines of the user's code when they are found. */
+async function print<T extends Flags, Options>(
   { line: { name }, gyre, closingLines }: ChallengeCommand<T, Options>,
-  result: CommandResult,
+  task: Task<Options>,
+  result: TaskResult<Options>,
   isJson: boolean,
-): void {
-  const { grade, shade = grade, lines, headline = 0, json, error } = result;
+): Promise<void> {
+  const { grade, shade = grade, lines, headline = 0, error } = result;
+  const hasText = !isJson && lines.length > 0;
+  // Ctrl-C must only skip the lines, even if it comes right after the verdict.
+  const added = await withContext(task, async (context) => {
+    if (hasText) {
+      const paint = paintFor(process.stdout, process.env);
+      console.log(
+        lines.with(headline, paint(lines[headline]!, shade)).join("\n"),
+      );
+    }
+    return await result.addLines?.(context);
+  });
   const details = [...detailsLines(result), ...leadLines(result, gyre)];
   if (isJson) {
+    const { json } = added ?? result;
     if (json) console.log(stringifyExact(json));
     for (const line of details) console.error(line);
-  } else if (lines.length > 0) {
-    const paint = paintFor(process.stdout, process.env);
-    const verdict = lines.with(headline, paint(lines[headline]!, shade));
-    const closing = closingLines?.(result) ?? [];
-    console.log([...verdict, ...details, ...closing].join("\n"));
+  } else if (hasText) {
+    const rest = [
+      ...added?.text ?? [],
+      ...details,
+      ...closingLines?.(result) ?? [],
+    ];
+    if (rest.length > 0) console.log(rest.join("\n"));
   }
   if (error !== undefined) console.error(`${name}: ${error}`);
 }

@@ -103,6 +103,9 @@ function detailsOf(
     ...grade === "valid"
       ? lines.slice(1)
       : [...lines, ...detailsLines(result), ...leadLines(result, gyre)],
+    ...gyre && result.forLines
+      ? [`To see the lines of your code: ${gyre} ${result.forLines}`]
+      : [],
     ...error === undefined ? [] : [error],
     ...grade === "valid" && mayBeDelayed
       ? [

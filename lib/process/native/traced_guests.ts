@@ -50,9 +50,13 @@ export function tracedGuests(
   const unpin = pinToCore(core);
   const stopTicks = startTicks();
   return {
-    create: ({ file, args = [], probe }, host) => {
+    create: ({ file, args = [], probe, reports }, host) => {
       const env = probe?.variables(settings.env) ?? settings.env;
-      return new TracedProgram([file, ...args], host, { ...settings, env });
+      return new TracedProgram([file, ...args], host, {
+        ...settings,
+        env,
+        reports,
+      });
     },
     close() {
       stopTicks();

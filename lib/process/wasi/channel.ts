@@ -11,6 +11,8 @@ export interface Launch {
   pace: Pace | undefined;
   /** Whether the test decides on each hold, for an experiment. */
   asksAtLocks?: boolean;
+  /** The path of the program and the folder for its report, if it is observed. */
+  observed?: { path: string; reports: string } | undefined;
 }
 
 /** The owner of the turn: the program, or else the test, for one of several reasons. */

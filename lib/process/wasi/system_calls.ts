@@ -26,12 +26,14 @@ const OK = wasi.ERRNO_SUCCESS;
 /**
  * Runs a program to its end, and returns its exit code.
  *
+ * @param observe Replaces system calls. Its result is called when the program ends.
  * @throws {Unsupported | Killed} Any other error is a trap.
  */
 export function runProgram(
   launch: Launch,
   scheduler: Scheduler,
   disk: Disk,
+  observe?: (calls: Calls, system: WASI) => () => void,
 ): number {
   const { module, args, seed } = launch;
   const { stdout, stderr } = scheduler.channel;
@@ -51,11 +53,16 @@ export function runProgram(
     if (from === HOLD_IMPORT.module || Object.hasOwn(calls, name)) continue;
     throw new Unsupported(`imports ${name}, which WASI preview 1 doesn't have`);
   }
+  const endObservation = observe?.(calls, system);
   const instance = new WebAssembly.Instance(module, {
     wasi_snapshot_preview1: metered(calls, system, scheduler),
     [HOLD_IMPORT.module]: { [HOLD_IMPORT.name]: holdCall(launch, scheduler) },
   });
-  return system.start(instance as unknown as Parameters<WASI["start"]>[0]);
+  try {
+    return system.start(instance as unknown as Parameters<WASI["start"]>[0]);
+  } finally {
+    endObservation?.();
+  }
 }
 
 /** It doesn't count as a system call, so an endless loop around a lock is still noticed. */

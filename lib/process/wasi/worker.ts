@@ -12,11 +12,19 @@ const scheduler = new Scheduler(channel);
 const encoder = new TextEncoder();
 let disk: Disk;
 
-parentPort!.on("message", (launch: Launch) => {
+parentPort!.on("message", async (launch: Launch) => {
+  // Loading the observers would slow down the start of every thread.
+  const observe = launch.observed &&
+    (await import("./observation.ts")).observe.bind(null, launch.observed);
   channel.waitWhile(Turn.idle);
   if (!channel.values[Value.keepsFiles]) disk = new Disk();
   try {
-    channel.values[Value.exitCode] = runProgram(launch, scheduler, disk);
+    channel.values[Value.exitCode] = runProgram(
+      launch,
+      scheduler,
+      disk,
+      observe,
+    );
   } catch (error) {
     if (error instanceof Unsupported) {
       channel.values[Value.keptYielding] = Number(

@@ -9,11 +9,14 @@ import type { NodeCommand } from "../../runtimes/runtime.ts";
 import type { Fault } from "../../sim/trace/fault.ts";
 import { parseExact, stringifyExact } from "../../util/exact_json.ts";
 import { type Blame, blameOf } from "../analysis/blame.ts";
+import type { Senders } from "../analysis/source_lines.ts";
 import type { Envelope } from "../text/event_words.ts";
 import type { TimedLogs } from "./timed_logs.ts";
 import { operationsOf } from "../text/timeline.ts";
 
 export const MESSAGES_FILE = "messages.jsonl";
+/** The messages of the repeat that has shown the user's lines, if they differ from the run's own. */
+export const REPEAT_FILE = "repeat.jsonl";
 export const FORMAT = 1;
 /** The number of characters in one write. */
 const BATCH = 1 << 18;
@@ -30,6 +33,8 @@ export interface RunHeader {
   program?: NodeCommand | undefined;
   /** The node that the failure points to. Runs of earlier versions lack it. */
   blame?: Blame | undefined;
+  /** The calls that sent messages, if Gyre knows them. */
+  stacks?: Senders["stacks"] | undefined;
   /**
    * Counts what the file omits: messages and log lines beyond the size limits,
    * and `echoes`, which are log lines that only repeat a message.
@@ -50,6 +55,8 @@ export interface StoredMessage extends Envelope {
   lost?: string;
   /** The operation that a client's request starts. */
   op?: number;
+  /** The index of its stack in the header. */
+  stack?: number;
 }
 
 /**
@@ -80,6 +87,8 @@ export function writeMessages(
   { nodeIds, named }: TestOptions,
   challenge: string | undefined,
   isStrict = false,
+  senders?: Senders,
+  name: string = MESSAGES_FILE,
 ): void {
   const messages = (result.setUp ?? []).concat(result.messages);
   const others = eventsBetween(result, logs);
@@ -91,16 +100,25 @@ export function writeMessages(
     challenge,
     program: named,
     blame: blameOf(result, isStrict),
+    stacks: senders?.stacks,
     leftOut: {
       messages: result.messageCount - result.messages.length,
       logs: logs.dropped,
       echoes: logs.echoes,
     },
   };
-  const file = openSync(join(directory, MESSAGES_FILE), "w");
+  const file = openSync(join(directory, name), "w");
   try {
     let batch = `${stringifyExact(header)}\n`;
-    for (const line of linesOf(result.history, messages, others)) {
+    for (
+      const line of linesOf(
+        result.history,
+        messages,
+        others,
+        -Infinity,
+        senders,
+      )
+    ) {
       batch += `${line}\n`;
       if (batch.length < BATCH) continue;
       writeFileSync(file, batch);
@@ -132,7 +150,8 @@ function* linesOf(
   history: TestResult["history"],
   messages: readonly SentMessage[],
   others: readonly Between[],
-  fromMs = -Infinity,
+  fromMs: number,
+  senders?: Senders,
 ): Generator<string> {
   const operations = operationsOf(history, messages);
   let next = 0;
@@ -143,7 +162,14 @@ function* linesOf(
       if (event.t > t || event.t === t && sent > m) break;
       yield JSON.stringify(event);
     }
-    if (t >= fromMs) yield messageLine(message, m, operations.get(m)?.index);
+    if (t >= fromMs) {
+      yield messageLine(
+        message,
+        m,
+        operations.get(m)?.index,
+        senders?.byMessage[m],
+      );
+    }
   }
   for (const [event] of others.slice(next)) yield JSON.stringify(event);
 }
@@ -174,11 +200,21 @@ function messageLine(
   { sentUs, arrivedUs, againUs, turn, lost, line }: SentMessage,
   m: number,
   op: number | undefined,
+  stack: number | undefined,
 ): string {
   const arrived = [];
   if (arrivedUs !== undefined) arrived.push(arrivedUs / 1000);
   if (againUs !== undefined) arrived.push(againUs / 1000);
-  const fields = { t: sentUs / 1000, e: "send", m, op, arrived, turn, lost };
+  const fields = {
+    t: sentUs / 1000,
+    e: "send",
+    m,
+    op,
+    arrived,
+    turn,
+    lost,
+    stack,
+  };
   const envelope = line.slice(line.indexOf('"src"'));
   return `${JSON.stringify(fields).slice(0, -1)},${envelope}`;
 }

@@ -26,6 +26,7 @@ import { isWindows } from "../../process/system/system.ts";
 import { isComplete } from "../../runner/load.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { resultsEdn } from "./results_edn.ts";
+import type { SourceLines } from "../analysis/source_lines.ts";
 import type { Summary } from "../analysis/summary.ts";
 
 /** Maximum length of a node's log in the report, in bytes. */
@@ -40,6 +41,8 @@ const BATCH = 200;
 export interface StoredResults extends Summary {
   /** The lines of the verdict, for people. */
   text: readonly string[];
+  /** The lines of the user's code behind a failure, if Gyre has looked for them. */
+  lines?: SourceLines;
 }
 
 /**

@@ -24,6 +24,8 @@ export interface CommandResult {
   repeat?: string | undefined;
   /** The commands to suggest for investigating a failed run. */
   lead?: Lead | undefined;
+  /** In a table: the arguments of `gyre` that show the lines of the user's code, for a shell. */
+  forLines?: string;
   /**
    * The crash or uncaught error of a node. A table prints it only once if
    * several rows have the same one.

@@ -109,7 +109,7 @@ export function changeLines(first: TestResult, small: TestResult): string[] {
  * Returns a key that identifies the kind of a failure, regardless of the
  * values, nodes and operations involved.
  */
-function natureOf(result: TestResult): string {
+export function natureOf(result: TestResult): string {
   const [fault] = result.faults;
   const [finding] = problemsOf(result);
   const { kind, type, keys, values = [] } = fault ?? finding ?? {};

@@ -1,5 +1,6 @@
 /** Describes the thread switch that triggers a failure. */
-import type { SourceFrame, ThreadSwitch } from "../../runner/threads/switch.ts";
+import type { ThreadSwitch } from "../../runner/threads/switch.ts";
+import type { Place } from "../../runtimes/runtime.ts";
 import { fileAndLine } from "./thread_lines.ts";
 import { indentedTable } from "../../util/columns.ts";
 
@@ -22,7 +23,7 @@ export function switchLines({ unit, place }: ThreadSwitch): string[] {
     ...indentedTable(
       frames.toReversed().map((frame) => [
         labelOf(frame),
-        frame.line ? frame.code ?? frame.name : "",
+        frame.line ? frame.code ?? frame.name ?? "" : "",
       ]),
     ),
     "  The run fails if it waits only there, and passes if it doesn't.",
@@ -38,6 +39,6 @@ export function waitText({ unit, place }: ThreadSwitch): string {
   return `a ${unit} of ${place!.node} was held up at ${calls || "a lock"}`;
 }
 
-function labelOf(frame: SourceFrame): string {
-  return frame.line ? fileAndLine(frame) : frame.name;
+function labelOf(frame: Place): string {
+  return frame.line ? fileAndLine(frame) : frame.name ?? "?";
 }

@@ -1,6 +1,6 @@
 /** The result of the experiments on a failure that needs a thread switch. */
 import type { LockWait } from "../../process/lock_experiment.ts";
-import type { Frame } from "../../runtimes/runtime.ts";
+import type { Place } from "../../runtimes/runtime.ts";
 
 export interface ThreadSwitch {
   /** The runtime's word for a thread. */
@@ -9,13 +9,8 @@ export interface ThreadSwitch {
   place?: {
     node: string;
     /** The user's calls that lead to the lock, innermost first. A program without symbols has none. */
-    frames: readonly SourceFrame[];
+    frames: readonly Place[];
     /** The periods in which a thread waited there. */
     waits: readonly Omit<LockWait, "node">[];
   };
-}
-
-export interface SourceFrame extends Omit<Frame, "isOwn"> {
-  /** The text of its line, if the source can be read. */
-  code?: string | undefined;
 }

@@ -9,6 +9,7 @@ import {
   onlyProgram,
   runTool,
 } from "../shared/toolchain.ts";
+import { filesWithCounters } from "./counters.ts";
 import { withOverlay } from "./overlay.ts";
 import { filesWithSwitches } from "./switches.ts";
 
@@ -62,6 +63,8 @@ async function build(
           host,
           target: env,
         })
+        : target.endsWith("observed")
+        ? await filesWithCounters(source, inputs, env)
         : new Map<string, string>();
       if (isProbed) {
         files.set(
@@ -85,7 +88,7 @@ async function build(
         ], { ...env, GOTMPDIR: dirname(output) }));
     });
   const command = isWasm ? WASM_COMMAND : "go build";
-  if (target === "plain" || target === "wasm" || target === "debug") {
+  if (target !== "race" && target !== "wasm-with-switches") {
     await compile();
     return target === "debug" ? `${command} without optimization` : command;
   }

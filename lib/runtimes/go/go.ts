@@ -4,6 +4,7 @@ import { atLocks } from "../shared/blind_spots.ts";
 import { compiler } from "./build.ts";
 import { leakyLibrary } from "./leaky_library.ts";
 import { lockSites } from "./locks.ts";
+import { observer } from "./observer.ts";
 import { errors, races, stacks } from "./stacks.ts";
 import { canPollInput } from "./stdin.ts";
 
@@ -35,6 +36,7 @@ export const go: Runtime = {
   canPollInput,
   hasFramePointers: true,
   probe: { leakyLibrary },
+  observer,
   advice: {
     launcher: "go run",
     yielding: {

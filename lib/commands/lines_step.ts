@@ -1,0 +1,93 @@
+/** The step after the verdict of `gyre test` or `gyre sim`, which adds the lines of the user's code. */
+import {
+  type FailedRun,
+  findLines,
+  lackOfObserver,
+  needsLines,
+} from "../lines/find_lines.ts";
+import type { Machine } from "../process/machine.ts";
+import type { SourceLines } from "../report/analysis/source_lines.ts";
+import { type EndedTest, saveLines } from "../report/store/save.ts";
+import { progressText } from "../report/terminal/progress.ts";
+import { placeLines } from "../report/text/place_lines.ts";
+import type { TestOptions } from "../runner/options.ts";
+import type { TestResult } from "../runner/result.ts";
+import type { TestRun } from "../runner/run.ts";
+import { sourceAt } from "../runtimes/source.ts";
+import { build } from "./build.ts";
+import type { RunContext, TaskResult } from "./challenges/command.ts";
+import { USUAL_PACE } from "./test_options.ts";
+
+/** The time between updates of the progress line, in ms. */
+const PROGRESS_MS = 100;
+
+/** The parts of that step in which the commands differ. */
+export interface Repeater extends Pick<FailedRun, "grade"> {
+  /** The arguments of `gyre` that repeat the run and show its lines, for a shell. */
+  args: string;
+  /** Plays the run again, and passes its test to `watch`. */
+  play(
+    options: TestOptions,
+    machine: Machine,
+    watch: (test: TestRun) => void,
+  ): Promise<TestResult>;
+  /** Returns the output of `--json` with the lines, and their text. */
+  jsonWith(lines: SourceLines, text: readonly string[]): object;
+}
+
+/** Returns the step for a stored test, if it needs one. A row of a table only gets the command for it. */
+export async function linesStep(
+  directory: string,
+  test: EndedTest,
+  repeater: Repeater,
+  { isRow, signal }: RunContext,
+): Promise<Pick<TaskResult<never>, "addLines" | "forLines">> {
+  const { options: { bin, named }, result, stored } = test;
+  if (!named || signal.aborted || !needsLines(result, stored)) return {};
+  if (!isRow) {
+    return {
+      addLines: (context) => addLines(directory, test, repeater, context),
+    };
+  }
+  return await lackOfObserver(bin, sourceAt(named.bin))
+    ? {}
+    : { forLines: repeater.args };
+}
+
+async function addLines(
+  directory: string,
+  test: EndedTest,
+  { play, grade, jsonWith }: Repeater,
+  { signal, progress, note }: RunContext,
+): Promise<{ text: string[]; json: object }> {
+  const { options, result, stored: summary } = test;
+  let describe = () => "starting";
+  const timer = setInterval(
+    () => progress(`Looking for your lines (Ctrl-C skips this): ${describe()}`),
+    PROGRESS_MS,
+  );
+  const found = await findLines({
+    options: { ...options, pace: options.pace ?? USUAL_PACE },
+    result,
+    summary,
+    source: sourceAt(options.named!.bin),
+    grade,
+    play: (options, machine, stop) =>
+      play(options, machine, (repeat) => {
+        describe = () => progressText(repeat.progress, options.timeLimitMs);
+        stop.onabort = () => repeat.abandon("interrupted");
+        if (stop.aborted) repeat.abandon("interrupted");
+      }),
+  }, (source) => {
+    describe = () => `building ${source.typed}`;
+    return build(source, "lines", () => {});
+  }, signal);
+  clearInterval(timer);
+  const text = placeLines(found.lines);
+  try {
+    if (!signal.aborted) saveLines(directory, test, found, text);
+  } catch (error) {
+    note(`The lines can't be stored: ${(error as Error).message}`);
+  }
+  return { text, json: jsonWith(found.lines, text) };
+}

@@ -1,0 +1,70 @@
+/** The nesting of a source file, as its indentation shows it. Lines count from 1. */
+
+/** Matches a line that is empty, a comment, or only brackets. */
+const NO_CODE = /^([\s()[\]{};,]*$|\/\/|\/\*|\*( |\/|$)|#)/;
+
+export class Outline {
+  readonly #lines: readonly string[];
+  readonly #functionStart: RegExp;
+
+  /** @param functionStart Matches the first line of a function. */
+  constructor(text: string, functionStart: RegExp) {
+    this.#lines = ["", ...text.split("\n")];
+    this.#functionStart = functionStart;
+  }
+
+  text(line: number): string {
+    return this.#lines[line]?.trim() ?? "";
+  }
+
+  hasCode(line: number): boolean {
+    return !NO_CODE.test(this.text(line));
+  }
+
+  /** Returns the line that opens the block of a line, or 0. */
+  parent(line: number): number {
+    const depth = this.#depth(line);
+    // A long condition or signature may end on a line of its own.
+    do line--; while (
+      line > 0 &&
+      (!this.hasCode(line) || this.#depth(line) >= depth ||
+        this.text(line).startsWith(")"))
+    );
+    return line;
+  }
+
+  /** Returns the lines with code from a line to the end of its block. */
+  rest(first: number): number[] {
+    const lines: number[] = [];
+    for (let line = first; line < this.#lines.length; line++) {
+      if (!this.hasCode(line)) continue;
+      if (this.#depth(line) < this.#depth(first)) break;
+      lines.push(line);
+    }
+    return lines;
+  }
+
+  /** Returns the first lines of the functions around a line, the innermost first. */
+  functionsAround(line: number): number[] {
+    const starts: number[] = [];
+    while ((line = this.parent(line)) > 0) {
+      if (this.#functionStart.test(this.text(line))) starts.push(line);
+    }
+    return starts;
+  }
+
+  /** Whether a line is the first statement of its block. */
+  opensBlock(line: number): boolean {
+    const parent = this.parent(line);
+    let above = line - 1;
+    while (
+      above > parent && !this.hasCode(above) &&
+      !/[{}]/.test(this.text(above).slice(-1))
+    ) above--;
+    return parent > 0 && (above === parent || /[{:]$/.test(this.text(above)));
+  }
+
+  #depth(line: number): number {
+    return this.#lines[line]?.search(/\S/) ?? 0;
+  }
+}

@@ -1,0 +1,89 @@
+/** Collects the places at which a repeat sent its blamed messages, or was stuck. */
+import { statSync } from "node:fs";
+import type {
+  Senders,
+  SentBy,
+  SourceLines,
+  StuckAt,
+} from "../report/analysis/source_lines.ts";
+import { sourceLine } from "../report/text/source_line.ts";
+import type { Place } from "../runtimes/runtime.ts";
+import type { Stack } from "../runtimes/shared/observer.ts";
+import { groupBy } from "../util/group_by.ts";
+import { blamedMessages } from "./blamed.ts";
+import type { ObservedRun } from "./observed_run.ts";
+import { keyOf, type SenderIndex } from "./senders.ts";
+import type { Symptoms } from "./symptoms.ts";
+
+/** A line with a smaller share of the messages is not worth counting. */
+const MIN_SHARE = 0.02;
+
+export function placesOf(
+  run: ObservedRun,
+  symptoms: Symptoms,
+  index: SenderIndex,
+): { lines: SourceLines; senders: Senders } {
+  const quote = quoter(run);
+  const quoted = <T extends { stack: Stack }>(one: T): T => ({
+    ...one,
+    stack: one.stack.map(quote),
+  });
+  const { isFlood, silent } = symptoms;
+  const { stacks, byMessage } = index.all();
+  return {
+    lines: {
+      sent: isFlood ? [] : distinct(sentBy(run, symptoms, index)).map(quoted),
+      frequent: isFlood
+        ? index.frequent().filter(({ share }) => share >= MIN_SHARE).map(quoted)
+        : [],
+      stuck: silent ? distinct(stuckAt(run, silent)).map(quoted) : [],
+      neverRan: [],
+    },
+    senders: { stacks: stacks.map((stack) => stack.map(quote)), byMessage },
+  };
+}
+
+/** Returns a function that adds the text of a place's line, unless the file has changed since the build. */
+export function quoter(
+  { processes }: ObservedRun,
+): <T extends Place>(place: T) => T {
+  const builtMs = Math.min(
+    ...processes.map(({ report }) => report?.builtMs ?? Infinity),
+  );
+  return (place) => {
+    const code = sourceLine(place.file, place.line);
+    return code && statSync(place.file!).mtimeMs <= builtMs
+      ? { ...place, code }
+      : place;
+  };
+}
+
+function sentBy(
+  { result }: ObservedRun,
+  { slowest }: Symptoms,
+  index: SenderIndex,
+): SentBy[] {
+  const [fault] = slowest ? [] : result.faults;
+  return fault
+    ? [{ role: "rejected", src: fault.nodes![0]!, stack: index.ofFault(fault) }]
+    : blamedMessages(result, slowest).map((one) => ({
+      ...one,
+      stack: index.ofMessage(one.m!),
+    }));
+}
+
+function stuckAt({ result, processes }: ObservedRun, node: string): StuckAt[] {
+  const { running, waiting = [] } =
+    processes.findLast((one) => one.node === node)?.report ?? {};
+  return running && result.looping === node
+    ? [{ node, isRunning: true, stack: running }]
+    : waiting.map((stack) => ({ node, isRunning: false, stack }));
+}
+
+/** Keeps the first item with each stack, unless that is empty. */
+function distinct<T extends { stack: Stack }>(items: readonly T[]): T[] {
+  const known = items.filter(({ stack }) => stack.length > 0);
+  return [...groupBy(known, ({ stack }) => keyOf(...stack)).values()].map((
+    [first],
+  ) => first!);
+}

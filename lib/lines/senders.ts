@@ -1,0 +1,205 @@
+/** Finds the stack of each line that a node printed, and the call in it that tells the line from others. */
+import { isInternal, labelOf } from "../explain/traffic.ts";
+import type { FrequentLine, Senders } from "../report/analysis/source_lines.ts";
+import { type Fault, MAX_SHOWN, type SentMessage } from "../runner/network.ts";
+import type { Place } from "../runtimes/runtime.ts";
+import type { Report, Stack } from "../runtimes/shared/observer.ts";
+import { groupBy } from "../util/group_by.ts";
+import type { ObservedRun } from "./observed_run.ts";
+
+/** Programs often answer `init` in their main loop, before their usual way of sending exists. */
+const FIRST_TYPE = "init_ok";
+/** Messages are counted by this many calls, so that the callers of one helper are told apart. */
+const COUNTED_CALLS = 2;
+
+export function keyOf(...places: readonly Place[]): string {
+  return places.map(({ file, line }) => `${file}:${line}`).join("\n");
+}
+
+export class SenderIndex {
+  readonly #printed: ObservedRun["printed"];
+  readonly #messages: readonly SentMessage[];
+  /** The whole stack and the type of each printed line. A rejected line has no type. */
+  readonly #stacks: (Stack | undefined)[];
+  readonly #types: (string | undefined)[] = [];
+  /** The types of the messages that were sent through each place. */
+  readonly #typesAt = new Map<string, Set<string | undefined>>();
+  /** The different stacks of all lines but the replies to `init`. */
+  readonly #later = new Set<Stack>();
+  readonly #trimmed = new Map<Stack, Stack>();
+
+  constructor({ result, processes, printed }: ObservedRun) {
+    const written = new Map(
+      processes.map((one) => [one, one.report && stacksByText(one.report)]),
+    );
+    this.#printed = printed;
+    this.#messages = (result.setUp ?? []).concat(result.messages);
+    this.#stacks = printed.map(({ process, text }) =>
+      written.get(process)?.get(text)?.pop()
+    );
+    for (const { printed: at, line } of this.#messages) {
+      if (at !== undefined) this.#types[at] = labelOf(JSON.parse(line).body);
+    }
+    const kept = this.#messages.flatMap(({ printed }) => printed ?? []);
+    const rejected = result.faults.slice(0, 1).map((fault) =>
+      this.#positionOf(fault)
+    );
+    for (
+      const [stack = [], lines] of groupBy(
+        [...kept, ...rejected],
+        (at) => this.#stacks[at],
+      )
+    ) {
+      const types = new Set(lines.map((at) => this.#types[at]));
+      if (stack.length > 0 && [...types].some((type) => type !== FIRST_TYPE)) {
+        this.#later.add(stack);
+      }
+      for (const key of stack.map((place) => keyOf(place))) {
+        this.#typesAt.set(
+          key,
+          new Set([...this.#typesAt.get(key) ?? [], ...types]),
+        );
+      }
+    }
+  }
+
+  /** Returns the calls that sent a message; none if they are unknown or say nothing. */
+  ofMessage(m: number): Stack {
+    return this.#at(this.#messages[m]?.printed ?? -1);
+  }
+
+  ofFault(fault: Fault): Stack {
+    return this.#at(this.#positionOf(fault));
+  }
+
+  /** Returns the files that only pass on the messages of other files, as a copied library does. */
+  helperFiles(): string[] {
+    const leading = [...this.#later].map((stack) => this.#trim(stack))
+      .filter(([lead]) => lead && this.#typesOf(lead).size === 1).map((
+        [lead],
+      ) => lead!.file);
+    const sending = [...this.#later].map(([innermost]) => innermost!.file!);
+    return leading.length === 0
+      ? []
+      : sending.filter((file) => !leading.includes(file));
+  }
+
+  /** Counts the messages between nodes, and to services, by line. The most frequent come first. */
+  frequent(): FrequentLine[] {
+    const sent = this.#messages.filter(isInternal).flatMap(({ printed }) =>
+      printed ?? []
+    );
+    const callsOf = (at: number) => this.#at(at).slice(0, COUNTED_CALLS);
+    return [
+      ...groupBy(sent, (at) => `${this.#types[at]} ${keyOf(...callsOf(at))}`)
+        .values(),
+    ]
+      .map((group) => ({
+        stack: callsOf(group[0]!),
+        type: this.#types[group[0]!]!,
+        count: group.length,
+        share: group.length / sent.length,
+      }))
+      .filter(({ stack }) => stack.length > 0)
+      .sort((a, b) => b.count - a.count);
+  }
+
+  all(): Senders {
+    const stacks: Stack[] = [];
+    const indices = new Map<string, number>();
+    const byMessage = this.#messages.map((_, m) => {
+      const stack = this.ofMessage(m);
+      const key = keyOf(...stack);
+      if (stack.length > 0 && !indices.has(key)) {
+        indices.set(key, stacks.push(stack) - 1);
+      }
+      return indices.get(key);
+    });
+    return { stacks, byMessage };
+  }
+
+  /** Returns the position of a fault's line among the printed ones, or -1. */
+  #positionOf({ kind, nodes, line }: Fault): number {
+    const isRejected = kind === "invalid-output";
+    if (!isRejected && kind !== "misread-output") {
+      return this.#messages.find((one) => one.line === line)?.printed ?? -1;
+    }
+    // An earlier line with the same text may have been accepted.
+    return this.#printed.findIndex(({ process, text }, at) =>
+      process.node === nodes?.[0] && text.slice(0, MAX_SHOWN) === line &&
+      !(isRejected && this.#types[at])
+    );
+  }
+
+  #at(position: number): Stack {
+    const stack = this.#stacks[position];
+    if (stack === undefined) return [];
+    if (!this.#trimmed.has(stack)) this.#trimmed.set(stack, this.#trim(stack));
+    return this.#trimmed.get(stack)!;
+  }
+
+  /** Starts a stack at the call that the fewest types of messages share, and ends it before the main loop. */
+  #trim(stack: Stack): Stack {
+    const sharers = (place: Place) => this.#typesOf(place).size;
+    const fewest = Math.min(...stack.map(sharers));
+    const telling = stack.filter((place) => sharers(place) === fewest);
+    // The file with a shared `send` may also have a helper that only one type uses, such as `rpc`.
+    const helperFile = telling[0] !== stack[0] && stack[0]!.file;
+    const lead = telling.find(({ file }) => file !== helperFile) ?? telling[0];
+    const isEverywhere = (place: Place) =>
+      sharers(place) > 1 &&
+      [...this.#later].every((other) =>
+        other.some((one) => keyOf(one) === keyOf(place))
+      );
+    if (lead === undefined || telling.every(isEverywhere)) return [];
+    const calls = stack.slice(
+      stack.indexOf(
+        isEverywhere(lead) ? telling.find((one) => !isEverywhere(one))! : lead,
+      ),
+    );
+    const isOfMainLoop = (place: Place) =>
+      isEverywhere(place) ||
+      sharers(place) > fewest && this.#typesOf(place).has(FIRST_TYPE);
+    return calls.filter((place, i) =>
+      !isOfMainLoop(place) &&
+      calls.findIndex((one) => keyOf(one) === keyOf(place)) === i
+    );
+  }
+
+  #typesOf(place: Place): ReadonlySet<string | undefined> {
+    return this.#typesAt.get(keyOf(place)) ?? new Set();
+  }
+}
+
+/**
+ * Joins a report's writes into lines, and returns the stacks of the lines with each text, the last first.
+ * A line gets the stack of its first write. A write of several messages only empties a buffer, so they get none.
+ */
+function stacksByText(
+  { stacks, writes }: Report,
+): Map<string, (Stack | undefined)[]> {
+  const lines: { text: string; stack: Stack | undefined }[] = [];
+  let open: typeof lines[number] | undefined;
+  for (const [index, written] of writes) {
+    const parts: string[] = written.match(/[^\n]*\n|[^\n]+/g) ?? [];
+    const isIndentedJson = parts[0] === "{\n";
+    const isBatch = !isIndentedJson &&
+      parts.filter((part) => part.trim() !== "").length > 1;
+    for (const part of parts) {
+      if (open === undefined) {
+        lines.push(
+          open = { text: "", stack: isBatch ? undefined : stacks[index] },
+        );
+      }
+      open.text += part;
+      if (part.endsWith("\n")) open = undefined;
+    }
+  }
+  const groups = groupBy(
+    lines.reverse(),
+    ({ text }) => text.replace(/\r?\n$/, ""),
+  );
+  return new Map(
+    [...groups].map(([text, group]) => [text, group.map(({ stack }) => stack)]),
+  );
+}

@@ -1,0 +1,100 @@
+/** The lines of the user's code that the repeat of a failed run has shown: `lines` in `results.json`. */
+import type { TestResult } from "../../runner/result.ts";
+import type { Place } from "../../runtimes/runtime.ts";
+import type { Stack } from "../../runtimes/shared/observer.ts";
+
+export interface SourceLines {
+  sent: SentBy[];
+  /** The lines that sent the most messages, if there were too many. */
+  frequent: FrequentLine[];
+  neverRan: Block[];
+  stuck: StuckAt[];
+  /** The lines that come from a run with other messages than the stored one. */
+  fromOtherRun?: "all" | "never-ran" | undefined;
+  /** The reason why some or all lines are missing. */
+  lack?: Lack | undefined;
+}
+
+/**
+ * The part of a message in a failure.
+ * - `lost`: it had the missing value, and was lost.
+ * - `carrier`: it had the missing value, and arrived.
+ * - `receipt`: it answered a message with the missing value.
+ * - `reply`: it answered a failed operation, or one that this contradicts.
+ * - `write`: it went to a service during such an operation.
+ * - `access`: it is the request to a service that the cause names.
+ * - `last`: it was the node's last step for a request that got no reply.
+ * - `slow`: it was the longest step of the value that spread most slowly.
+ * - `rejected`: Maelstrom doesn't accept it.
+ */
+export type Role =
+  | "lost"
+  | "carrier"
+  | "receipt"
+  | "reply"
+  | "write"
+  | "access"
+  | "last"
+  | "slow"
+  | "rejected";
+
+export interface BlamedMessage {
+  role: Role;
+  src: string;
+  /** Its number among the stored messages, or those of the other run. A rejected line has no number, receiver or type. */
+  m?: number;
+  dest?: string;
+  type?: string;
+  operation?: number | undefined;
+}
+
+export interface SentBy extends BlamedMessage {
+  stack: Stack;
+}
+
+export interface FrequentLine {
+  stack: Stack;
+  type: string;
+  count: number;
+  /** Its share of the messages that the nodes sent to each other and to services. */
+  share: number;
+}
+
+/** Consecutive lines that never ran in any node. */
+export interface Block extends Place {
+  file: string;
+  line: number;
+  lastLine: number;
+  /** The line that opens the block, such as a condition. */
+  opener?: Place | undefined;
+}
+
+export interface StuckAt {
+  node: string;
+  /** Whether it was computing, and not waiting. */
+  isRunning: boolean;
+  stack: Stack;
+}
+
+export type Lack =
+  /** Gyre has no observer for the language, or needs the source for it. */
+  | { kind: "language" | "source" }
+  | { kind: "virtual-time" | "build" | "error"; reason: string }
+  /** The repeat did not fail in the same way, or was ended. */
+  | { kind: "passed" | "other-failure" | "no-verdict" | "slow" | "interrupted" }
+  | { kind: "no-report" };
+
+/** The stacks of a run's messages. */
+export interface Senders {
+  /** Each starts with the call that tells its messages from others. */
+  stacks: readonly Stack[];
+  /** For each message, including those of the set-up: the index of its stack, if that is known. */
+  byMessage: readonly (number | undefined)[];
+}
+
+export interface FoundLines {
+  lines: SourceLines;
+  senders?: Senders;
+  /** The repeat, if it differs from the failed run. The senders are then those of its messages. */
+  other?: TestResult;
+}

@@ -1,0 +1,187 @@
+/** The lines of the user's code behind a failure, in words. */
+import type { Place } from "../../runtimes/runtime.ts";
+import { RUNTIMES } from "../../runtimes/runtimes.ts";
+import type { Stack } from "../../runtimes/shared/observer.ts";
+import { indentedTable } from "../../util/columns.ts";
+import { listed } from "../../util/listed.ts";
+import type {
+  BlamedMessage,
+  Block,
+  Lack,
+  SourceLines,
+} from "../analysis/source_lines.ts";
+import { shown } from "./cause_words.ts";
+import { plainText } from "./event_words.ts";
+
+const MAX_PLACES = 5;
+/** The largest number of calls of one stack that are shown. */
+const MAX_CALLS = 3;
+
+/** A heading, and the places below it. */
+interface Item {
+  heading: string;
+  label: string;
+  stack: Stack;
+}
+
+export function placeLines(lines: SourceLines): string[] {
+  const { neverRan, fromOtherRun, lack } = lines;
+  const items = [
+    ...fitted(itemsOf(lines), MAX_PLACES - neverRan.length),
+    ...neverRan.map((block) => ({
+      heading: blockText(block),
+      label: "Never ran",
+      stack: [block],
+    })),
+  ];
+  if (items.length === 0) return [`No lines of your code: ${lackText(lack)}.`];
+  const nameOf = placeNamer(items.flatMap(({ stack }) => stack));
+  const rows = indentedTable(
+    items.flatMap(({ label, stack }) =>
+      stack.map((
+        place,
+        i,
+      ) => [
+        i === 0 ? label : "  from",
+        nameOf(place),
+        place.code ?? place.name ?? "",
+      ])
+    ),
+  );
+  return [
+    ...items.flatMap(({ heading, stack }, i) => [
+      ...heading === items[i - 1]?.heading ? [] : [heading],
+      ...rows.splice(0, stack.length),
+    ]),
+    ...fromOtherRun
+      ? [
+        `${
+          fromOtherRun === "all" ? "These lines" : "The lines that never ran"
+        } come from another run, which failed in the same way.`,
+      ]
+      : [],
+    ...lack ? [`Not checked for code that never ran: ${lackText(lack)}.`] : [],
+  ].map(plainText);
+}
+
+/** Returns a function that names a place by its line, and by as much of its path as tells it from the others. */
+export function placeNamer(places: readonly Place[]): (place: Place) => string {
+  const files = [...new Set(places.map(({ file = "" }) => file))];
+  const endOf = (file: string, parts: number) =>
+    file.split(/[/\\]/).slice(-parts).join("/");
+  return ({ file = "", line }) => {
+    let parts = 1;
+    while (
+      parts < file.length &&
+      files.some((other) =>
+        other !== file && endOf(other, parts) === endOf(file, parts)
+      )
+    ) parts++;
+    return `${endOf(file, parts)}:${line}`;
+  };
+}
+
+function itemsOf({ stuck, sent, frequent }: SourceLines): Item[] {
+  return [
+    ...stuck.map(({ node, isRunning, stack }) => ({
+      heading: `${node} at the end of the run:`,
+      label: isRunning ? "Runs at" : "Waits at",
+      stack,
+    })),
+    ...sent.map((one) => ({
+      heading: `${messageText(one)}:`,
+      label: "Sent by",
+      stack: one.stack,
+    })),
+    ...frequent.map(({ type, count, share, stack }) => ({
+      heading: `${count.toLocaleString("en")} messages ${shown(type)}, ${
+        Math.round(100 * share)
+      } % of the nodes' traffic:`,
+      label: "Sent by",
+      stack,
+    })),
+  ];
+}
+
+/** Shortens items to a number of places. The first item's caller comes before a third item. */
+function fitted(items: readonly Item[], room: number): Item[] {
+  const kept = items.flatMap(({ stack }, item) =>
+    stack.slice(0, MAX_CALLS).map((_, depth) => ({
+      item,
+      rank: item + 1.5 * depth,
+    }))
+  ).sort((a, b) => a.rank - b.rank).slice(0, room);
+  return items.map((one, i) => ({
+    ...one,
+    stack: one.stack.slice(0, kept.filter(({ item }) => item === i).length),
+  }))
+    .filter(({ stack }) => stack.length > 0);
+}
+
+function messageText(
+  { role, src, dest, type, operation }: BlamedMessage,
+): string {
+  const message = `${shown(type)} from ${src} to ${dest}`;
+  switch (role) {
+    case "lost":
+      return `The lost ${message}`;
+    case "carrier":
+      return `The ${message}, which had the value`;
+    case "receipt":
+      return `The ${message}, after ${src} got the value`;
+    case "reply":
+      return operation === undefined
+        ? `The reply ${message}`
+        : `The reply ${shown(type)} to operation ${operation}`;
+    case "write":
+      return `The ${message} during operation ${operation}`;
+    case "access":
+      return `The ${message}`;
+    case "last":
+      return `The ${message}, after which the client got no reply`;
+    case "slow":
+      return `The ${message}, which was the longest step of the slowest value`;
+    case "rejected":
+      return `The output of ${src} that Maelstrom doesn't accept`;
+  }
+}
+
+function blockText({ opener }: Block): string {
+  return opener?.code
+    ? `No node entered \`${opener.code.replace(/^\} | ?[{:]$/g, "")}\`:`
+    : "No node reached this line:";
+}
+
+function lackText(lack: Lack | undefined): string {
+  switch (lack?.kind) {
+    case "language":
+      return `Gyre finds them only in ${
+        listed(
+          RUNTIMES.filter(({ observer }) => observer).map(({ name }) => name)
+            .sort(),
+        )
+      }`;
+    case "source":
+      return "for that, --bin must name the source";
+    case "virtual-time":
+      return `they need a repeat in virtual time, but ${lack.reason}`;
+    case "build":
+      return `the build for a repeat failed (${lack.reason})`;
+    case "error":
+      return `Gyre could not repeat the run (${lack.reason})`;
+    case "passed":
+      return "a repeat in virtual time passed, so the failure may depend on timing";
+    case "other-failure":
+      return "a repeat in virtual time failed in another way";
+    case "no-verdict":
+      return "a repeat in virtual time had no verdict";
+    case "slow":
+      return "a repeat in virtual time took too long";
+    case "interrupted":
+      return "the repeat was interrupted";
+    case "no-report":
+      return "Gyre could not observe this program in a repeat";
+    case undefined:
+      return "a repeat failed in the same way, but no line stands out in it";
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * Observers record what a program does in the repeat of a failed run, which is always in virtual time.
+ * Each writes one report when its process ends: a file `*.json` in the folder that `GYRE_REPORTS` names.
+ * Until then, it should make no system call and not read the clock, because either changes the run.
+ */
+import type { Buffer } from "node:buffer";
+import type { Place, Probe, ProbedProgram } from "../runtime.ts";
+
+export const REPORTS_VARIABLE = "GYRE_REPORTS";
+/** An observer records no more output than this, in characters. */
+export const MAX_RECORDED = 100_000_000;
+
+/** An observer either runs inside the program and has a `signal`, or reads the program's memory. */
+export interface Observer extends Pick<Probe, "install" | "wrap"> {
+  /** On this signal, it writes its report and ends the process. */
+  signal?: "SIGABRT" | "SIGQUIT";
+  /** Returns `undefined` if the program's tables have an unknown format. */
+  reader?(memory: Memory): MemoryReader | undefined;
+  /**
+   * Turns the contents of a file into a report, if they aren't one already.
+   *
+   * @param path The file.
+   */
+  translate?(
+    contents: unknown,
+    path: string,
+    program: ProbedProgram,
+  ): Promise<Report> | Report;
+  /** Matches the first line of a function, without its indentation. */
+  functionStart: RegExp;
+  /** Matches a line that opens a branch for errors, or that reports one. */
+  errorLine: RegExp;
+}
+
+/** The user's calls, innermost first. Those of libraries are left out. */
+export type Stack = readonly Place[];
+
+export interface Report {
+  /** The name of the runtime. */
+  runtime: string;
+  stacks: readonly Stack[];
+  /** The writes to stdout in order, each with the index of its stack. */
+  writes: readonly (readonly [stack: number, text: string])[];
+  /** The counts of the user's files. They are missing if they may be incomplete. */
+  counts?: readonly LineCounts[] | undefined;
+  /** The handlers that were blocked at the end. Threads that sleep, or wait for input or work, don't count. */
+  waiting?: readonly Stack[];
+  /** The code that the signal has interrupted, if it was computing. */
+  running?: Stack | undefined;
+  /** The time at which the program was built, in ms since 1970. Newer source may have other lines. */
+  builtMs?: number;
+}
+
+/** The line numbers of a file, by whether their code ran. Lines without code may be in neither list. */
+export interface LineCounts {
+  file: string;
+  ran: readonly number[];
+  /** Of a function or a branch that was never entered, this has the body, but not the line that opens it. */
+  missed: readonly number[];
+}
+
+/** The memory of a stopped program. */
+export interface Memory {
+  /** The addresses between which its file is loaded. */
+  start: number;
+  end: number;
+  /** Bytes that can't be read are 0. */
+  read(address: number, length: number): Buffer;
+  /** Reads a 64-bit number. */
+  word(address: number): number;
+}
+
+/** A thread at a write: its registers, or in WebAssembly the arguments of `fd_write`. */
+export type Writer = { instruction: number; stack: number } | {
+  args: readonly number[];
+};
+
+export interface MemoryReader {
+  /** Returns the addresses of a thread's calls, innermost first. */
+  unwind(writer: Writer): number[];
+  /** Returns the user's calls at an address. Inlining can make them several. */
+  placesAt(address: number): Stack;
+  /** Returns `undefined` if the program has no counters. */
+  counts(): LineCounts[] | undefined;
+}
