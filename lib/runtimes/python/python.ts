@@ -54,6 +54,14 @@ export const python: Runtime = {
     isPartial: (dump) => dump.includes("..."),
   },
   probe,
+  observer: {
+    // The same files start the observer if its variable is set.
+    ...probe,
+    signal: "SIGQUIT",
+    functionStart: /^(async )?def /,
+    errorLine:
+      /^(except|finally|raise|assert False)\b|\bexit\(|\.(error|exception)\(|^if not (line|raw)\b/,
+  },
   advice: {
     fixFor: (crash) =>
       crash.includes("[WinError 10038]")
