@@ -157,17 +157,17 @@ async function repeat(
     Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * summary.durationMs),
   );
   const signal = AbortSignal.any([interruption, timeout]);
+  const { key, isOmission = false } = symptomsOf(result, summary)!;
   const run = await observedRun(
     { ...options, bin },
-    source,
-    runtimesOf(bin, source),
+    { source, runtimes: runtimesOf(bin, source), needsCounts: isOmission },
     (options, machine) => play(options, machine, signal),
   );
   if (signal.aborted) {
     throw new NoLines({ kind: interruption.aborted ? "interrupted" : "slow" });
   }
   const symptoms = symptomsOf(run.result, grade(run.result));
-  if (symptoms?.key !== symptomsOf(result, summary)!.key) {
+  if (symptoms?.key !== key) {
     const outcome = symptoms ? "invalid" : run.result.outcome;
     throw new NoLines({
       kind: outcome === "valid"

@@ -2,6 +2,7 @@
 import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import type { Block } from "../report/analysis/source_lines.ts";
 import type { TestOptions } from "../runner/options.ts";
+import type { TestResult } from "../runner/result.ts";
 import type { Place } from "../runtimes/runtime.ts";
 import { RUNTIMES } from "../runtimes/runtimes.ts";
 import { textOf } from "../runtimes/shared/folders.ts";
@@ -11,16 +12,24 @@ import type { ObservedRun } from "./observed_run.ts";
 import { Outline } from "./outline.ts";
 
 const MAX_BLOCKS = 3;
-/** A block that reports an error has at most this many lines. A longer one does other work, too. */
-const MAX_ERROR_LINES = 3;
+/** A block that reports an error has at most this many statements. A longer one does other work, too. */
+const MAX_ERROR_STATEMENTS = 3;
 /** Matches a line that answers with an error, or complains, in any language. */
 const COMPLAINT =
   /["'`](error|invalid|unknown|unexpected|unsupported|unhandled|no handler|failed)\b/i;
+const LOGGING = /^(\w+\.)?(s?log|debug|warn|e?print|fprint|stderr)\w*[.!(]/i;
 /** Matches a loop over the input. The code after it would run only when the node ends. */
 const MAIN_LOOP = /stdin|\bmain\(|__main__/i;
+/** Matches the names of the functions that a line defines or calls. */
+const FUNCTION_NAMES = /\b(?!(func|function|async)\b)\w+(?=\()/g;
 
 /** The ranks of blocks, the most telling first. */
-const [NEAR_BLAME, IN_CALLED_FUNCTION, WHOLE_FUNCTION] = [0, 1, 2];
+const RANK = {
+  inBlamedFunction: 0,
+  inItsCallee: 1,
+  inOtherFunction: 2,
+  wholeFunction: 3,
+};
 
 export interface Interests {
   /** The places that the verdict names. */
@@ -31,7 +40,7 @@ export interface Interests {
 
 /** Returns the blocks of as many ranks as fit; `undefined` unless all processes have counted their lines. */
 export function neverRan(
-  { processes }: ObservedRun,
+  { processes, result }: ObservedRun,
   options: TestOptions,
   { blamed, helperFiles }: Interests,
 ): Block[] | undefined {
@@ -41,20 +50,32 @@ export function neverRan(
   }
   const observer = RUNTIMES.find(({ name }) => name === reports[0]!.runtime)!
     .observer!;
-  const foreign = foreignWords(options);
-  const ranked = [
-    ...groupBy(reports.flatMap((one) => one!.counts!), ({ file }) => file),
-  ]
-    .filter(([file]) => !helperFiles.includes(file))
-    .flatMap(([file, counts]) => {
-      const outline = new Outline(textOf(file), observer.functionStart);
-      const near = blamed.filter((place) => place.file === file).map((
-        { line },
-      ) => outline.functionsAround(line!)[0] ?? 0);
-      return blocksIn(outline, counts)
-        .filter((block) => isTelling(block, outline, observer, foreign))
-        .map((block) => ({ block, rank: rankOf(block, outline, near) }));
-    }).sort((a, b) => a.rank - b.rank);
+  const foreign = foreignWords(options, result);
+  const outlineOf = (file: string) =>
+    new Outline(textOf(file), observer.functionStart);
+  const callees = new Set(
+    blamed.flatMap(({ file, line }) => calleesAround(outlineOf(file!), line!)),
+  );
+  const files = groupBy(
+    reports.flatMap((one) => one!.counts!),
+    ({ file }) => file,
+  );
+  const ranked = [...files].flatMap(([file, counts]) => {
+    if (helperFiles.includes(file)) return [];
+    const outline = outlineOf(file);
+    const starts = blamed.filter((place) => place.file === file).map((
+      { line },
+    ) => outline.functionsAround(line!)[0] ?? 0);
+    return blocksIn(outline, counts)
+      .filter((block) =>
+        !handlesError(block, outline, observer) &&
+        !endsProgram(block, outline) && !foreign.test(wordsOf(block, outline))
+      )
+      .map((block) => ({
+        block,
+        rank: rankOf(block, outline, starts, callees),
+      }));
+  }).sort((a, b) => a.rank - b.rank);
   const tooMany = ranked[MAX_BLOCKS]?.rank ?? Infinity;
   return ranked.filter(({ rank }) => rank < tooMany).map(({ block }) => block);
 }
@@ -72,9 +93,8 @@ function blocksIn(outline: Outline, counts: readonly LineCounts[]): Block[] {
     const rest = outline.rest(line);
     const end = rest.find((one) => ran.has(one)) ?? Infinity;
     const parent = outline.parent(line);
-    // The first statement of a function may follow a documentation string, which has no counter.
-    const isFirst = outline.opensBlock(line) ||
-      parent > 0 && ![...ran].some((one) => parent < one && one < line);
+    const isFirst = parent > 0 &&
+      !outline.statementsBefore(line).some((one) => ran.has(one));
     const lastLine = missed.findLast((one) =>
       one < end && one <= rest.at(-1)!
     )!;
@@ -88,75 +108,92 @@ function blocksIn(outline: Outline, counts: readonly LineCounts[]): Block[] {
   return blocks;
 }
 
-/** Leaves out error branches, the handlers of other workloads, and the end of the program. */
-function isTelling(
+/** Whether a block is an error branch, or only logs. */
+function handlesError(
   { line, lastLine, opener }: Block,
   outline: Outline,
   { errorLine }: Observer,
-  foreign: RegExp,
 ): boolean {
-  const body = outline.rest(line).filter((one) => one <= lastLine);
-  const isError = (one: number) =>
-    errorLine.test(outline.text(one)) || COMPLAINT.test(outline.text(one));
-  const statements = body.filter((one) =>
-    outline.parent(one) === outline.parent(line)
-  );
-  if (
-    statements.length <= MAX_ERROR_LINES &&
-    body.length <= 3 * MAX_ERROR_LINES &&
-    statements.some((one) => isError(one) && !/^if\b/.test(outline.text(one)))
-  ) return false;
-  const [start = 0] = outline.functionsAround(line);
-  const parent = outline.parent(line);
-  if (opener === undefined) {
-    const above = Array.from(
-      { length: line - parent },
-      (_, i) => outline.text(parent + i),
-    );
-    return parent !== 0 &&
-      !(parent === start && MAIN_LOOP.test(above.join())) &&
-      !foreign.test(wordsOf(outline.text(line), false));
-  }
-  return !isError(parent) &&
-    !foreign.test(wordsOf(outline.text(parent), parent === start));
+  const isError = (text: string) =>
+    errorLine.test(text) || COMPLAINT.test(text);
+  if (opener && isError(outline.text(opener.line!))) return true;
+  const statements = outline.rest(line)
+    .filter((one) =>
+      one <= lastLine && outline.parent(one) === outline.parent(line)
+    )
+    .map((one) => outline.text(one));
+  // Ordinary code checks for errors, too.
+  const reports = (text: string) => isError(text) && !/^if\b/.test(text);
+  return statements.every((text) => LOGGING.test(text)) ||
+    statements.length <= MAX_ERROR_STATEMENTS && statements.some(reports);
 }
 
+/** Whether a block follows the main loop. Nodes are killed before that ends. */
+function endsProgram({ line, opener }: Block, outline: Outline): boolean {
+  const parent = outline.parent(line);
+  return opener === undefined &&
+    (parent === 0 ||
+      [parent, ...outline.statementsBefore(line)].some((one) =>
+        MAIN_LOOP.test(outline.text(one))
+      ));
+}
+
+/** @param blamed The first lines of the blamed functions. 0 stands for the code outside of functions. */
 function rankOf(
   { line, opener }: Block,
   outline: Outline,
-  near: readonly number[],
+  blamed: readonly number[],
+  callees: ReadonlySet<string>,
 ): number {
-  const around = outline.functionsAround(line);
-  if (
-    (around.length > 0 ? around : [0]).some((start) => near.includes(start))
-  ) return NEAR_BLAME;
-  return opener && opener.line === around[0]
-    ? WHOLE_FUNCTION
-    : IN_CALLED_FUNCTION;
+  const [start = 0, ...outer] = outline.functionsAround(line);
+  if ([start, ...outer].some((one) => blamed.includes(one))) {
+    return RANK.inBlamedFunction;
+  }
+  if (opener?.line === start) return RANK.wholeFunction;
+  const [name = ""] = outline.text(start).match(FUNCTION_NAMES) ?? [];
+  return callees.has(name) ? RANK.inItsCallee : RANK.inOtherFunction;
 }
 
-/** Returns the words in which a line may name a request: its strings and constants, or all of a function's first line. */
-function wordsOf(text: string, isFunction: boolean): string {
-  const names = isFunction
-    ? text
-    : text.match(/["'`][\w-]+["'`]|(?<=::|case |== ?)[\w.]+/g)?.join(" ") ?? "";
-  return names.replace(/(?<=[a-z])(?=[A-Z])|[_-]/g, " ");
+/** Returns the names of the functions that the function around a line calls. */
+function calleesAround(outline: Outline, line: number): string[] {
+  const [start = 0] = outline.functionsAround(line);
+  while (outline.parent(line) > start) line = outline.parent(line);
+  const [first = line] = outline.statementsBefore(line);
+  return outline.rest(first).flatMap((one) =>
+    outline.text(one).match(FUNCTION_NAMES) ?? []
+  );
 }
 
-/** Returns a pattern for the names of the other workloads, and of the requests that only they have. */
-function foreignWords(options: TestOptions): RegExp {
-  const namesOf = (
-    workload: string,
-  ) => [
-    workload,
-    ...Object.keys(createWorkload(workload, options).replies ?? {}),
-  ];
-  const own = namesOf(options.workload);
-  const others = WORKLOAD_NAMES.flatMap(namesOf).filter((name) =>
-    !own.includes(name)
+/** Returns the words that may name a block's request: the strings and constants of its condition, or its function's name. */
+function wordsOf({ line, opener }: Block, outline: Outline): string {
+  const text = outline.text(opener?.line ?? line);
+  const isFunction = opener && opener.line === outline.functionsAround(line)[0];
+  return spaced(
+    isFunction
+      ? text
+      : text.match(/["'`][\w-]+["'`]|(?<=::|case |== ?)[\w.]+/g)?.join() ?? "",
   );
-  return RegExp(
-    `\\b(${others.map((name) => wordsOf(name, true)).join("|")})\\b`,
-    "i",
-  );
+}
+
+/** Returns a pattern for the names of the other workloads, and of the requests that no client has sent. */
+function foreignWords(
+  options: TestOptions,
+  { setUp = [], history }: TestResult,
+): RegExp {
+  const own = new Set([
+    options.workload,
+    ...setUp.map(({ line }) => JSON.parse(line).body.type),
+    ...history.map(({ request }) => request?.type),
+  ]);
+  const others = WORKLOAD_NAMES
+    .flatMap((
+      name,
+    ) => [name, ...Object.keys(createWorkload(name, options).replies ?? {})])
+    .filter((name) => !own.has(name));
+  return RegExp(`\\b(${others.map(spaced).join("|")})\\b`, "i");
+}
+
+/** Splits names such as "commitOffsets" and "commit_offsets" into words. */
+function spaced(text: string): string {
+  return text.replace(/(?<=[a-z])(?=[A-Z])|[_-]/g, " ");
 }

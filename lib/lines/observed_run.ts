@@ -13,7 +13,11 @@ import type {
   Variables,
 } from "../runtimes/runtime.ts";
 import { pathsIn, textOf } from "../runtimes/shared/folders.ts";
-import { type Report, REPORTS_VARIABLE } from "../runtimes/shared/observer.ts";
+import {
+  COUNTS_VARIABLE,
+  type Report,
+  REPORTS_VARIABLE,
+} from "../runtimes/shared/observer.ts";
 
 /** One start of a node's program. */
 export interface ObservedProcess {
@@ -29,11 +33,16 @@ export interface ObservedRun {
   printed: readonly { process: ObservedProcess; text: string }[];
 }
 
-/** @param runtimes The runtimes that the program may have. */
+export interface Subject {
+  source: Source | undefined;
+  /** The runtimes that the program may have. */
+  runtimes: readonly Runtime[];
+  needsCounts: boolean;
+}
+
 export async function observedRun(
   options: TestOptions,
-  source: Source | undefined,
-  runtimes: readonly Runtime[],
+  { source, runtimes, needsCounts }: Subject,
   play: (options: TestOptions, machine: Machine) => Promise<TestResult>,
 ): Promise<ObservedRun> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "gyre-observers-")));
@@ -61,6 +70,7 @@ export async function observedRun(
           loaders.reduce<Variables>((env, load) => load(env), {
             ...env,
             [REPORTS_VARIABLE]: reports,
+            [COUNTS_VARIABLE]: needsCounts ? "1" : "0",
           });
         return machine.start({
           ...usual,

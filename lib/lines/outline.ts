@@ -1,7 +1,9 @@
 /** The nesting of a source file, as its indentation shows it. Lines count from 1. */
 
-/** Matches a line that is empty, a comment, or only brackets. */
-const NO_CODE = /^([\s()[\]{};,]*$|\/\/|\/\*|\*( |\/|$)|#)/;
+/** Labels count as comments, because their indentation says nothing. */
+const COMMENT =
+  /^(\/\/|\/\*|\*( |\/|$)|#(?![a-z]\w*\()|(?!(else|try|except|finally|default):)\w+:$)/;
+const ONLY_BRACKETS = /^[\s()[\]{};,]*$/;
 
 export class Outline {
   readonly #lines: readonly string[];
@@ -18,7 +20,8 @@ export class Outline {
   }
 
   hasCode(line: number): boolean {
-    return !NO_CODE.test(this.text(line));
+    return !COMMENT.test(this.text(line)) &&
+      !ONLY_BRACKETS.test(this.text(line));
   }
 
   /** Returns the line that opens the block of a line, or 0. */
@@ -53,15 +56,15 @@ export class Outline {
     return starts;
   }
 
-  /** Whether a line is the first statement of its block. */
-  opensBlock(line: number): boolean {
-    const parent = this.parent(line);
-    let above = line - 1;
-    while (
-      above > parent && !this.hasCode(above) &&
-      !/[{}]/.test(this.text(above).slice(-1))
-    ) above--;
-    return parent > 0 && (above === parent || /[{:]$/.test(this.text(above)));
+  /** Returns the first lines of the earlier statements in a line's block. */
+  statementsBefore(line: number): number[] {
+    const lines: number[] = [];
+    for (let above = line - 1; above > 0; above--) {
+      if (this.text(above) === "" || COMMENT.test(this.text(above))) continue;
+      if (this.#depth(above) < this.#depth(line)) break;
+      if (this.#depth(above) === this.#depth(line)) lines.unshift(above);
+    }
+    return lines;
   }
 
   #depth(line: number): number {

@@ -56,7 +56,7 @@ export const python: Runtime = {
   probe,
   observer: {
     // The same files start the observer if its variable is set.
-    ...probe,
+    install: probe.install!,
     signal: "SIGQUIT",
     functionStart: /^(async )?def /,
     errorLine:

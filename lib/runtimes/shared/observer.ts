@@ -7,6 +7,8 @@ import type { Buffer } from "node:buffer";
 import type { Place, Probe, ProbedProgram } from "../runtime.ts";
 
 export const REPORTS_VARIABLE = "GYRE_REPORTS";
+/** This variable is "1" if the report needs line counts. Without them, an observer may save time. */
+export const COUNTS_VARIABLE = "GYRE_COUNTS";
 /** An observer records no more output than this, in characters. */
 export const MAX_RECORDED = 100_000_000;
 

@@ -30,7 +30,7 @@ text_writes: list[tuple[int, str]] = []
 byte_writes: list[tuple[int, str]] = []
 recorded = 0
 # Lines may run unseen in a forked process, or under another tracer.
-sees_all_lines = True
+sees_all_lines = os.environ["GYRE_COUNTS"] == "1"
 set_trace = sys.settrace
 
 
@@ -147,6 +147,11 @@ def start(folder: str) -> None:
     watch_stream(sys.stdout)
     watch_stream(sys.stdout.buffer)
     os.write = recording_os_write
+    if sees_all_lines:
+        trace_lines()
+
+
+def trace_lines() -> None:
     for name in ("start_new_thread", "start_joinable_thread"):
         if hasattr(_thread, name):
             trace_threads(name)
