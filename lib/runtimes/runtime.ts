@@ -1,7 +1,7 @@
 /** All that Gyre knows of one language. Only `name`, `recognizes` and `blindSpots` are required. */
 import type { Buffer } from "node:buffer";
-import type { Elf } from "./shared/elf.ts";
 import type { Observer } from "./shared/observer.ts";
+import type { Elf, Span } from "./shared/elf.ts";
 
 export interface Runtime {
   /** The language, as users name it. */
@@ -27,6 +27,8 @@ export interface Runtime {
   races?: RaceFormat;
   /** Returns the places at which a program takes the user's locks. Those of an interpreter aren't the user's. */
   lockSites?(elf: Elf): LockSites;
+  /** Returns the user's functions in a program. */
+  ownFunctions?(elf: Elf): Span[];
   /** Whether a program surely behaves the same with a non-blocking stdin, and starts no other program. */
   canPollInput?(elf: Elf): boolean;
   /** Whether each of its functions keeps a frame pointer, however it was built. */
@@ -269,6 +271,8 @@ export interface StackFormat {
    * @param isDeadlocked Whether the runtime has reported a deadlock.
    */
   waitOf(lines: readonly string[], isDeadlocked: boolean): Wait | undefined;
+  /** Selects the threads that may be in an endless loop, given the lines of each. */
+  running?(threads: readonly string[][]): string[][];
   /** Whether threads are missing in a dump. */
   isPartial?(dump: readonly string[]): boolean;
   /** The line with which the runtime ends a program in which no thread can run. Its stacks follow. */
