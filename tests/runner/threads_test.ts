@@ -2,6 +2,7 @@
 import { assertEquals } from "@std/assert";
 import {
   raceLines,
+  stacksLines,
   stuckNodes,
   waitLines,
 } from "../../lib/report/text/thread_lines.ts";
@@ -124,6 +125,25 @@ Deno.test("goroutines that idle are no evidence, but handlers and requests that 
     "  a.go:7  queue  chan send",
     "  a.go:8  add    sync.Mutex.Lock",
   ]);
+});
+
+Deno.test("only a looping node shows its running goroutines, and no bystanders", () => {
+  const shown = (looping: string | undefined, ...goroutines: string[][]) => {
+    const evidence = new ThreadEvidence();
+    evidence.expectStacks("n1");
+    goroutines.flatMap(([state, ...frames], i) => [
+      `goroutine ${i + 1} [${state}]:`,
+      ...stack(...frames),
+    ]).forEach(evidence.follow("n1", () => false));
+    return stacksLines(evidence.stacks[0]!, looping).join().match(/a.go:\d/g)
+      ?.join();
+  };
+  const runnable = ["runnable", "runtime.asyncPreempt", "main.a a.go:1"];
+  const woken = ["runnable", "time.Sleep", "main.b a.go:2"];
+  assertEquals(shown(undefined, runnable), undefined);
+  assertEquals(shown("n1", runnable, woken), "a.go:1");
+  assertEquals(shown("n1", runnable, ["running", "main.c a.go:3"]), "a.go:3");
+  assertEquals(shown("n1", runnable, ["running"]), undefined);
 });
 
 Deno.test("after a fault, a silent node counts as stuck only if it misses a final request", () => {

@@ -38,7 +38,7 @@ export function hangLines(result: TestResult): string[] {
   return [
     headingOf(found),
     ...messageLines(found.entries[0]!, result),
-    ...own ? stacksLines(own) : [],
+    ...own ? stacksLines(own, result.looping) : [],
   ];
 }
 

@@ -20,20 +20,31 @@ export function threadLines(result: TestResult): string[] {
   const stuck = stuckNodes(result);
   const blocked = stuck.find(({ waits }) => waits.length > 0);
   const looping = stuck.find(({ node }) => node === result.looping);
-  const first = blocked ?? stuck[0];
+  const first = looping ?? blocked ?? stuck[0];
   return [
-    ...looping
-      ? [...stackLines(looping), pointerTo(stuck[0]!)]
-      : first
-      ? stacksLines(first)
-      : [],
+    ...first ? stacksLines(first, result.looping) : [],
     ...raceLines(result),
   ];
 }
 
-/** Shows where a node's threads are blocked, or else points to its log. */
-export function stacksLines(stacks: Stacks): string[] {
-  return stacks.waits.length > 0 ? waitLines(stacks) : [pointerTo(stacks)];
+/**
+ * Shows where a node's threads run or are blocked, or else points to its log.
+ *
+ * @param looping The node that was seen to keep running. In any other, a running thread is no evidence.
+ */
+export function stacksLines(stacks: Stacks, looping?: string): string[] {
+  return [
+    ...stacks.node === looping ? loopLines(stacks) : [],
+    ...stacks.waits.length > 0 ? waitLines(stacks) : [pointerTo(stacks)],
+  ];
+}
+
+/** Shows the threads that may be in a node's endless loop. */
+export function loopLines(stacks: Stacks): string[] {
+  const { node, running } = stacks;
+  return running
+    ? stackLines({ ...stacks, threads: running }, `${node} was still running:`)
+    : stackLines(stacks);
 }
 
 function pointerTo({ node, unit }: Stacks): string {
@@ -41,7 +52,10 @@ function pointerTo({ node, unit }: Stacks): string {
 }
 
 /** Shows the user's code in each different stack of a node. */
-function stackLines({ node, unit, threads }: Stacks): string[] {
+export function stackLines(
+  { node, unit, threads }: Stacks,
+  heading = `The ${unit}s of ${node} were:`,
+): string[] {
   const stacks = new Map(threads.map((frames) => {
     const rows = frames.slice(0, MAX_FRAMES).map((frame, i) => [
       i === 0 ? "at" : "  from",
@@ -52,7 +66,7 @@ function stackLines({ node, unit, threads }: Stacks): string[] {
   }));
   const rows = [...stacks.values()].slice(0, MAX_PLACES).flat();
   if (rows.length === 0) return [];
-  return [`The ${unit}s of ${node} were:`, ...indentedTable(rows)];
+  return [heading, ...indentedTable(rows)];
 }
 
 /**

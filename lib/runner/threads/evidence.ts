@@ -41,6 +41,10 @@ export class ThreadEvidence {
       if (reporterOfDeadlock(line) && counts()) this.expectStacks(node);
       const dump = this.#dumps.get(node);
       if (dump === undefined) return reader.read(line);
+      // A loop may log many lines before the first stack.
+      if (dump.length === MAX_DUMP_LINES - 1 && !stacksIn(node, dump)) {
+        dump.length = 0;
+      }
       if (dump.length < MAX_DUMP_LINES) dump.push(line);
       return true;
     };

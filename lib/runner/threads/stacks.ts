@@ -10,6 +10,8 @@ export interface Stacks {
   waits: readonly Wait[];
   /** The frames of the user's code in each thread that has any, innermost first. */
   threads: readonly (readonly Frame[])[];
+  /** The same for the threads that were not waiting, if the runtime can tell. */
+  running?: Stacks["threads"] | undefined;
   /** Whether further threads are missing in the dump. */
   isPartial: boolean;
 }
@@ -26,12 +28,15 @@ export function stacksIn(
   const starts = lines.flatMap((line, i) => heading.test(line) ? i : []);
   const parts = starts.map((start, i) => lines.slice(start, starts[i + 1]));
   const isDeadlocked = lines.some((line) => line === deadlock);
+  const ownFrames = (threads: string[][]) =>
+    threads.map((part) => framesOf(part).filter(({ isOwn }) => isOwn))
+      .filter(({ length }) => length > 0);
   return {
     node,
     unit,
     waits: parts.flatMap((part) => waitOf(part, isDeadlocked) ?? []),
-    threads: parts.map((part) => framesOf(part).filter(({ isOwn }) => isOwn))
-      .filter(({ length }) => length > 0),
+    threads: ownFrames(parts),
+    running: format.running && ownFrames(format.running(parts)),
     isPartial: isPartial?.(lines) ?? false,
   };
 }

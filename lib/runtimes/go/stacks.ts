@@ -12,6 +12,7 @@ import { borderOf, END_OF_STACKS, placesOf } from "../shared/stacks.ts";
 export const MAELSTROM = /^\S*\/maelstrom\/demo\/go\./;
 /** The file name of the code that Gyre adds for switches at locks. */
 export const ADDED_FILE = "gyre_switches.go";
+const PROBE_FILE = "gyre_probe.go";
 const PACKAGES =
   "archive|bufio|bytes|cmp|compress|container|context|crypto|database|encoding|errors|flag|fmt|hash|html|internal|io|iter|log|maps|math|net|os|path|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|text|time|unicode|unique|weak";
 /** The standard library may be anywhere, and a user's module may have one of its names. Both together tell. */
@@ -33,6 +34,11 @@ const END = /^(rip|pc) +0x/;
 const LOCK = /^sync\.(RW)?Mutex\.R?Lock$/;
 const BLOCKED = /^chan send|nil chan/;
 const WAITS = /^(chan |select|semacquire|sync\.)/;
+const IDLE = /^(chan |select|sync\.|sleep|IO wait)/;
+/** A goroutine in one of these calls waits, or has only just woken up. */
+const IDLE_CALL = /^(time\.Sleep|syscall\.Read|runtime\.gopark)$/;
+/** The garbage collector parks a goroutine that allocates. */
+const ALLOCATES = /^runtime\.mallocgc$/;
 
 /** A frame, and its function with the path of its package. */
 export interface GoFrame extends Frame {
@@ -58,6 +64,7 @@ export const stacks: StackFormat = {
   heading: GOROUTINE,
   framesOf,
   waitOf,
+  running,
   isPartial: (dump) =>
     !dump.some((one) =>
       one === DEADLOCK || one === END_OF_STACKS || END.test(one)
@@ -90,7 +97,7 @@ export function frameOf(generic: string, file: string, line: number): GoFrame {
   const symbol = generic.replace(/\[.*\]/, "");
   const isStandard = STANDARD_NAME.test(symbol) && STANDARD_FILE.test(file);
   const isOwn = !isStandard && !MAELSTROM.test(symbol) && !OTHERS.test(file) &&
-    !file.endsWith(ADDED_FILE);
+    !file.endsWith(ADDED_FILE) && !file.endsWith(PROBE_FILE);
   // The file says which package it is in.
   const name = symbol.replace(/^(.*\/)?[^.]*\./, "");
   return { name, symbol, file, line, isOwn };
@@ -99,6 +106,26 @@ export function frameOf(generic: string, file: string, line: number): GoFrame {
 /** Names a library's function, such as "sync.Mutex.Lock". */
 export function callOf({ symbol }: GoFrame): string {
   return symbol.replace(MAELSTROM, "maelstrom.").replace(/\(\*(\w+)\)/, "$1");
+}
+
+/** Go preempts its goroutines before it prints them, so "runnable" ones count unless one of the user's still runs. */
+function running(goroutines: readonly string[][]): string[][] {
+  const onCore = goroutines.filter((lines) =>
+    lines[0]!.includes("[running") &&
+    !lines.some((line) => line.startsWith("created by runtime."))
+  );
+  return (onCore.length > 0 ? onCore : goroutines).filter(canRun);
+}
+
+function canRun(lines: readonly string[]): boolean {
+  const [, , state = ""] = GOROUTINE.exec(lines[0]!)!;
+  const frames = framesOf(lines);
+  const calls = (name: RegExp) =>
+    frames.some(({ symbol }) => name.test(symbol));
+  // A goroutine that has never run stands at the entry of its function, without an offset.
+  const isNew = state === "runnable" && !lines[2]?.includes(" +0x") &&
+    frames.slice(1).every(({ name }) => name === "goexit");
+  return !isNew && !IDLE.test(state) && (calls(ALLOCATES) || !calls(IDLE_CALL));
 }
 
 function waitOf(

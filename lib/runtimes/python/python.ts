@@ -15,6 +15,9 @@ const EXCEPTION = /^[\w.<>]+(:|$)/;
 const MARGIN = /^ +\| /;
 const CHAINED = /^(During handling of the above|The above exception was)/;
 const LOCK = /^with [\w.[\], ]+:|[\w.[\]]+\.acquire\(\)/;
+/** A line that sleeps, or waits for input or work. Such built-in calls have no frames. */
+const IDLE =
+  /\bstdin\b|\b(sleep|input|readline|acquire|select|poll|control)\(|\.(get|join)\((\)|block|timeout)/;
 
 export const python: Runtime = {
   name: "Python",
@@ -50,6 +53,7 @@ export const python: Runtime = {
     heading: /^(Current thread|Thread) 0x/,
     framesOf,
     waitOf,
+    running: (threads) => threads.filter(isRunning),
     // It prints this after 100 threads.
     isPartial: (dump) => dump.includes("..."),
   },
@@ -100,6 +104,11 @@ function waitOf(lines: readonly string[]): Wait | undefined {
   return frame && call
     ? { frame, call: call.replace(/:$/, ""), isLock: true }
     : undefined;
+}
+
+function isRunning(lines: readonly string[]): boolean {
+  const [innermost] = framesOf(lines);
+  return !!innermost && !waitOf(lines) && !IDLE.test(sourceOf(innermost));
 }
 
 function sourceOf({ file, line }: Frame): string {
