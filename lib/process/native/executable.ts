@@ -5,7 +5,7 @@ import {
   programFile,
   runtimeOf,
 } from "../../runtimes/runtimes.ts";
-import { Elf, longAt } from "../../runtimes/shared/elf.ts";
+import { Elf, longAt, type Span } from "../../runtimes/shared/elf.ts";
 import { readProc, readProcBytes } from "./libc.ts";
 
 export interface Executable {
@@ -16,6 +16,7 @@ export interface Executable {
   /** The address of its first instruction, in the file. */
   entry: number;
   lockSites: LockSites;
+  ownFunctions: readonly Span[];
   /** See {@linkcode Runtime.canPollInput}. */
   canPollInput: boolean;
 }
@@ -51,6 +52,7 @@ function read(pid: number, mapping: string): Executable {
     detectsRaces: false,
     entry: 0,
     lockSites: [],
+    ownFunctions: [],
     canPollInput: false,
   };
   if (runtime?.lockSites === undefined) return facts;
@@ -61,6 +63,7 @@ function read(pid: number, mapping: string): Executable {
       ...facts,
       entry: elf.entry,
       lockSites: runtime.lockSites(elf),
+      ownFunctions: runtime.ownFunctions?.(elf) ?? [],
       canPollInput: runtime.canPollInput?.(elf) ?? false,
     };
   } catch (error) {

@@ -30,7 +30,7 @@ export const SIGINFO = {
 export const PTRACE = {
   POKETEXT: 4, POKEUSER: 6, CONT: 7, GETREGS: 12, SETREGS: 13, SYSCALL: 24,
   GETEVENTMSG: 0x4201, GETSIGINFO: 0x4202, SETSIGINFO: 0x4203, SEIZE: 0x4206,
-  INTERRUPT: 0x4207,
+  INTERRUPT: 0x4207, SINGLESTEP: 9,
 } as const;
 
 /** The reasons for a stop, besides signals. */

@@ -113,6 +113,11 @@ export class Tracee {
     libc.ptrace(request, this.tid, 0n, BigInt(signal));
   }
 
+  /** Lets it run one instruction. It then stops with SIGTRAP. */
+  singleStep(): void {
+    libc.ptrace(PTRACE.SINGLESTEP, this.tid, 0n, 0n);
+  }
+
   /** Stops it in a system call that blocks. The call starts again when it continues. */
   interrupt(): void {
     libc.ptrace(PTRACE.INTERRUPT, this.tid, 0n, 0n);

@@ -3,8 +3,8 @@ import type { Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
 import { compiler } from "./build.ts";
 import { leakyLibrary } from "./leaky_library.ts";
-import { lockSites } from "./locks.ts";
 import { observer } from "./observer.ts";
+import { lockSites, ownFunctions } from "./locks.ts";
 import { errors, races, stacks } from "./stacks.ts";
 import { canPollInput } from "./stdin.ts";
 
@@ -33,6 +33,7 @@ export const go: Runtime = {
   stacks,
   races,
   lockSites,
+  ownFunctions,
   canPollInput,
   hasFramePointers: true,
   probe: { leakyLibrary },

@@ -46,6 +46,10 @@ export function lockSites(elf: Elf): LockSites {
   ];
 }
 
+export function ownFunctions(elf: Elf): Span[] {
+  return functionsOf(elf).filter(ownCode(elf));
+}
+
 /** Returns a test of whether a function belongs to the user's own packages. */
 function ownCode(elf: Elf): (one: Span) => boolean {
   const info = buildInfoOf(elf);
