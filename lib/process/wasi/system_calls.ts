@@ -21,6 +21,8 @@ const ENVIRONMENT = ["HOME=/tmp", "PWD=/tmp", "TMPDIR=/tmp"];
 const OPEN_ARGUMENT = { flags: 7, result: 8 };
 /** The calls that change the number of open files. */
 const OPENED: Readonly<Record<string, number>> = { path_open: 1, fd_close: -1 };
+/** A program may write this often after a request for its stacks, until a write fails instead of the clock. */
+const MAX_LATE_WRITES = 100;
 const OK = wasi.ERRNO_SUCCESS;
 
 /**
@@ -46,6 +48,7 @@ export function runProgram(
   const calls = {
     ...system.wasiImport,
     ...clockCalls(system, scheduler),
+    ...writeCalls(system, scheduler),
     ...descriptorCalls(system, disk),
     ...processCalls(system, new Random(seed, "bytes")),
   };
@@ -133,6 +136,21 @@ function clockCalls(system: WASI, scheduler: Scheduler): Calls {
       const events = poll(request, scheduler, system.fds);
       memory.setUint32(resultAt, events, true);
       return events > 0 ? OK : wasi.ERRNO_IO;
+    },
+  };
+}
+
+/** Gets the stack of a loop that only writes. Go's `println` ends at an error, and `os.File` at an impossible count. */
+function writeCalls(system: WASI, scheduler: Scheduler): Calls {
+  let lateWrites = 0;
+  return {
+    fd_write(fd: number, at: number, count: number, resultAt: number): unknown {
+      if (scheduler.channel.values[Value.failsCall]) lateWrites++;
+      if (lateWrites <= MAX_LATE_WRITES || !scheduler.takeFailure()) {
+        return system.wasiImport["fd_write"]!(fd, at, count, resultAt);
+      }
+      memoryOf(system).setUint32(resultAt, 2 ** 31 - 1, true);
+      return wasi.ERRNO_IO;
     },
   };
 }
