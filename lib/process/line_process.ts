@@ -5,7 +5,12 @@ import type { Coverage } from "../runtimes/runtime.ts";
 import { variablesFor } from "../runtimes/runtimes.ts";
 import type { NodeProcess, ProcessExit, ProcessOptions } from "./machine.ts";
 import { ProcessOutput } from "./output.ts";
-import { coverageOf, DUMP_MS, signalRuntimes } from "./stack_signals.ts";
+import {
+  busyPrinters,
+  coverageOf,
+  DUMP_MS,
+  signalRuntimes,
+} from "./stack_signals.ts";
 import type { ProcessTree, Streams } from "./system/interface.ts";
 import { system } from "./system/system.ts";
 
@@ -40,6 +45,8 @@ export class LineProcess implements NodeProcess {
   readonly #stdin: Streams["stdin"];
   readonly #output: ProcessOutput;
   readonly #holdMs: LineProcessOptions["holdMs"];
+  readonly #onLoop: ProcessOptions["onLoop"];
+  #outputBytes = 0;
   /** Lines to write at the end of this turn of the event loop. */
   #unsent = "";
   #isOver = false;
@@ -51,9 +58,13 @@ export class LineProcess implements NodeProcess {
   ) {
     this.#child = child;
     this.#holdMs = options.holdMs;
+    this.#onLoop = options.onLoop;
     this.#tree = system.treeOf(child);
     const output = this.#output = new ProcessOutput(options);
-    stdout.on("data", (bytes: Uint8Array) => output.stdout(bytes));
+    stdout.on("data", (bytes: Uint8Array) => {
+      this.#outputBytes += bytes.length;
+      output.stdout(bytes);
+    });
     stdout.once("end", () => output.endStdout());
     stderr.on("data", (bytes: Uint8Array) => output.stderr(bytes));
     this.#stdin = stdin;
@@ -175,7 +186,12 @@ export class LineProcess implements NodeProcess {
 
   /** Makes its runtime print the stacks of its threads to its log. */
   async dumpStacks(): Promise<void> {
-    if (this.#isOver || !signalRuntimes(this.#tree, "stacks")) return;
+    if (this.#isOver) return;
+    const sent = this.#outputBytes;
+    const busy = await busyPrinters(this.#tree);
+    if (this.#isOver || !signalRuntimes(this.#tree, "stacks", busy)) return;
+    // A node that still sends messages may only be working off a backlog.
+    if (busy.size > 0 && this.#outputBytes === sent) this.#onLoop?.();
     this.#output.divert();
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, DUMP_MS);

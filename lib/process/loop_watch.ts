@@ -24,6 +24,8 @@ const SPIN_US = 500_000;
 const MAX_IGNORED_US = 6e6;
 /** A longer gap between two runs of a busy guest is a pause, and counts only this much, in µs. */
 const MAX_GAP_US = 100_000;
+/** A guest that polls by design begins to do so by the time it has answered "init" and "topology". */
+const SET_UP_OUTPUTS = 2;
 
 type WatchOptions = Pick<ProcessOptions, "isStalled" | "hasRequest">;
 
@@ -40,6 +42,8 @@ export class LoopWatch {
   #ignoredUs = 0;
   #nowUs = 0;
   #outputUs = 0;
+  #outputs = 0;
+  #hasWaitedAfterSetUp = false;
   /** The end of its last wait; `Infinity` while it waits. */
   #busySinceUs = Infinity;
 
@@ -59,8 +63,14 @@ export class LoopWatch {
       this.isComputing;
   }
 
-  /** Whether the guest fell silent when it stopped waiting. One that polls by design goes on sending. */
+  /** Whether the guest seems to be in a loop. Its other threads may have gone on sending. */
   get isSpinning(): boolean {
+    return this.#fellSilent ||
+      this.#hasWaitedAfterSetUp && this.#nowUs > this.#busySinceUs + SPIN_US;
+  }
+
+  /** Whether the guest fell silent when it stopped waiting. One that polls by design goes on sending. */
+  get #fellSilent(): boolean {
     const hasStarted = this.#maxMs === MAX_SILENT_MS;
     return hasStarted && this.#outputUs < this.#busySinceUs + SPIN_US &&
       this.#nowUs > Math.max(this.#outputUs, this.#busySinceUs) + SPIN_US;
@@ -77,6 +87,7 @@ export class LoopWatch {
 
   /** Notes that the guest has written to stdout. */
   wentOn(): void {
+    this.#outputs++;
     this.#outputUs = this.#nowUs;
     this.#loggedBytes = this.#ignoredUs = 0;
     this.#maxMs = MAX_SILENT_MS;
@@ -105,6 +116,7 @@ export class LoopWatch {
     this.#restartIfDue(nowUs);
     if (untilNs !== undefined && !guest.isHeldUp?.()) {
       this.#busySinceUs = Infinity;
+      this.#hasWaitedAfterSetUp = this.#outputs >= SET_UP_OUTPUTS;
       this.#loggedBytes = this.#ignoredUs = 0;
     }
     if (this.#loggedBytes > MAX_LOGGED_BYTES) {
@@ -115,7 +127,7 @@ export class LoopWatch {
         "Look for a loop that never ends",
       );
     }
-    if (this.#ignoredUs > MAX_IGNORED_US && this.isSpinning) {
+    if (this.#ignoredUs > MAX_IGNORED_US && this.#fellSilent) {
       throw new EndlessLoop(
         `runs for ${
           MAX_IGNORED_US / 1e6

@@ -10,6 +10,7 @@ import {
   runtimeOf,
   RUNTIMES,
 } from "../runtimes/runtimes.ts";
+import { threadsIfBusy } from "./busy_threads.ts";
 import { findProgram } from "./find_program.ts";
 import type { ProcessTree } from "./system/interface.ts";
 import { system } from "./system/system.ts";
@@ -21,16 +22,35 @@ export const DUMP_MS = 2000;
 export function signalRuntimes(
   tree: ProcessTree,
   purpose: "stacks" | "probe",
+  printers?: ReadonlyMap<number, number>,
 ): boolean {
   if (!system.hasSignals) return false;
   return tree.programs().filter(([pid, path]) => {
     const signal = runtimeOf(fileOf(path))?.[purpose]?.signal;
     try {
-      return signal !== undefined && process.kill(pid, signal);
+      return signal !== undefined &&
+        process.kill(printers?.get(pid) ?? pid, signal);
     } catch {
       return false; // it has ended
     }
   }).length > 0;
+}
+
+/**
+ * Finds the busy processes of a tree, and in each the thread that should get the signal for stacks.
+ * That is the busiest one, except that Go can't print a stack from inside its race detector.
+ */
+export async function busyPrinters(
+  tree: ProcessTree,
+): Promise<Map<number, number>> {
+  const printers = new Map<number, number>();
+  for (const [pid, path] of system.hasSignals ? tree.programs() : []) {
+    const file = fileOf(path);
+    if (!runtimeOf(file)?.stacks?.running) continue;
+    const ids = await threadsIfBusy(pid);
+    if (ids.length > 0) printers.set(pid, ids.at(detectsRaces(file) ? -1 : 0)!);
+  }
+  return printers;
 }
 
 /** Describes the program of a tree. Wrappers and shells come last among the runtimes. */

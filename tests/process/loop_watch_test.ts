@@ -52,6 +52,7 @@ Deno.test("a chatty node that waits, sends, or logs slowly is in no loop", () =>
 
 Deno.test("a node spins only if it fell silent when it stopped waiting", () => {
   assert(watched((i) => ({ waits: i < 900, sends: i <= 900 })).isSpinning);
+  assert(watched((i) => ({ waits: i < 9, sends: i <= 900 })).isSpinning);
   assert(!watched((i) => ({ sends: i <= 900 })).isSpinning);
   assert(!watched((i) => ({ waits: i % 4 === 0, sends: i === 0 })).isSpinning);
   assert(!watched((i) => ({ sends: i === 0, waits: true })).isSpinning);

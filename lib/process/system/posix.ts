@@ -45,7 +45,7 @@ function programsOf(group: number): [pid: number, path: string][] {
     .map(([, , pid, path]) => [Number(pid), path!]);
 }
 
-function shellOutput(script: string): string {
+export function shellOutput(script: string): string {
   return spawnSync("/bin/sh", ["-c", script], { encoding: "utf8" }).stdout ??
     "";
 }
