@@ -2,6 +2,7 @@
 import type { Cause } from "../explain/cause.ts";
 import type { Usage } from "../process/machine.ts";
 import type { NodeErrors } from "../runner/result.ts";
+import type { Stacks } from "../runner/threads/stacks.ts";
 import type { LeakyLibrary, Site, Source } from "../runtimes/runtime.ts";
 import type { LineSample, Question } from "./by_line/samples.ts";
 import type { Sample } from "./sample.ts";
@@ -169,6 +170,8 @@ export interface LeakResult {
   probeFailure?: string | undefined;
   /** The crashes of the nodes, and the first uncaught error of a thread. */
   errors?: NodeErrors | undefined;
+  /** The stacks of a node that is in an endless loop, or has caused a storm. */
+  stacks?: Stacks | undefined;
   /** The last lines of the first node's stderr. */
   log: readonly string[];
 }

@@ -1,6 +1,7 @@
 /** The text of a verdict of `gyre leaks`. */
 import { join } from "node:path";
 import { threadErrorLines } from "../report/analysis/node_error.ts";
+import { loopLines, stackLines } from "../report/text/thread_lines.ts";
 import { amount, counted, duration } from "./amounts.ts";
 import type { LineSample } from "./by_line/samples.ts";
 import { lineWords, TOPICS } from "./by_line/words.ts";
@@ -22,7 +23,7 @@ export function verdictLines(
   { nodeIds: [node], load }: Pick<LeakOptions, "nodeIds" | "load">,
   store: string,
 ): string[] {
-  const { verdict, byLine, library } = result;
+  const { verdict, byLine, library, stacks } = result;
   const lines = [
     ...byLine ? lineWords(result, byLine, load) : sizeWords(result, node!),
     ...errorLines(result, load),
@@ -31,6 +32,8 @@ export function verdictLines(
     const step = "needsRealTime" in verdict
       ? ["To look for leaks in real time, add --real-time."]
       : [];
+    const show = verdict.reason === "storm" ? stackLines : loopLines;
+    if (stacks) lines.push(...show(stacks));
     return [`No verdict: ${reasonText(verdict)}.`, ...lines, ...step];
   }
   if (library === undefined) return lines;

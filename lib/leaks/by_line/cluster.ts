@@ -11,6 +11,7 @@ import { type SentMessage, TestNetwork } from "../../runner/network.ts";
 import { Processes } from "../../runner/processes.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { askOnce } from "../../runner/set_up.ts";
+import type { Stacks } from "../../runner/threads/stacks.ts";
 import { PROBE_POLL_MS } from "../../runtimes/shared/probe.ts";
 import { Random } from "../../util/random.ts";
 import { isTooLarge, type LeakOptions } from "../sample.ts";
@@ -56,6 +57,8 @@ export class Cluster {
   readonly #traffic: Traffic;
   readonly #meter: Meter;
   #activity: Activity = "start";
+  /** The node that has caused a storm. */
+  #flooding: string | undefined;
   #loses = false;
   #lastLossUs = 0;
   #written = 0;
@@ -80,12 +83,14 @@ export class Cluster {
     this.#serviceIds = Object.keys(services);
     this.#traffic = new Traffic(
       nodeIds.length,
-      (storm) =>
+      (storm) => {
+        this.#flooding = nodeIds.find((id) => id === storm.cause?.node);
         ended({
           verdict: "unknown",
           reason: "storm",
           storm: { ...storm, loses: this.#loses },
-        }),
+        });
+      },
     );
     const network = this.#network = new TestNetwork(nodeIds, {
       time: machine.time,
@@ -246,6 +251,14 @@ export class Cluster {
       ...this.#traffic.counts,
       live: structuredClone(probes.live),
     };
+  }
+
+  /** Returns the stacks of a node that is in an endless loop, or has caused a storm. The cluster can't go on afterwards. */
+  async takeStacks(): Promise<Stacks | undefined> {
+    this.#machine.time.stop();
+    if (this.#flooding) await this.#processes.dumpStacks([this.#flooding]);
+    const { stacks, looping } = this.#processes.threads;
+    return stacks.find(({ node }) => node === (this.#flooding ?? looping));
   }
 
   async close(): Promise<void> {

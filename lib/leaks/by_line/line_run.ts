@@ -27,6 +27,7 @@ export class LineRun {
   #log: readonly string[] = [];
   /** The node errors of the latest cluster that had any. */
   #errors: NodeErrors | undefined;
+  #stacks: LeakResult["stacks"];
 
   constructor(
     options: LeakOptions,
@@ -82,7 +83,8 @@ export class LineRun {
     resolve(undefined);
     const result = resultOf(this.#inquiries, await promise, this.#options);
     const { effort } = this.#meter;
-    return { ...result, log: this.#log, errors: this.#errors, effort };
+    const stacks = this.#stacks;
+    return { ...result, log: this.#log, errors: this.#errors, stacks, effort };
   }
 
   #questions(first: Question | undefined): Set<Question> {
@@ -131,7 +133,11 @@ export class LineRun {
       this.#log = clusters[0]?.log ?? [];
       this.#errors = clusters.map(({ errors }) => errors).find(nodeErrorOf) ??
         this.#errors;
-      for (const cluster of clusters.reverse()) await cluster.close();
+      for (const cluster of clusters.reverse()) {
+        const stacks = await cluster.takeStacks();
+        this.#stacks ??= stacks;
+        await cluster.close();
+      }
     }
   }
 }
