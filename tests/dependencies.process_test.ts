@@ -244,7 +244,7 @@ test("only four files use Deno, and only two files of the library use node:fs or
   ]);
   const others = touching(/\bfrom "node:(fs|tty|child_process)"|\bBun\b/)
     .filter((file) =>
-      !/^(commands|inspect|leaks|nats|process|report|runner|runtimes|search)\//
+      !/^(commands|inspect|leaks|lines|nats|process|report|runner|runtimes|search)\//
         .test(
           file,
         )

@@ -18,6 +18,8 @@ import { eventsOf } from "../runner/trace.ts";
 
 /** The number of a problem's operations whose replies are blamed. */
 const MAX_OPERATIONS = 3;
+/** Times are whole µs, but their differences in ms are not exact. */
+const ROUNDING_MS = 0.0005;
 const WRITES = ["write", "cas"];
 
 type Found = readonly [
@@ -99,7 +101,9 @@ function writesFor(
   const isDuring = (
     { node, invokedAt, completedAt }: HistoryEntry,
     { src, sentMs }: TracedMessage,
-  ) => src === node && invokedAt <= sentMs && sentMs <= completedAt;
+  ) =>
+    src === node && invokedAt - ROUNDING_MS < sentMs &&
+    sentMs < completedAt + ROUNDING_MS;
   return messages.filter((one) => {
     if (
       !SERVICES.has(one.dest) || !WRITES.includes(one.body.type) ||

@@ -75,9 +75,15 @@ function sentBy(
 function stuckAt({ result, processes }: ObservedRun, node: string): StuckAt[] {
   const { running, waiting = [] } =
     processes.findLast((one) => one.node === node)?.report ?? {};
-  return running && result.looping === node
-    ? [{ node, isRunning: true, stack: running }]
-    : waiting.map((stack) => ({ node, isRunning: false, stack }));
+  const isRunning = result.looping === node;
+  // A runtime that is observed from outside has printed its own stacks.
+  const printed = result.stacks?.find((one) => one.node === node)?.running;
+  const stacks = isRunning && (running ? [running] : printed);
+  return (stacks || waiting).map((stack) => ({
+    node,
+    isRunning: Boolean(stacks),
+    stack,
+  }));
 }
 
 /** Keeps the first item with each stack, unless that is empty. */

@@ -40,7 +40,7 @@ export function symptomsOf(
   result: TestResult,
   summary: Summary,
 ): Symptoms | undefined {
-  const { outcome, faults, hints } = result;
+  const { outcome, faults, hints, looping } = result;
   const missed = summary.limits.filter(({ met, doubtful }) =>
     !met && !doubtful
   );
@@ -60,14 +60,13 @@ export function symptomsOf(
     return { key: "flood", isFlood: true };
   }
   if (faults.length > 0) return { key: natureOf(result) };
-  const silent = result.looping ?? summary.stuck?.nodes[0] ??
-    silentNode(result);
+  if (isCutShort && looping) return { key: "silence", silent: looping };
+  const silent = summary.stuck?.nodes[0] ?? silentNode(result);
   // Other causes mean that the node did reply, but in the wrong way.
   if (
-    silent && [undefined, "waiting", "silent", "operations"].includes(cause) ||
-    result.looping
+    silent && [undefined, "waiting", "silent", "operations"].includes(cause)
   ) {
-    return { key: "silence", silent: silent!, isOmission: true };
+    return { key: "silence", silent: looping ?? silent, isOmission: !looping };
   }
   if (problem === undefined || problem.kind === "unchecked") return undefined;
   const isOmission = !silent && cause !== "stale-read" &&
@@ -87,9 +86,9 @@ function silentNode(result: TestResult): string | undefined {
 export function hasLines(result: TestResult, { silent }: Symptoms): boolean {
   const { pipeEvents, threadSwitch, threadError, looping, stacks = [] } =
     result;
-  const isShown = stacks.some(({ node, waits, threads }) =>
+  const isShown = stacks.some(({ node, waits, threads, running = threads }) =>
     node === silent &&
-    (node === looping ? threads.length > 0 : waits.some(({ isLock }) => isLock))
+    (node === looping ? running.length > 0 : waits.some(({ isLock }) => isLock))
   );
   return isShown || threadSwitch?.place !== undefined ||
     silent !== undefined && silent === threadError?.node ||

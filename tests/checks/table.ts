@@ -179,6 +179,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     stage: "systems",
     full: tests("virtual/**/*.system"),
     short: tests(
+      "virtual/lines/*.system",
       "virtual/native/calls.system",
       "virtual/native/forks.system",
       "virtual/native/go_stdin.system",

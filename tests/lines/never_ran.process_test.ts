@@ -1,0 +1,98 @@
+import { assertEquals } from "@std/assert";
+import { neverRan } from "../../lib/lines/never_ran.ts";
+import type { ObservedRun } from "../../lib/lines/observed_run.ts";
+import { test } from "../support/permissions.ts";
+import { testCommand } from "../support/test_command.ts";
+
+/**
+ * Returns the first lines of the chosen blocks. The first character of a line of Go says
+ * that no node ran it (-), that only one did (1), or that it is blamed (>).
+ */
+function chosen(source: string, hasCrashed = false) {
+  const rows = source.split("\n");
+  const file = Deno.makeTempFileSync();
+  Deno.writeTextFileSync(file, rows.map((row) => row.slice(1)).join("\n"));
+  const lines = (marks: RegExp) =>
+    rows.flatMap((row, i) => marks.test(row) ? i + 1 : []);
+  const processOf = (ran: RegExp, missed: RegExp) => ({
+    report: {
+      runtime: "Go",
+      counts: [{ file, ran: lines(ran), missed: lines(missed) }],
+    },
+  });
+  const run = {
+    processes: [
+      processOf(/^[ >]/, /^[-1]/),
+      hasCrashed ? {} : processOf(/^[ >1]/, /^-/),
+    ],
+    result: { history: [{ request: { type: "broadcast" } }] },
+  } as unknown as ObservedRun;
+  const blamed = lines(/^>/).map((line) => ({ file, line }));
+  const blocks = neverRan(run, { ...testCommand(["3b"]).options, seed: 1 }, {
+    blamed,
+    helperFiles: [],
+  });
+  Deno.removeSync(file);
+  return blocks?.map(({ line }) => rows[line - 1]!.slice(1).trim());
+}
+
+const branches = (...names: string[]) =>
+  names.map((name) => `   if x {\n-    ${name}\n-    more()\n   }`).join("\n");
+const func = (name: string, ...body: string[]) =>
+  ` func ${name}() {\n${body.join("\n")}\n }\n`;
+
+test("never ran: a block that any node ran, or may have run, is not named", () => {
+  const source = func(
+    "f",
+    "   if isLeader {\n1    lead()\n   }",
+    branches("a"),
+  );
+  assertEquals(chosen(source), ["a"]);
+  assertEquals(chosen(source, true), undefined);
+});
+
+test("never ran: errors, logs, other workloads and the program's end are left out", () => {
+  assertEquals(
+    chosen(`
+ func handle() {
+   if err != nil {
+-    cleanUp()
+   }
+   if x {
+-    return errors.New("no")
+   }
+   if x {
+-    log.Print(x)
+   }
+   switch kind {
+   case "poll":
+-    poll()
+   case "broadcast":
+-    // It checks for an error, but is no error branch.
+-    if err := forward(); err != nil {
+-      return err
+-    }
+   }
+ }
+ func handleCommitOffsets() {
+-  commit()
+ }
+ func main() {
+   run()
+-  wait()
+ }`),
+    ["if err := forward(); err != nil {"],
+  );
+});
+
+test("never ran: blocks near the blamed line come first, and too many of a rank are all left out", () => {
+  const unused = func("unused", "-  u");
+  const blamed = func("handle", "   forward()", branches("a"), ">  reply()");
+  const callee = func("forward", branches("b"));
+  assertEquals(chosen(unused + callee + blamed), ["a", "b", "u"]);
+  assertEquals(
+    chosen(unused + func("g", branches("c", "d")) + callee + blamed),
+    ["a", "b"],
+  );
+  assertEquals(chosen(func("g", branches("a", "b", "c", "d"))), []);
+});

@@ -1,0 +1,119 @@
+/** The rules of the repeat that finds the lines, in any language. */
+import { assertEquals } from "@std/assert";
+import { doesNotMatch, match } from "node:assert/strict";
+import { GYRE } from "../native/gyre.ts";
+import { Project } from "../project.ts";
+import { linesOf, marked, nodeFile } from "./truth.ts";
+
+const SOURCE = nodeFile("echo.py");
+const FILES = { "echo.py": SOURCE };
+const OPTIONS = "--virtual-time --time-limit 1 --seed 1 --bin echo.py";
+const [REPLY] = marked(SOURCE, "reply");
+
+Deno.test("repeat: a wrong reply and its write get their lines, in the JSON, the report and gyre show", async () => {
+  using project = new Project(FILES);
+  const { stdout } = await project.gyre(`test 1 ${OPTIONS} --json`);
+  const { sent, fromOtherRun } = linesOf(project);
+  assertEquals(
+    JSON.parse(stdout),
+    JSON.parse(project.read("store/latest/results.json")),
+  );
+  assertEquals(sent.map(({ role, stack }) => [role, stack[0]!.line]), [[
+    "reply",
+    REPLY,
+  ], ["write", ...marked(SOURCE, "write")]]);
+  assertEquals([fromOtherRun, project.read("starts")], [undefined, "xx"]);
+  match(project.read("store/latest/index.html"), /Sent by +echo\.py:/);
+  match(
+    (await project.gyre("show")).stdout,
+    RegExp(`echo_ok .*\\[echo\\.py:${REPLY}\\]\n`),
+  );
+});
+
+Deno.test("repeat: a pass is not repeated", async () => {
+  using project = new Project(FILES);
+  const { code } = await project.gyre(`test 1 ${OPTIONS} -- correct`);
+  assertEquals([code, project.read("starts"), linesOf(project)], [
+    0,
+    "x",
+    undefined,
+  ]);
+});
+
+for (
+  const [mode, reason] of [["passes", "passed"], [
+    "crashes",
+    "failed in another way",
+  ]]
+) {
+  Deno.test(`repeat: one that ${mode} gives no lines, and leaves the verdict`, async () => {
+    using project = new Project(FILES);
+    const { code, stdout } = await project.gyre(`test 1 ${OPTIONS} -- ${mode}`);
+    assertEquals(code, 1);
+    match(
+      stdout,
+      RegExp(
+        `^Challenge 1, echo: failed[^]*\nNo lines of your code: a repeat in virtual time ${reason}`,
+      ),
+    );
+    doesNotMatch(stdout + (await project.gyre("show")).stdout, /echo\.py:\d/);
+  });
+}
+
+Deno.test("repeat: the lines of another history stay with its own messages", async () => {
+  using project = new Project(FILES);
+  const { stdout } = await project.gyre(`test 1 ${OPTIONS} -- differs`);
+  match(stdout, /Sent by[^]*These lines come from another run/);
+  const own = await project.gyre("show");
+  doesNotMatch(own.stdout, /echo\.py|other/);
+  const other = await project.gyre(
+    `show ${/\S+repeat\.jsonl/.exec(own.stderr)}`,
+  );
+  match(other.stdout, /"other".*\[echo\.py:/);
+});
+
+Deno.test("repeat: without virtual time, one line says so", async () => {
+  using project = new Project(FILES);
+  const { stdout } = await project.gyre("test 1 --time-limit 1 --bin echo.py", {
+    GYRE_NATIVE: "off",
+  });
+  match(
+    stdout,
+    /\nNo lines of your code: they need a repeat in virtual time, but /,
+  );
+  assertEquals(project.read("starts"), "x");
+});
+
+Deno.test("repeat: a table only prints the command for the lines", async () => {
+  using project = new Project(FILES);
+  const { stdout } = await project.gyre(
+    "test all --bin . --virtual-time --time-limit 1",
+  );
+  assertEquals(project.read("starts"), "x");
+  const [, command] = /lines of your code: .* (test 1 .*--seed \d+)/.exec(
+    stdout,
+  )!;
+  match((await project.gyre(command!)).stdout, /Sent by/);
+});
+
+Deno.test("repeat: the verdict comes first, and Ctrl-C then skips only the lines", async () => {
+  using project = new Project(FILES);
+  const [file, ...args] = [
+    ...GYRE,
+    ...`test 1 ${OPTIONS} -- dawdles`.split(" "),
+  ];
+  const child = new Deno.Command(file, {
+    args,
+    cwd: project.folder,
+    stdout: "piped",
+    stderr: "null",
+  }).spawn();
+  let stdout = "";
+  for await (const text of child.stdout.pipeThrough(new TextDecoderStream())) {
+    if (stdout === "") child.kill("SIGINT");
+    stdout += text;
+  }
+  assertEquals((await child.status).code, 1);
+  match(stdout, /failed[^]*the repeat was interrupted\.\nDetails: /);
+  assertEquals((await project.gyre("show")).code, 0);
+});
