@@ -61,6 +61,7 @@ const { workload: { default: _, ...workload }, bin, topology, date } =
 const FLAGS = {
   workload: { ...workload, help: CHECKABLE.join(", ") },
   bin,
+  env: TEST.flags.env,
   "node-count": {
     ...TEST.flags["node-count"],
     help:
@@ -90,6 +91,7 @@ const FLAGS = {
   date,
   json: TEST.flags.json,
   jobs: TEST.flags.jobs,
+  verbose: TEST.flags.verbose,
 } as const satisfies Flags;
 
 const LEAKS: CommandLine<typeof FLAGS> = {
@@ -182,6 +184,7 @@ async function prepare(
       challenge,
       args,
     },
+    test: { ...options, bin },
     needs: pace ? "core" : "machine",
     errorGrade: "unknown",
     logMs: pace ? undefined : LOG_MS,

@@ -23,6 +23,7 @@ import {
 } from "../util/command_line.ts";
 import { quoted } from "../util/shell.ts";
 import { build, unlessInterrupted } from "./build.ts";
+import type { Stated } from "./challenges/pick_program.ts";
 import { withProgramFor } from "./challenges/programs.ts";
 import { COMMANDS } from "./commands.ts";
 import { onInterrupt } from "../process/system/interrupt.ts";
@@ -160,8 +161,19 @@ async function programFor(
       "this run's nodes ran inside the simulator: name a program with --bin, such as main.ts",
     );
   }
-  const args = bin === undefined && rest.length === 0 ? program!.args : rest;
-  const prepare = async (path: string): Promise<NodeCommand> => {
+  const prepare = async (
+    path: string,
+    stated?: Stated,
+  ): Promise<NodeCommand> => {
+    const known = bin === undefined ? program : stated;
+    const args = rest.length === 0 ? known?.args ?? [] : rest;
+    const command = await commandOf(path, args);
+    return { ...command, env: { ...command.env, ...known?.env } };
+  };
+  const commandOf = async (
+    path: string,
+    args: readonly string[],
+  ): Promise<NodeCommand> => {
     const source = sourceAt(path);
     if (source) {
       const purpose = wait ? "debugger" : "real-time";

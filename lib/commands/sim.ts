@@ -71,6 +71,7 @@ export function sim(
         : await forNodes(request);
       return {
         options: { ...prepared, args: request.args },
+        test: prepared.test,
         needs: "machine",
         errorGrade: prepared.plan.noVerdictGrade,
       };

@@ -122,6 +122,7 @@ async function prepare(
       grading: { args, challenge, strict },
       sim: simArguments(request, test),
     },
+    test,
     needs: test.pace ? "core" : hasLimits ? "machine" : "cpu-time",
     processes: test.nodeIds.length,
     count: command.testCount,

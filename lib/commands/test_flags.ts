@@ -39,6 +39,12 @@ export type TestTrait =
 
 const IGNORED = { traits: ["ignored", "neutral", "needs-bin"] } as const;
 
+function variable(text: string): readonly [name: string, value: string] {
+  const [, name, value] = /^([a-z_]\w*)=(.*)$/is.exec(text) ?? [];
+  if (name !== undefined) return [name, value!];
+  throw new UsageError(`--env must have the form NAME=VALUE, got '${text}'`);
+}
+
 const FLAGS = {
   workload: {
     short: "w",
@@ -52,6 +58,13 @@ const FLAGS = {
     help:
       `the program that runs a node, its source in ${compiledLanguages()}, or the folder of a project or of several solutions; it gets ARGUMENTS`,
     traits: ["neutral"],
+  },
+  env: {
+    value: "NAME=VALUE",
+    help: "a variable for the program; repeat it for more",
+    parse: variable,
+    repeat: "all",
+    traits: ["neutral", "needs-bin"],
   },
   "node-count": {
     value: "N",
@@ -215,6 +228,10 @@ const FLAGS = {
     help:
       "the most challenges that run at once; 1 runs them in turn (default: as many as the machine can take)",
     parse: COUNT,
+    traits: ["neutral"],
+  },
+  verbose: {
+    help: "below a table, print the details of all challenges",
     traits: ["neutral"],
   },
   username: { ...IGNORED, value: "NAME" },

@@ -98,7 +98,12 @@ export function testCommandOf(
       `--nodes takes ids: did you mean --node-count ${values.nodes}?`,
     );
   }
-  const named = program ? undefined : { bin: values.bin!, args: programArgs };
+  const env = values.env.length > 0
+    ? Object.fromEntries(values.env)
+    : undefined;
+  const named = program
+    ? undefined
+    : { bin: values.bin!, args: programArgs, ...env && { env } };
   const { source, warning, ...command }: Program = program ??
     sourceOrProgramOf(values.bin, programArgs);
   const ignored = withTrait(TEST.flags, "ignored", given);
@@ -116,6 +121,7 @@ export function testCommandOf(
     options: {
       workload: values.workload,
       ...command,
+      ...env && { env: { ...command.env, ...env } },
       named,
       pace: values["virtual-time"] ? USUAL_PACE : undefined,
       date: values.date ?? firstOfMonth(),

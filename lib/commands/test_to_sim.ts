@@ -7,6 +7,7 @@ import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { failureKind, judged } from "../search/judge.ts";
 import { givenValues, withTrait } from "../util/command_line.ts";
+import { envFlags } from "./challenges/arguments.ts";
 import type { Request } from "./challenges/command.ts";
 import { TEST } from "./test_flags.ts";
 
@@ -25,12 +26,12 @@ export function simArguments(
   { challenge, parsed }: Request<typeof TEST.flags>,
   { workload, nodeIds, named }: Omit<TestOptions, "seed">,
 ): string[] {
-  const { bin, args } = named!;
+  const { bin, args, env } = named!;
   const [nodesFlag] = withTrait(TEST.flags, "names-nodes", parsed.given);
   const nodes = parsed.given.includes("node-count") ? nodeIds.length : nodeIds;
   return [
     ...challenge ? [challenge] : ["-w", workload],
-    ...["--bin", bin],
+    ...["--bin", bin, ...envFlags(env)],
     ...nodesFlag ? ["--nodes", String(nodes)] : [],
     ...Object.entries(givenValues(parsed))
       .filter(([name]) => !NOT_COPIED.includes(name))

@@ -268,11 +268,12 @@ export class Replay {
    */
   async #start(): Promise<void> {
     await this.#stop(0);
-    const { bin: file, args } = this.#program;
+    const { bin: file, args, env } = this.#program;
     const counts = () => this.#process === process;
     const process: LineProcess = await LineProcess.start({
       file,
       args,
+      env,
       cwd: tmpdir(), // as in a test
       onLine: (line) => counts() && this.#read(line),
       onLog: (line) => counts() && this.#listener.logged(line),

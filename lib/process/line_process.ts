@@ -104,7 +104,7 @@ export class LineProcess implements NodeProcess {
    */
   static async start(options: LineProcessOptions): Promise<LineProcess> {
     const { file, args = [], cwd, probe } = options;
-    const env = variablesFor(process.env);
+    const env = variablesFor({ ...process.env, ...options.env });
     const { child, streams } = system.spawn(file, args, {
       env: probe?.variables(env) ?? env,
       ...cwd === undefined ? {} : { cwd },

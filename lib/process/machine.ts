@@ -20,6 +20,8 @@ export interface ProcessOptions {
    * @default {[]}
    */
   args?: readonly string[];
+  /** The variables that it gets besides those of Gyre. */
+  env?: Variables | undefined;
   /** The id of its node. A WebAssembly program gets the files of the node's previous process. */
   node?: string;
   /** The file that gets its stderr. An existing file is continued. */

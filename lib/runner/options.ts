@@ -24,7 +24,9 @@ export interface TestOptions extends WorkloadOptions {
   bin: string;
   /** The program's arguments. */
   args: readonly string[];
-  /** The value of `--bin` and its arguments, as the user has named them. */
+  /** The variables that the program gets besides those of Gyre. */
+  env?: NodeCommand["env"];
+  /** The value of `--bin`, its arguments and its variables, as the user has named them. */
   named?: NodeCommand | undefined;
   /** The timing of the program in virtual time. Without it, time is real. */
   pace?: Pace | undefined;

@@ -89,7 +89,7 @@ export class Processes {
 
   /** Starts a node, once its previous process has ended. */
   async start(node: string): Promise<void> {
-    const { bin, args } = this.#options;
+    const { bin, args, env } = this.#options;
     const { machine, network, logDirectory, onLog, failed, unsupported } =
       this.#context;
     await this.#processes.get(node)?.exited;
@@ -107,6 +107,7 @@ export class Processes {
       file: bin,
       node,
       args,
+      env,
       probe: this.#context.probeOf?.(node),
       ...logDirectory && { logFile: join(logDirectory, `${node}.log`) },
       onLine: (line) => {

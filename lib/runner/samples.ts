@@ -15,7 +15,7 @@ const TIMEOUT_MS = 5000;
 /** The maximum length of a wrong value in a finding. */
 const MAX_SHOWN = 200;
 
-type Program = Pick<TestOptions, "bin" | "args">;
+type Program = Pick<TestOptions, "bin" | "args" | "env">;
 
 /** Runs all sample cases. The output must have the same JSON values, in the same order. */
 export async function checkSamples(
@@ -36,7 +36,7 @@ export async function checkSamples(
 /** Returns the lines that a program prints until it has printed enough, ends, or runs out of time. */
 async function outputOf(
   { input, output }: Sample,
-  { bin, args }: Program,
+  { bin, args, env }: Program,
   machine: Machine,
   logFile: string | undefined,
 ): Promise<string[]> {
@@ -45,6 +45,7 @@ async function outputOf(
   const process = await machine.start({
     file: bin,
     args,
+    env,
     ...logFile && { logFile },
     onLine(line) {
       if (lines.length < output.length) lines.push(line);

@@ -320,6 +320,8 @@ export interface Probe {
 export interface NodeCommand {
   readonly bin: string;
   readonly args: readonly string[];
+  /** The variables that it gets besides those of Gyre. */
+  readonly env?: Variables | undefined;
 }
 
 export interface ProbedProgram extends NodeCommand {

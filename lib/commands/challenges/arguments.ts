@@ -3,6 +3,7 @@
  * program.
  */
 import { CHALLENGES, workloadOf } from "../../maelstrom/challenges.ts";
+import type { NodeCommand } from "../../runtimes/runtime.ts";
 import {
   type Arguments,
   type Flags,
@@ -100,22 +101,43 @@ export function requestFor<T extends Flags>(
   };
 }
 
-/** Returns a request whose `--bin` names another program. */
+/** Returns a request whose `--bin` names another program. The user's own arguments and variables take precedence. */
 export function withProgram<T extends Flags>(
   request: Request<T>,
   bin: string,
+  stated: Partial<Pick<NodeCommand, "args" | "env">> = {},
 ): Request<T> {
   const { parsed, args } = request;
   if (!parsed.given.includes("bin")) return request;
   const end = [...args, "--"].indexOf("--");
+  const options = args.slice(0, end).map((arg, i) => {
+    if (args[i - 1] === "--bin") return bin;
+    return arg.startsWith("--bin=") ? `--bin=${bin}` : arg;
+  });
+  const own = (parsed.values["env"] ?? []) as [string, string][];
+  const added = Object.entries(stated.env ?? {}).filter(([name]) =>
+    !own.some(([other]) => other === name)
+  );
+  const hasArguments = parsed.positionals.length + parsed.rest.length > 0;
+  const rest = hasArguments ? parsed.rest : [...stated.args ?? []];
   return {
     ...request,
-    parsed: { ...parsed, values: { ...parsed.values, bin } },
-    args: args.map((arg, i) => {
-      if (i < end && args[i - 1] === "--bin") return bin;
-      return i < end && arg.startsWith("--bin=") ? `--bin=${bin}` : arg;
-    }),
+    parsed: {
+      ...parsed,
+      rest,
+      given: added.length > 0 ? [...parsed.given, "env"] : parsed.given,
+      values: { ...parsed.values, bin, env: [...added, ...own] },
+    },
+    args: [
+      ...options,
+      ...envFlags(Object.fromEntries(added)),
+      ...rest.length > 0 ? ["--", ...rest] : [],
+    ],
   };
+}
+
+export function envFlags(env: NodeCommand["env"] = {}): string[] {
+  return Object.entries(env).flatMap((pair) => ["--env", pair.join("=")]);
 }
 
 /** @param known The challenges that the command can run. */

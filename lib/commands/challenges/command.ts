@@ -9,6 +9,7 @@ import type {
   CommandResult,
   Grade,
 } from "../../report/terminal/command_result.ts";
+import type { TestOptions } from "../../runner/options.ts";
 import type { Arguments, CommandLine, Flags } from "../../util/command_line.ts";
 import type { Build } from "../build.ts";
 
@@ -75,6 +76,8 @@ export interface Task<Options> {
    * must be plain data, unless `needs` is "machine".
    */
   options: Options;
+  /** The program and its workload, unless the nodes run in the simulator. */
+  test?: Omit<TestOptions, "seed"> | undefined;
   needs: Needs;
   /**
    * The number of node processes that the task starts. It limits how many tasks

@@ -4,6 +4,7 @@
  */
 import { extname } from "node:path";
 import type { Found } from "../../runtimes/programs.ts";
+import type { NodeCommand } from "../../runtimes/runtime.ts";
 import { type PathClues, pathCluesOf } from "./path_clues.ts";
 
 export type NamedFile = Found & PathClues;
@@ -17,6 +18,15 @@ export interface Picked {
   candidates: string[];
   /** Whether the candidates are source that Gyre can't start. */
   isForeign?: boolean;
+  stated?: Stated | undefined;
+  /** Whether nothing ties the program to this challenge, so that it may not solve it. */
+  isForAll?: boolean;
+}
+
+/** The way in which one of the repository's own commands starts a program. */
+export interface Stated extends Pick<NodeCommand, "args" | "env"> {
+  /** The place of that command. */
+  origin: { file: string; line: number };
 }
 
 /** Returns a folder's programs, and its other files that are named after a challenge. */

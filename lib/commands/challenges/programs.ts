@@ -13,6 +13,7 @@ import {
   type Picked,
   pickProgram,
   preferring,
+  type Stated,
   winsTies,
   withNames,
 } from "./pick_program.ts";
@@ -32,7 +33,7 @@ const MAX_FOREIGN = 3;
 export async function withProgramFor<Task>(
   id: string | undefined,
   bin: string,
-  prepare: (program: string) => Promise<Task>,
+  prepare: (program: string, stated?: Stated) => Promise<Task>,
   warn: (text: string) => void,
 ): Promise<Task> {
   const isChallenge = id !== undefined && CHALLENGES.has(id);
@@ -125,7 +126,7 @@ export function programsFor(
   const isForAll = main?.isDeclared &&
     !ids.some((id) => pickProgram(id, files).program);
   const picks = ids.map((id): Picked => {
-    if (isBin) return { program: bin, candidates: [bin] };
+    if (isBin) return { program: bin, candidates: [bin], isForAll: true };
     if (named.includes(id) || isForAll) return pickNamed(id, files);
     const picked = pickProgram(id, files);
     // Don't suggest a module, which can't run by itself. Suggest the main
@@ -163,7 +164,9 @@ function pickNamed(id: string, files: readonly NamedFile[]): Picked {
   // that are, so those don't compete with it.
   const hasRival = only.numbers.length > 0 &&
     files.some((other) => other !== only && fits(other, id));
-  return hasRival ? picked : { program: only.path, candidates: [only.path] };
+  return hasRival
+    ? picked
+    : { program: only.path, candidates: [only.path], isForAll: true };
 }
 
 /**

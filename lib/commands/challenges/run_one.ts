@@ -48,7 +48,8 @@ function prepare<T extends Flags, Options>(
   return withProgramFor(
     request.challenge,
     String(request.parsed.values["bin"] ?? ""),
-    (program) => command.prepare(withProgram(request, program), workshop),
+    (program, stated) =>
+      command.prepare(withProgram(request, program, stated), workshop),
     warn,
   );
 }

@@ -64,6 +64,7 @@ const IN_DIAGRAM = ["not-with-bin", "needs-diagram", "not-repeated"] as const;
  */
 const OWN_FLAGS = {
   bin: { ...TEST.flags.bin, section: "What to run" },
+  env: TEST.flags.env,
   node: {
     value: "FILE",
     help:
@@ -144,6 +145,7 @@ const OWN_FLAGS = {
     traits: ["needs-bin"],
   },
   date: { ...TEST.flags.date, help: `with --bin, ${TEST.flags.date.help}` },
+  verbose: { ...TEST.flags.verbose, traits: ["not-repeated"] },
   json: {
     help: "print the result as one line of JSON",
     traits: ["not-repeated"],

@@ -29,6 +29,8 @@ const RACE_RECOVERY_MS = 1000;
 /** A search, ready to start. */
 export interface Prepared {
   plan: SearchPlan;
+  /** The test that its runs are variants of, if it has a program. */
+  test?: RunSpace["test"];
   workers: Pick<Workers<unknown>, "size" | "end">;
   /**
    * Returns the engine, or the reason why the nodes can't be loaded. The caller
@@ -64,7 +66,12 @@ export async function forProgram(
   for (const line of warnings) workshop.warn(line);
   if (isRealTime) {
     const workers = { size: MAX_RUNS, end() {} };
-    return { plan, workers, start: ({ signal }) => inRealTime(space, signal) };
+    return {
+      plan,
+      test,
+      workers,
+      start: ({ signal }) => inRealTime(space, signal),
+    };
   }
   const stallSeconds = request.parsed.values["stall-seconds"];
   const workers = new Workers<Task>("search/programs/worker", stallSeconds);
@@ -87,7 +94,7 @@ export async function forProgram(
       // If this build fails, the verdict names functions instead of lines.
       return await build(source, "debugger", note).catch(() => undefined);
     });
-  return { plan, workers, start, forRaces };
+  return { plan, test, workers, start, forRaces };
 }
 
 function inRealTime(space: RunSpace, signal: AbortSignal): Engine {

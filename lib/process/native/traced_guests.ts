@@ -50,8 +50,9 @@ export function tracedGuests(
   const unpin = pinToCore(core);
   const stopTicks = startTicks();
   return {
-    create: ({ file, args = [], probe, reports }, host) => {
-      const env = probe?.variables(settings.env) ?? settings.env;
+    create: ({ file, args = [], env: added, probe, reports }, host) => {
+      const own = { ...settings.env, ...added };
+      const env = probe?.variables(own) ?? own;
       return new TracedProgram([file, ...args], host, {
         ...settings,
         env,

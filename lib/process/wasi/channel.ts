@@ -6,6 +6,7 @@ import { Pipe } from "./pipe.ts";
 export interface Launch {
   module: WebAssembly.Module;
   args: readonly string[];
+  env?: Readonly<Record<string, string | undefined>> | undefined;
   /** The seed of its random bytes and its holds. */
   seed: number;
   pace: Pace | undefined;

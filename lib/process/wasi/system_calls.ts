@@ -16,7 +16,7 @@ type Calls = WASI["wasiImport"];
 const MAX_MEMORY_MIB = 1024;
 /** The name and the environment are constant, so that runs don't depend on a path or a shell. */
 const PROGRAM_NAME = "node.wasm";
-const ENVIRONMENT = ["HOME=/tmp", "PWD=/tmp", "TMPDIR=/tmp"];
+const ENVIRONMENT = { HOME: "/tmp", PWD: "/tmp", TMPDIR: "/tmp" };
 /** The positions of two arguments of `path_open`. */
 const OPEN_ARGUMENT = { flags: 7, result: 8 };
 /** The calls that change the number of open files. */
@@ -38,8 +38,11 @@ export function runProgram(
   observe?: (calls: Calls, system: WASI) => () => void,
 ): number {
   const { module, args, seed } = launch;
+  const env = Object.entries({ ...ENVIRONMENT, ...launch.env }).map((pair) =>
+    pair.join("=")
+  );
   const { stdout, stderr } = scheduler.channel;
-  const system = new WASI([PROGRAM_NAME, ...args], ENVIRONMENT, [
+  const system = new WASI([PROGRAM_NAME, ...args], env, [
     new Input(scheduler),
     new Output(scheduler, stdout),
     new Output(scheduler, stderr),
@@ -186,14 +189,16 @@ function descriptorCalls(system: WASI, disk: Disk): Calls {
 }
 
 function processCalls(system: WASI, random: Random): Calls {
+  // The library counts characters instead of bytes.
+  const sizesOf = (texts: string[]) => (countAt: number, bytesAt: number) => {
+    const bytes = Buffer.byteLength(texts.join("\0") + "\0");
+    memoryOf(system).setUint32(countAt, texts.length, true);
+    memoryOf(system).setUint32(bytesAt, bytes, true);
+    return OK;
+  };
   return {
-    // The library counts characters instead of bytes.
-    args_sizes_get(countAt: number, bytesAt: number): number {
-      const bytes = Buffer.byteLength(system.args.join("\0") + "\0");
-      memoryOf(system).setUint32(countAt, system.args.length, true);
-      memoryOf(system).setUint32(bytesAt, bytes, true);
-      return OK;
-    },
+    args_sizes_get: sizesOf(system.args),
+    environ_sizes_get: sizesOf(system.env),
     proc_exit(code: number): never {
       throw new WASIProcExit(code & 0xff);
     },

@@ -26,14 +26,14 @@ export async function openWasiGuests(
   /** The thread of each node, which holds its files. */
   const threads = new Map<string | number, Thread>();
   return {
-    create({ args = [], node, reports }, host) {
+    create({ args = [], env, node, reports }, host) {
       const key = node ?? host.index;
       const thread = threads.get(key) ?? Thread.take();
       threads.set(key, thread);
       const seed = host.random("bytes").int(SEEDS);
       const asksAtLocks = host.experiment !== undefined;
       const observed = reports ? { path, reports } : undefined;
-      const launch = { module, args, seed, pace, asksAtLocks, observed };
+      const launch = { module, args, env, seed, pace, asksAtLocks, observed };
       return new WasiGuest(thread, launch, host, file, runtime);
     },
     close() {
