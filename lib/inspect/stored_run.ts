@@ -35,6 +35,7 @@ const OTHER_FILES = [
   "index.html",
   "results.json",
   "results.edn",
+  "jepsen.log",
   "history.jsonl",
 ];
 

@@ -16,6 +16,8 @@ const SURVIVED_MS = 100;
 const ERROR_WITHOUT_STACK = /^[\w.$]*([Ee]rror|Exception)( \[\w+\])?: /;
 /** A line that may explain a missing reply. */
 const WARNING = /\b(warn|warning|error|no reply)\b/i;
+/** The line in which a program names its arguments, possibly after a time. */
+export const USAGE = /^\W*(\S+ ){0,2}usage\b/i;
 const NAMES_ERROR = /(Error|Exception|Uncaught)\b/;
 
 const FORMATS = all("errors");
@@ -81,7 +83,10 @@ export class LogErrors {
     // The line after an error may be its message.
     const bare = lines.slice(Math.max(end, error ? error.at + 2 : 0))
       .findLast((line) => ERROR_WITHOUT_STACK.test(line));
-    return bare ?? error?.text ??
+    const usage = this.sentMs === -Infinity
+      ? lines.find((line) => USAGE.test(line))
+      : undefined;
+    return usage ?? bare ?? error?.text ??
       lines.findLast((line) => line.trim() !== "")?.trim();
   }
 

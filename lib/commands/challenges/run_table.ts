@@ -13,6 +13,7 @@ import {
 } from "../../runtimes/shared/toolchain.ts";
 import type { Arguments, Flags } from "../../util/command_line.ts";
 import { builder } from "../build.ts";
+import { quoted } from "../../util/shell.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { interruptibly } from "../../process/system/interrupt.ts";
 import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
@@ -21,6 +22,7 @@ import { adviceOn, programsFor } from "./programs.ts";
 import { RowThreads } from "./row_threads.ts";
 import { runRows } from "./rows.ts";
 import { type EndedRow, jsonOf, type Row, tableLines } from "./table.ts";
+import { dropUnsolved } from "./unsolved.ts";
 import { viewOf } from "./table_view.ts";
 import { leadingChallenges, requestFor, withProgram } from "./arguments.ts";
 
@@ -53,15 +55,16 @@ export async function runTable<T extends Flags, Options>(
   const bin = String(values["bin"] ?? values["node"] ?? "");
   const { picks, others } = programsFor(ids, named, bin, command.line.name);
   const rows = ids.map((id, i) => rowOf(id, picks[i]!, named.includes(id)));
-  const requestOf = ({ id, program }: Row) =>
-    withProgram(requestFor(id, parsed, args), program!);
+  const requestOf = ({ id, program, stated }: Row) =>
+    withProgram(requestFor(id, parsed, args), program!, stated);
   const tasks = await prepareRows(command, rows, requestOf, bin);
   const view = viewOf(rows);
   const printJson = values["json"] ? jsonPrinter(rows) : () => {};
   try {
-    await interruptibly((signal) => {
+    await interruptibly(async (signal) => {
       onAbort(signal, () => view.print(() => console.error(STOPPING)));
-      return runRows(tasks, {
+      await dropUnsolved(tasks, signal);
+      await runRows(tasks, {
         command,
         signal,
         view,
@@ -84,7 +87,17 @@ export async function runTable<T extends Flags, Options>(
   else {
     console.error("");
     const paint = paintFor(process.stdout, process.env);
-    console.log(tableLines(ended, command.gyre, paint).join("\n"));
+    const { gyre, line: { name } } = command;
+    const commandFor = (ids: readonly string[]) =>
+      [
+        name.replace("gyre", () => gyre ?? "gyre"),
+        ...ids,
+        "--verbose",
+        ...args.slice(named.length).map(quoted),
+      ].join(" ");
+    const short = !values["verbose"] &&
+      { commandFor, columns: process.stdout.columns || undefined };
+    console.log(tableLines(ended, { gyre, paint, ...short }).join("\n"));
   }
   if (others.length > 0) console.error(`\nNot run: ${others.join(", ")}`);
   const grades = ended.flatMap((row) => row.isOptional ? [] : row.result.grade);
@@ -101,8 +114,8 @@ function rowOf(
   picked: Picked,
   isNamed: boolean,
 ): Row {
-  const { program, candidates, isForeign } = picked;
-  const row = { id, program };
+  const { program, candidates, isForeign, stated, isForAll } = picked;
+  const row = { id, program, stated, mayBeUnsolved: isForAll && !isNamed };
   if (program !== undefined) return row;
   const result = { grade: "unknown", lines: [] } as const;
   return candidates.length > 0
@@ -145,6 +158,8 @@ async function prepareRows<T extends Flags, Options>(
     },
   };
   const tasks = new Map<Row, Task<Options>>();
+  /** The first row that needs each command. */
+  const unready = new Map<string, Row>();
   for (const row of rows.filter(({ result }) => !result)) {
     try {
       tasks.set(row, await command.prepare(requestOf(row), workshop));
@@ -154,18 +169,24 @@ async function prepareRows<T extends Flags, Options>(
       if (!(error instanceof ProgramError && (isUnbuilt || isPicked))) {
         throw error;
       }
-      const lack = error instanceof UnreadyProgram && error.lack;
       row.verdict = "not-started";
+      if (error instanceof UnreadyProgram) {
+        const first = unready.get(error.step);
+        if (!first) unready.set(error.step, row);
+        row.result = first
+          ? { ...first.result!, summary: `needs the same as ${first.id}` }
+          : {
+            grade: "unknown",
+            summary: `needs ${error.lack}`,
+            lines: [error.step],
+          };
+        continue;
+      }
       row.result = {
-        grade: lack ? "unknown" : "failed",
-        summary: lack
-          ? `needs ${lack}`
-          : isUnbuilt
-          ? "doesn't build"
-          : "can't start",
+        grade: "failed",
+        summary: isUnbuilt ? "doesn't build" : "can't start",
         lines: [error.message, ...isUnbuilt ? error.output.split("\n") : []],
       };
-      console.error(`${row.id}: ${row.result.summary}`);
     }
   }
   return tasks;

@@ -3,15 +3,28 @@ import {
   type CommandResult,
   detailsLines,
   leadLines,
+  NOT_CHECKED,
 } from "../../report/terminal/command_result.ts";
+import { plainText } from "../../report/text/event_words.ts";
 import { type Paint, PLAIN } from "../../report/terminal/verdict_colour.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { alignColumns } from "../../util/columns.ts";
+import { groupBy } from "../../util/group_by.ts";
+import { listed } from "../../util/listed.ts";
+import { plural } from "../../util/plural.ts";
+import { quoted } from "../../util/shell.ts";
+import type { Stated } from "./pick_program.ts";
+
+/** The number of lines that longer details keep at their start and at their end. */
+const KEPT_LINES = { first: 6, last: 10 };
 
 /** A challenge, and its result. */
 export interface Row {
   id: string;
   program: string | undefined;
+  stated?: Stated | undefined;
+  /** Whether the user hasn't named the challenge, and its program is not its own. */
+  mayBeUnsolved?: boolean | undefined;
   /** Undefined until the row has finished. */
   result?: CommandResult | undefined;
   /** Whether the result doesn't count: the challenge is unsolved, and the user hasn't named it. */
@@ -32,18 +45,41 @@ export interface Row {
    */
   sameErrorAs?: Row | undefined;
   /** The `verdict` in the JSON output, for a row that never ran. */
-  verdict?: "no-program" | "ambiguous" | "not-started";
+  verdict?:
+    | "no-program"
+    | "ambiguous"
+    | "not-started"
+    | "not-implemented"
+    | "no-reply";
   candidates?: readonly string[];
 }
 
 export type EndedRow = Row & { result: CommandResult };
 
 /** Returns the start of each row's line: its challenge and its program, in columns. */
-export function labelsOf(rows: readonly Row[]): string[] {
-  const cells = rows.map(({ id, program }) =>
-    program === undefined ? [id] : [id, `${program}   `]
+export function labelsOf(rows: readonly Row[], columns = Infinity): string[] {
+  // A long path must leave room for the result.
+  const maxWidth = Math.floor(columns * 0.6);
+  const cells = rows.map((row) =>
+    row.program === undefined
+      ? [row.id]
+      : [row.id, `${cut(programText(row), maxWidth)}   `]
   );
   return alignColumns(cells, { gap: "", widths: [4], keepsPadding: true });
+}
+
+/** Describes a row's program, with the arguments, variables and place of the command that states it. */
+export function programText(
+  { program = "", stated }: Pick<Row, "program" | "stated">,
+): string {
+  if (stated === undefined) return plainText(program);
+  const { args, env = {}, origin: { file, line } } = stated;
+  const variables = Object.entries(env).map(([name, value = ""]) =>
+    `${name}=${quoted(value)}`
+  );
+  return plainText(
+    [...variables, program, ...args.map(quoted), `(${file}:${line})`].join(" "),
+  );
 }
 
 export function summaryOfRow(row: EndedRow): string {
@@ -56,34 +92,122 @@ export function summaryOfRow(row: EndedRow): string {
     : result.summary;
 }
 
-/**
- * Returns the table, followed by the details of the failed rows, and then by
- * the notes of the rows that passed.
- */
+export interface TableLayout {
+  /** The shell command that starts Gyre. */
+  gyre?: string | undefined;
+  paint?: Paint;
+  /** The width of the terminal. */
+  columns?: number | undefined;
+  /** Returns the command that prints the details of some rows. Without it, all details follow the table. */
+  commandFor?: ((ids: readonly string[]) => string) | undefined;
+}
+
+/** Returns the table, followed by the details of the failed rows, and then by the notes of the rows that passed. */
 export function tableLines(
   rows: readonly EndedRow[],
-  gyre?: string,
-  paint: Paint = PLAIN,
+  { gyre, paint = PLAIN, columns = Infinity, commandFor }: TableLayout = {},
 ): string[] {
-  const table = labelsOf(rows).map((label, i) => {
-    const row = rows[i]!;
-    const summary = summaryOfRow(row);
-    return label +
+  const labels = labelsOf(rows, columns);
+  const table = rows.map((row, i) => {
+    const summary = cut(
+      plainText(summaryOfRow(row)),
+      columns - labels[i]!.length,
+    );
+    return labels[i] +
       (row.isOptional
         ? summary
         : paint(summary, row.result.shade ?? row.result.grade));
   });
   // Equal details, such as a compiler's errors, appear once.
-  const details = new Map<string, string[]>();
-  const hasPassed = ({ result }: EndedRow) => Number(result.grade === "valid");
-  for (const row of rows.toSorted((a, b) => hasPassed(a) - hasPassed(b))) {
-    const text = detailsOf(row, gyre).join("\n");
-    if (text !== "") details.set(text, [...details.get(text) ?? [], row.id]);
-  }
+  const details = groupBy(
+    rows.toSorted((a, b) => rankOf(a) - rankOf(b)),
+    (row) => detailsOf(row, gyre).join("\n"),
+  );
+  details.delete("");
+  const sections = [...details].map(([text, rows]) => ({ text, rows }));
+  if (commandFor === undefined) return [...table, ...sections.map(sectionText)];
+  const first = sections.find(({ rows }) => rows[0]!.result.grade !== "valid");
+  // The command that a program needs before it can start is short, and nothing else shows it.
+  const shown = sections.filter((one) =>
+    one === first || isUnready(one.rows[0]!)
+  );
+  const whole = shown.filter(({ text }) => shortened(text) === text).flatMap((
+    { rows },
+  ) => rows);
+  const hidden = rows.filter((row, i) => {
+    const isCut = labels[i]!.length + summaryOfRow(row).length > columns;
+    return (isCut || detailsOf(row, gyre).length > 0) && !whole.includes(row);
+  });
+  const closing = closingLines(hidden, commandFor);
   return [
     ...table,
-    ...[...details].map(([text, ids]) => `\n== ${ids.join(", ")}\n${text}`),
+    ...shown.map(({ text, rows }) =>
+      sectionText({ text: shortened(text), rows })
+    ),
+    ...closing.length > 0 ? ["", ...closing] : [],
   ];
+}
+
+/** Says how to get the details of some rows, and what the first pass among them did not check. */
+function closingLines(
+  hidden: readonly EndedRow[],
+  commandFor: (ids: readonly string[]) => string,
+): string[] {
+  const passed = hidden.filter(({ result }) => result.grade === "valid");
+  const others = hidden.filter((row) => !passed.includes(row)).map(({ id }) =>
+    id
+  );
+  const unchecked = passed.flatMap(({ result }) => result.lines).find((line) =>
+    line.startsWith(NOT_CHECKED)
+  );
+  return [
+    ...unchecked ? [unchecked] : [],
+    ...others.length > 0
+      ? [`For the details of ${listed(others)}: ${commandFor(others)}`]
+      : [],
+    ...passed.length > 0
+      ? [
+        "For the hints, figures and notes of the rows that passed, add --verbose.",
+      ]
+      : [],
+  ];
+}
+
+/** Failures come first, then rows without a verdict, and then passes. */
+function rankOf({ result: { grade } }: EndedRow): number {
+  return grade === "valid"
+    ? 2
+    : grade === "unknown" || grade === "interrupted"
+    ? 1
+    : 0;
+}
+
+function isUnready({ verdict, result }: EndedRow): boolean {
+  return verdict === "not-started" && result.grade === "unknown";
+}
+
+function sectionText(
+  { text, rows }: { text: string; rows: readonly Row[] },
+): string {
+  return `\n== ${rows.map(({ id }) => id).join(", ")}\n${text}`;
+}
+
+function shortened(text: string): string {
+  const lines = text.split("\n");
+  const extra = lines.length - KEPT_LINES.first - KEPT_LINES.last;
+  return extra > 2
+    ? lines.toSpliced(
+      KEPT_LINES.first,
+      extra,
+      `  … ${plural(extra, "more line")}`,
+    ).join("\n")
+    : text;
+}
+
+function cut(text: string, width: number): string {
+  return text.length > width
+    ? `${text.slice(0, Math.max(0, width - 1))}…`
+    : text;
 }
 
 function detailsOf(
@@ -129,6 +253,7 @@ export function jsonOf(row: EndedRow): string {
   return stringifyExact({
     challenge: { id },
     program,
+    stated: row.stated,
     passed: grade === "valid",
     ...json ?? {
       verdict: row.verdict ?? "unknown",

@@ -2,7 +2,7 @@
 import process from "node:process";
 import { StatusLine } from "../../report/terminal/status_line.ts";
 import { type Paint, paintFor } from "../../report/terminal/verdict_colour.ts";
-import { labelsOf, type Row, summaryOfRow } from "./table.ts";
+import { labelsOf, programText, type Row, summaryOfRow } from "./table.ts";
 
 /** The shortest time between two updates for progress, in ms. */
 const UPDATE_MS = 200;
@@ -47,9 +47,9 @@ class TableLog implements TableView {
   }
 
   began(row: Row, logMs?: number): void {
-    const { id, program, unconfirmed } = row;
+    const { id, unconfirmed } = row;
     const again = unconfirmed ? ", again and alone" : "";
-    console.error(`== Challenge ${id}: ${program}${again}`);
+    console.error(`== Challenge ${id}: ${programText(row)}${again}`);
     this.#lines.set(row, new StatusLine(logMs));
   }
 
@@ -118,7 +118,7 @@ export class LiveTable implements TableView {
     // The cursor can't return to a line that has wrapped or has scrolled away.
     const width = (this.#terminal.columns || 80) - 1;
     const height = Math.max((this.#terminal.rows || 24) - 1, 1);
-    const lines = labelsOf(this.#rows).map((label, i) => {
+    const lines = labelsOf(this.#rows, width).map((label, i) => {
       const row = this.#rows[i]!;
       const line = printable(label + this.#textOf(row)).slice(0, width);
       return row.result && !row.isOptional

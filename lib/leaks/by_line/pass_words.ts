@@ -1,4 +1,5 @@
 /** The text of a run with probes that has found no leak. */
+import { NOT_CHECKED } from "../../report/terminal/command_result.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import { reasonText } from "../reasons.ts";
 import type { ByLine, Lingering, NoLeak } from "../verdict.ts";
@@ -53,7 +54,7 @@ export function passLines(
     ...claim,
     ...serviceLines(run),
     ...dataLines(run, withLoss),
-    `Not checked: ${[...blindSpotsOf(run, loses), ...unchecked].join("; ")}.`,
+    `${NOT_CHECKED} ${[...blindSpotsOf(run, loses), ...unchecked].join("; ")}.`,
     ...leakedWith
       ? [
         `With only ${leakedWith} nodes, memory did keep growing: --node-count ${leakedWith} shows where.`,

@@ -2,6 +2,7 @@
  * The text of the verdict for a program without a probe, which is judged by the
  * size of one node.
  */
+import { NOT_CHECKED } from "../../report/terminal/command_result.ts";
 import { probeAdvice } from "../../runtimes/runtimes.ts";
 import { amount, counted, duration, NOUNS, rounded } from "../amounts.ts";
 import type { Sample } from "../sample.ts";
@@ -48,7 +49,7 @@ export function sizeWords(
       amount("bytes", bytes)
     } over the last ${span} (less than ${smallestLeak} bytes each).`,
     ...hasPeers ? [] : [`It sent nothing to peers in ${duration(last.ms)}.`],
-    `Not checked: the other nodes, RPCs that are answered, and code that needs messages of peers, as only ${node} ran${
+    `${NOT_CHECKED} the other nodes, RPCs that are answered, and code that needs messages of peers, as only ${node} ran${
       last.serviceCalls > 0 ? "; requests to services that get no reply" : ""
     }.`,
     forLines,

@@ -25,6 +25,7 @@ import { CHALLENGES } from "../../maelstrom/challenges.ts";
 import { isWindows } from "../../process/system/system.ts";
 import { isComplete } from "../../runner/load.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
+import { jepsenLog } from "../terminal/maelstrom_lines.ts";
 import { resultsEdn } from "./results_edn.ts";
 import type { SourceLines } from "../analysis/source_lines.ts";
 import type { Summary } from "../analysis/summary.ts";
@@ -182,7 +183,7 @@ function succeeds(call: () => unknown): boolean {
   }
 }
 
-/** Writes `results.json`, `results.edn` and `history.jsonl`. */
+/** Writes `results.json`, `results.edn`, `jepsen.log` and `history.jsonl`. */
 export function writeResults(
   directory: string,
   results: StoredResults,
@@ -195,7 +196,9 @@ export function writeResults(
     join(directory, "results.json"),
     `{\n${fields.join(",\n")}\n}\n`,
   );
-  writeFileSync(join(directory, "results.edn"), resultsEdn(results));
+  const edn = resultsEdn(results);
+  writeFileSync(join(directory, "results.edn"), edn);
+  writeFileSync(join(directory, "jepsen.log"), jepsenLog(edn, results.verdict));
   const file = openSync(join(directory, "history.jsonl"), "w");
   try {
     for (let i = 0; i < history.length; i += BATCH) {

@@ -6,6 +6,9 @@ import { quoted } from "../../util/shell.ts";
 /** An outcome of a run, or the reason why it had none. "refused" means that an argument proved wrong. */
 export type Grade = TestResult["outcome"] | "refused" | "interrupted";
 
+/** The start of the line in which a pass names its limits. */
+export const NOT_CHECKED = "Not checked:";
+
 export interface CommandResult {
   grade: Grade;
   /** The grade whose colour the verdict gets. The default is `grade`. */

@@ -17,13 +17,23 @@ const LAST_LINES: Readonly<Partial<Record<Grade, string>>> = {
   unknown: UNKNOWN,
 };
 
+/** Returns the end of Maelstrom's `jepsen.log`: the text of `results.edn`, and the verdict. */
+export function jepsenLog(edn: string, verdict: Grade): string {
+  return `${timeNow()}{GMT}\tINFO\t[jepsen test runner] jepsen.core: ${edn}\n\n${
+    LAST_LINES[verdict]
+  }\n`;
+}
+
+function timeNow(): string {
+  return new Date().toISOString().replace(/T(.*)\.(.*)Z/, " $1,$2");
+}
+
 export function maelstromLines({ grade, directory }: CommandResult): string[] {
   const last = LAST_LINES[grade];
   if (directory === undefined || last === undefined) return [];
-  const time = new Date().toISOString().replace(/T(.*)\.(.*)Z/, " $1,$2");
   const results = join(realpathSync(directory), "results.edn");
   return [
-    `INFO [${time}] jepsen results - jepsen.store Wrote ${results}`,
+    `INFO [${timeNow()}] jepsen results - jepsen.store Wrote ${results}`,
     "",
     last,
   ];

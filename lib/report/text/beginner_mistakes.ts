@@ -5,6 +5,7 @@
 import { contains } from "../../explain/relevance.ts";
 import type { Remedy } from "../../explain/remedy.ts";
 import { clientOf, isInternal, Traffic } from "../../explain/traffic.ts";
+import { USAGE } from "../../runner/log_errors.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { eventsOf } from "../../runner/trace.ts";
 import { allAdvice } from "../../runtimes/runtimes.ts";
@@ -12,10 +13,15 @@ import { ErrorCode } from "../../util/errors.ts";
 import { problemsOf } from "../analysis/test_causes.ts";
 import { fixLines } from "./fix_words.ts";
 
+/** The line for a program that has printed its usage. */
+export const HOW_TO_PASS =
+  "To pass arguments or variables, test one challenge at a time: gyre test 1 --bin PROGRAM --env NAME=VALUE -- ARGUMENTS";
+
 /** Returns the lines with the fix, if the run shows one of these mistakes. */
 export function beginnerMistakeLines(result: TestResult): string[] {
   const { node, text: crash = "" } =
     result.pipeEvents.find(({ e }) => e === "exit") ?? {};
+  if (result.history.length === 0 && USAGE.test(crash)) return [HOW_TO_PASS];
   const last = result.messages.findLast((one) =>
     one.dest === node && isInternal(one) && one.arrivedUs !== undefined
   );

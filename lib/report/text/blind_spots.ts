@@ -2,6 +2,7 @@
  * The "Not checked" line of a search that passed, which lists the kinds of bugs
  * that it couldn't have found.
  */
+import { NOT_CHECKED } from "../terminal/command_result.ts";
 import { type Coverage, LOCK_COVERAGES } from "../../runtimes/runtime.ts";
 import { RUNTIMES } from "../../runtimes/runtimes.ts";
 import { listed } from "../../util/listed.ts";
@@ -54,7 +55,7 @@ export function blindSpotLine(
     ...runtime?.blindSpots(search) ?? [],
     { bugs: "leaks", step: "use gyre leaks" },
   ];
-  return `Not checked: ${
+  return `${NOT_CHECKED} ${
     listed([
       ...unchecked,
       ...spots.map(({ bugs, step }) => `${bugs} (${step})`),

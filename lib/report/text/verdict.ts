@@ -1,4 +1,5 @@
 /** The verdict of a test in words. */
+import { NOT_CHECKED } from "../terminal/command_result.ts";
 import { canonical } from "../../util/canonical.ts";
 import { plural } from "../../util/plural.ts";
 import type { Finding, HistoryEntry } from "../../checkers/history.ts";
@@ -197,7 +198,9 @@ function uncheckedLines(
 ): string[] {
   const leaks =
     `memory that the counts leave out, such as old timestamps (use gyre leaks -w ${workload})`;
-  return unchecked ? [`Not checked: ${[...unchecked, leaks].join("; ")}.`] : [];
+  return unchecked
+    ? [`${NOT_CHECKED} ${[...unchecked, leaks].join("; ")}.`]
+    : [];
 }
 
 /** Says how a run differs from the official challenge. */

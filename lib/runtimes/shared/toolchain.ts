@@ -38,11 +38,15 @@ export class NotOneProgram extends ProgramError {}
 export class UnreadyProgram extends ProgramError {
   /** For example "a build". */
   readonly lack: string;
+  /** The command and its folder, in words. */
+  readonly step: string;
 
   /** @param folder The folder in which the command must run. */
   constructor(path: string, lack: string, command: string, folder = ".") {
     const place = shownPath(folder) === "." ? "" : ` in ${shownPath(folder)}`;
-    super(`${shownPath(path)} needs ${lack}. Run this${place}:\n  ${command}`);
+    const step = `Run this${place}:\n  ${command}`;
+    super(`${shownPath(path)} needs ${lack}. ${step}`);
+    this.step = step;
     this.lack = lack;
   }
 }

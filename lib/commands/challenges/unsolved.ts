@@ -1,0 +1,73 @@
+/** Ends the rows of a table that a program for all challenges doesn't solve yet. */
+import { plainText } from "../../report/text/event_words.ts";
+import { HOW_TO_PASS } from "../../report/text/beginner_mistakes.ts";
+import { examiner, type Knowledge } from "../../runner/knowledge.ts";
+import { reactionTo } from "../../runner/reaction.ts";
+import { groupBy } from "../../util/group_by.ts";
+import type { Task } from "./command.ts";
+import type { Row } from "./table.ts";
+
+const MAX_USAGE_LINES = 8;
+
+/** Gives those rows their results, and removes their tasks. */
+export async function dropUnsolved(
+  tasks: Map<Row, Task<unknown>>,
+  signal: AbortSignal,
+): Promise<void> {
+  const testOf = (row: Row) => tasks.get(row)!.test!;
+  const doubtful = [...tasks.keys()].filter((row) =>
+    row.mayBeUnsolved && tasks.get(row)!.test
+  );
+  const unsolved: Row[] = [];
+  for (
+    const rows of groupBy(doubtful, (row) => JSON.stringify(testOf(row).named))
+      .values()
+  ) {
+    const test = testOf(rows[0]!);
+    const examine = examiner((requests) => reactionTo(requests, test, signal));
+    await Promise.all(rows.map(async (row) => {
+      // If the program can't be started, the row's own run says why.
+      const knowledge = await examine(testOf(row).workload).catch(() =>
+        undefined
+      );
+      if (!knowledge || knowledge.kind === "known" || signal.aborted) return;
+      unsolved.push(Object.assign(row, endOf(knowledge)));
+      tasks.delete(row);
+    }));
+  }
+  // A table in which nothing runs is no success.
+  if (tasks.size === 0) unsolved.forEach((row) => row.isOptional = false);
+}
+
+function endOf(knowledge: Exclude<Knowledge, { kind: "known" }>): Partial<Row> {
+  const result = { grade: "unknown", lines: [] } as const;
+  switch (knowledge.kind) {
+    case "refused":
+      return {
+        verdict: "not-implemented",
+        isOptional: true,
+        result: { ...result, summary: "not implemented" },
+      };
+    case "silent":
+      return {
+        verdict: "no-reply",
+        result: {
+          ...result,
+          summary: `not implemented, or stuck: no reply to "${knowledge.type}"`,
+        },
+      };
+    case "usage": {
+      const lines = [
+        'The program exited before "init", and printed:',
+        ...knowledge.lines.slice(0, MAX_USAGE_LINES).map((line) =>
+          `  ${plainText(line)}`
+        ),
+        HOW_TO_PASS,
+      ];
+      return {
+        verdict: "not-started",
+        result: { grade: "failed", summary: "needs arguments", lines },
+      };
+    }
+  }
+}

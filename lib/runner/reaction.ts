@@ -1,0 +1,121 @@
+/** Starts a single node, sends it a request, and records how it reacts. */
+import { isInternal, labelOf } from "../explain/traffic.ts";
+import { maelstromServices } from "../maelstrom/services.ts";
+import type { SendBody } from "../node/node.ts";
+import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
+import { openMachine } from "../process/open_machine.ts";
+import type { Body } from "../rpc/message.ts";
+import { deferred } from "../util/deferred.ts";
+import { onAbort } from "../util/on_abort.ts";
+import { Random } from "../util/random.ts";
+import { TestNetwork } from "./network.ts";
+import type { TestOptions } from "./options.ts";
+import { Processes } from "./processes.ts";
+import { INIT_MS } from "./set_up.ts";
+
+const NODE = "n0";
+/** The wait for log lines, which may arrive after a later message, in ms. */
+const SETTLE_MS = 30;
+const MAX_LINES = 200;
+
+export interface Reaction {
+  /** The type of the last request that the node got. The other fields start with that request. */
+  type: string;
+  reply: Body | undefined;
+  hasExited: boolean;
+  /** Whether it has logged an error or a warning, or printed a line that Maelstrom rejects. */
+  hasError: boolean;
+  /** The first lines of its log, and its rejected line. */
+  lines: string[];
+  /** The types of its messages to services. */
+  sent: Set<string>;
+}
+
+/** Sends `init` and some requests in real time, until one of them doesn't succeed. */
+export async function reactionTo(
+  requests: readonly SendBody[],
+  test: Omit<TestOptions, "seed">,
+  signal: AbortSignal,
+): Promise<Reaction> {
+  const options = { ...test, seed: 0, pace: undefined };
+  const machine = await openMachine(options);
+  const { time } = machine;
+  const random = new Random(0, "reaction");
+  const ended = deferred<undefined>();
+  const stopListening = onAbort(signal, () => ended.resolve(undefined));
+  let [hasExited, isRejected] = [false, false];
+  let lines: string[] = [];
+  let sent = new Set<string>();
+  const network = new TestNetwork([NODE], {
+    time,
+    random,
+    latency: { ...test.latency, meanMs: 0 },
+    services: maelstromServices(random),
+    keepsClients: true,
+    onSend(message) {
+      if (message.src === NODE && isInternal(message)) {
+        sent.add(labelOf(JSON.parse(message.line).body));
+      }
+    },
+    onArrive() {},
+    onFault({ line }) {
+      isRejected = true;
+      lines.push(line);
+    },
+  });
+  const onExit = () => {
+    hasExited = true;
+    ended.resolve(undefined);
+  };
+  const processes = new Processes(options, {
+    machine,
+    network,
+    onLog: (_, line) => lines.length < MAX_LINES && lines.push(line),
+    failed: onExit,
+    unsupported: onExit,
+  });
+  const ask = async (body: SendBody, timeoutMs: number): Promise<Reaction> => {
+    const earlier = processes.warnings()[NODE];
+    const replied = deferred<Body>();
+    const src = network.connect((message) => replied.resolve(message.body));
+    network.send({ src, dest: NODE, body: { ...body, msg_id: 1 } });
+    const reply = await Promise.race([
+      replied.promise,
+      ended.promise,
+      time.sleep(timeoutMs).then(() => undefined),
+    ]);
+    await time.sleep(SETTLE_MS);
+    const hasError = isRejected || processes.warnings()[NODE] !== earlier;
+    const reaction = {
+      type: body.type,
+      reply,
+      hasExited,
+      hasError,
+      lines,
+      sent,
+    };
+    [lines, sent] = [[], new Set()];
+    return reaction;
+  };
+  try {
+    await processes.start(NODE);
+    let reaction = await ask(
+      { type: "init", node_id: NODE, node_ids: [NODE] },
+      INIT_MS,
+    );
+    for (const request of requests) {
+      if (!hasSucceeded(reaction) || hasExited) break;
+      reaction = await ask(request, CLIENT_TIMEOUT_MS);
+    }
+    return reaction;
+  } finally {
+    stopListening();
+    time.stop();
+    await processes.stop();
+    machine.close();
+  }
+}
+
+export function hasSucceeded({ type, reply }: Reaction): boolean {
+  return reply?.type === `${type}_ok`;
+}
