@@ -3,6 +3,7 @@
  * request in the same words as a type that no program knows. In case of doubt, it does.
  */
 import type { SendBody } from "../node/node.ts";
+import { all } from "../runtimes/runtimes.ts";
 import { ErrorCode } from "../util/errors.ts";
 import { USAGE } from "./log_errors.ts";
 import { hasSucceeded, type Reaction } from "./reaction.ts";
@@ -71,26 +72,42 @@ async function knowledgeIn(
       ? { kind: "usage", lines }
       : KNOWN;
   }
-  const refusals = refusalsIn(reaction);
-  const usual = refusals.length + sent.size > 0 &&
-      !(isUnsupported(reaction) && sent.size === 0)
-    ? await askNonsense()
-    : undefined;
-  // A node that begins to work on a request has a handler for it.
-  if ([...sent].some((one) => !usual!.sent.has(one))) return KNOWN;
-  const isRefused = isUnsupported(reaction) ||
-    usual && refusalsIn(usual).some((line) => refusals.includes(line));
-  if (isRefused) return { kind: "refused", type };
+  const isUnsupported = reply?.type === "error" &&
+    reply["code"] === ErrorCode.notSupported;
+  const refusals = refusalsIn(reaction, type);
+  if (sent.size > 0 || refusals.length > 0 && !isUnsupported) {
+    const usual = await askNonsense();
+    // A node that begins to work on a request, or fails in another place, has a handler for it.
+    if (
+      !isWithin([...sent], [...usual.sent]) ||
+      !isWithin(placesIn(reaction), placesIn(usual))
+    ) return KNOWN;
+    if (refusalsIn(usual, type).some((line) => refusals.includes(line))) {
+      return { kind: "refused", type };
+    }
+  }
+  if (isUnsupported) return { kind: "refused", type };
   return reply || hasExited || hasError ? KNOWN : { kind: "silent", type };
 }
 
-function isUnsupported({ reply }: Reaction): boolean {
-  return reply?.type === "error" && reply["code"] === ErrorCode.notSupported;
+function isWithin(some: readonly string[], others: readonly string[]): boolean {
+  return some.every((one) => others.includes(one));
+}
+
+/** Returns the user's lines in the stacks of a reaction's errors. */
+function placesIn({ lines }: Reaction): string[] {
+  return all("errors").flatMap(({ find }) => find(lines)).flatMap((
+    { places },
+  ) => places)
+    .filter(({ isOwn }) => isOwn).map(({ text }) => text);
 }
 
 /** Returns the lines that refuse a request, without the request itself, and without times and ids. */
-function refusalsIn({ type, reply, lines }: Reaction): string[] {
-  const name = RegExp(`(?<![\\w/])${type}(?![\\w/]|\\.\\w)`, "gi");
+function refusalsIn({ reply, lines }: Reaction, type: string): string[] {
+  const name = RegExp(
+    `(?<![\\w/])(${type}|${NONSENSE.type})(?![\\w/]|\\.\\w)`,
+    "gi",
+  );
   return [...lines, String(reply?.["text"] ?? "")].flatMap((line) => {
     const plain = line.replace(name, "<type>").replace(
       /(?<=.)(\{|map\[).*|\d+/g,

@@ -106,7 +106,7 @@ test("a repository has a row for each challenge, then the details of failures", 
   inFolder(REPOSITORY, async (folder) => {
     const results = { 2: UNBUILT, "3c": "invalid" } as const;
     const { code, stdout, stderr } = await runs(
-      "all --bin DIR",
+      "all --bin DIR --verbose",
       results,
       folder,
     );
@@ -125,6 +125,10 @@ test("a repository has a row for each challenge, then the details of failures", 
       ],
     );
     assertStringIncludes(stderr, "Not run: DIR/tool");
+    match(
+      (await runs("all --bin DIR", results, folder)).stdout.join("\n"),
+      /undefined: x\n\nFor the details of 3c: gyre test 3c --verbose --bin DIR\n/,
+    );
 
     const json = await runs("1 2 3a 4 --bin=DIR --json", results, folder);
     assertEquals(json.calls[0], "1 --bin=DIR/1-echo --json");

@@ -31,8 +31,7 @@ Deno.test("a stuck node leads the verdict and its row, as a warning, although th
   assertEquals(
     tableLines(
       [{ id: "1", program: "x", result }],
-      "",
-      (text, grade) => `<${grade}>${text}`,
+      { paint: (text, grade) => `<${grade}>${text}` },
     ),
     [`1   x   <unknown>${lead}`],
   );

@@ -1,0 +1,193 @@
+/** A table asks a program for all challenges which of them it solves. */
+import { assert, assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import {
+  type EndedRow,
+  tableLines,
+} from "../../lib/commands/challenges/table.ts";
+import { examiner } from "../../lib/runner/knowledge.ts";
+import type { Reaction } from "../../lib/runner/reaction.ts";
+import { outcome } from "../support/outcome.ts";
+import { test } from "../support/permissions.ts";
+import { root } from "../support/root.ts";
+import { inFolder } from "./folder.ts";
+
+type Handler = (type: string, json: string) => Partial<Reaction>;
+
+const ok: Handler = (type) => ({ reply: { type: `${type}_ok` } });
+const exits = (...lines: string[]) => ({ hasExited: true, lines });
+const error = (code: number, text = "") => ({
+  reply: { type: "error", code, text },
+});
+const likeGo: Handler = (_, json) =>
+  exits(`12:00:${json.length} No handler for ${json}`);
+
+async function kindOf(
+  workload: string,
+  others: Handler,
+  handlers: Record<string, Handler> = {},
+) {
+  const examine = examiner((requests) => {
+    const reactions = requests.map((request): Reaction => ({
+      ...{
+        type: request.type,
+        reply: undefined,
+        hasExited: false,
+        hasError: false,
+        lines: [],
+        sent: new Set(),
+      },
+      ...(handlers[request.type] ?? others)(
+        request.type,
+        JSON.stringify(request),
+      ),
+    }));
+    return Promise.resolve(
+      reactions.find(({ reply }) => !reply?.type.endsWith("_ok")) ??
+        reactions.at(-1)!,
+    );
+  });
+  return (await examine(workload)).kind;
+}
+
+Deno.test("unsolved: the refusals of common libraries mean that a workload is unknown", async () => {
+  const libraries: Handler[] = [
+    likeGo,
+    () => error(10),
+    (type) => error(13, `unknown message type ${type}`),
+    (type) =>
+      exits(
+        "Error: bad input",
+        `    unknown variant \`${type}\`, expected \`echo\` at column ${type.length}`,
+      ),
+    (type) => exits(`KeyError: '${type}'`),
+    (type) => ({ lines: [`broadcast: unhandled request: ${type}`] }),
+  ];
+  for (const library of libraries) {
+    for (const workload of ["broadcast", "kafka", "txn-rw-register"]) {
+      assertEquals(
+        await kindOf(workload, library),
+        "refused",
+        `${workload} ${library}`,
+      );
+    }
+  }
+  assertEquals(await kindOf("kafka", () => ({})), "silent");
+});
+
+Deno.test("unsolved: a failure inside a handler is no refusal", async () => {
+  const bugs: Handler[] = [
+    () => exits("panic: not implemented"),
+    () => exits("KeyError: 'txn'"),
+    () => error(13, "unexpected type float64"),
+    () => ({ hasError: true }),
+    () => ({ sent: new Set(["read"]) }),
+    () => ({
+      ...exits('12:00:00 No handler for {"type":"write_ok"}'),
+      sent: new Set(["write"]),
+    }),
+    () => ({ ...error(10), sent: new Set(["append"]) }),
+  ];
+  for (const txn of bugs) {
+    assertEquals(
+      await kindOf("txn-rw-register", likeGo, { txn }),
+      "known",
+      String(txn),
+    );
+  }
+  assertEquals(await kindOf("broadcast", likeGo, { broadcast: ok }), "known");
+  assertEquals(
+    await kindOf("kafka", () => exits("Unhandled exception: null")),
+    "known",
+  );
+  const inTable: Handler = (type) =>
+    exits('  File "a.py", line 9, in main', `KeyError: '${type}'`);
+  const inHandler = () =>
+    exits(
+      '  File "a.py", line 9, in main',
+      '  File "a.py", line 3, in transact',
+      "KeyError: 'txn'",
+    );
+  assertEquals(
+    await kindOf("txn-rw-register", inTable, { txn: inHandler }),
+    "known",
+  );
+});
+
+const NODE = `
+import { createInterface } from "node:readline";
+const { MODE } = process.env;
+if (!MODE) {
+  console.error("usage: MODE=echo node\\nSee the README.");
+  process.exit(2);
+}
+for await (const line of createInterface({ input: process.stdin })) {
+  const { src, dest, body: { type, echo, msg_id } } = JSON.parse(line);
+  if (type === "generate" && MODE === "echo") throw new Error("a bug");
+  if (type !== "init" && type !== MODE) throw new Error("No handler for " + line);
+  console.log(JSON.stringify({ src: dest, dest: src, body: { type: type + "_ok", echo, in_reply_to: msg_id } }));
+}`;
+
+test("unsolved: only rows that the user has not named are left out, and a usage is printed once", () =>
+  inFolder({ "main.js": NODE, "deno.json": "{}" }, async (cwd) => {
+    const main = fileURLToPath(new URL("main.ts", root));
+    const gyre = (line: string) =>
+      outcome([
+        Deno.execPath(),
+        "run",
+        "-A",
+        main,
+        ...`test ${line} --bin main.js --time-limit 0.3`.split(" "),
+      ], { cwd });
+    const partial = await gyre("all 6a --env MODE=echo --json");
+    assertEquals(
+      partial.stdout.trim().split("\n").map((line) => JSON.parse(line)).filter((
+        { verdict },
+      ) => verdict !== "not-implemented")
+        .map(({ challenge, verdict }) => `${challenge.id} ${verdict}`),
+      ["1 valid", "2 failed", "6a failed"],
+    );
+    match(
+      Deno.readTextFileSync(`${cwd}/store/latest/jepsen.log`),
+      /:valid\? .*\n+(Analysis invalid|Everything looks good)!.*\n$/,
+    );
+    assertEquals((await gyre("all --env MODE=none")).code, 2);
+    const { stdout } = await gyre("all");
+    assertEquals(stdout.match(/usage: MODE|-- ARGUMENTS/g), [
+      "usage: MODE",
+      "-- ARGUMENTS",
+    ]);
+    match((await gyre("1")).stdout, /usage: MODE[^]*-- ARGUMENTS/);
+  }));
+
+Deno.test("a table fits the terminal, with the details of one failure and the limits of a pass", () => {
+  const lines = ["verdict", "Not checked: races.", ...Array(100).fill("more")];
+  const rows = (["valid", "invalid", "failed"] as const).map((
+    grade,
+    i,
+  ): EndedRow => (
+    {
+      id: `${i}`,
+      program: "p".repeat(90),
+      result: {
+        grade,
+        summary: `${grade}\n${"x".repeat(200)}`,
+        lines: [...lines, grade],
+      },
+    }
+  ));
+  const text = tableLines(rows, {
+    columns: 80,
+    commandFor: (ids) => `run ${ids}`,
+  }).join("\n");
+  assert(
+    text.split("\n").length < 30 &&
+      text.split("\n").every(({ length }) => length <= 80),
+    text,
+  );
+  match(
+    text,
+    /^0 .*valid x.*\n1 .*\n2 .*failed x+…\n\n== 1\n[^=]*\n\nNot checked: races\.\n.*run 1,2\n/,
+  );
+});
