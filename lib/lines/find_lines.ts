@@ -157,10 +157,15 @@ async function repeat(
     Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * summary.durationMs),
   );
   const signal = AbortSignal.any([interruption, timeout]);
-  const { key, isOmission = false } = symptomsOf(result, summary)!;
+  const { key, silent, isOmission = false } = symptomsOf(result, summary)!;
   const run = await observedRun(
     { ...options, bin },
-    { source, runtimes: runtimesOf(bin, source), needsCounts: isOmission },
+    {
+      source,
+      runtimes: runtimesOf(bin, source),
+      needsCounts: isOmission,
+      isStuck: silent !== undefined,
+    },
     (options, machine) => play(options, machine, signal),
   );
   if (signal.aborted) {

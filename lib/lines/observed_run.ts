@@ -38,16 +38,17 @@ export interface Subject {
   /** The runtimes that the program may have. */
   runtimes: readonly Runtime[];
   needsCounts: boolean;
+  isStuck: boolean;
 }
 
 export async function observedRun(
   options: TestOptions,
-  { source, runtimes, needsCounts }: Subject,
+  { source, runtimes, needsCounts, isStuck }: Subject,
   play: (options: TestOptions, machine: Machine) => Promise<TestResult>,
 ): Promise<ObservedRun> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "gyre-observers-")));
   try {
-    const program = { bin: options.bin, args: options.args, source };
+    const program = { bin: options.bin, args: options.args, source, isStuck };
     const observers = runtimes.flatMap(({ observer }) =>
       observer?.signal ? observer : []
     );

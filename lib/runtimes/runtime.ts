@@ -327,6 +327,8 @@ export interface NodeCommand {
 export interface ProbedProgram extends NodeCommand {
   /** The source that it was built from. */
   readonly source: Source | undefined;
+  /** Whether a node has stopped answering. Only then does an observer need to report waits and loops. */
+  readonly isStuck?: boolean;
 }
 
 /** The line that has allocated memory. Some runtimes know a function, a class or a variable instead. */
