@@ -63,7 +63,7 @@ test("Deno gets the probe's flags only where they take nothing away", {
   ignore,
 }, async () => {
   await using project = new Project();
-  project.write("deno", denoWrapper("echo", "/requests"));
+  project.write("deno", denoWrapper("echo", { read: "/requests" }));
   // The wrapper adds the flags in brackets.
   const both = "[--allow-sys --allow-read=/requests]";
   for (

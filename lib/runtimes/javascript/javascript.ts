@@ -5,6 +5,7 @@ import { join, resolve } from "node:path";
 import type { Crash, Runtime, Variables } from "../runtime.ts";
 import { findExceptions, isException } from "../shared/stacks.ts";
 import { launch } from "./launch.ts";
+import { observer } from "./observer.ts";
 import { probe } from "./probe.ts";
 import { projects } from "./project.ts";
 
@@ -44,6 +45,7 @@ export const javascript: Runtime = {
     },
   errors: { find: errorsIn },
   probe,
+  observer,
 };
 
 function errorsIn(log: readonly string[]): Crash[] {

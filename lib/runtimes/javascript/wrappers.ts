@@ -1,17 +1,29 @@
-/** Shell scripts that take the place of `deno` and `node`, as their permissions would stop the probe. */
+/** Shell scripts that take the place of `deno` and `node`, as their permissions would stop a probe or an observer. */
 import { quotedForSh } from "../../util/shell.ts";
 
+/** The paths and the variable that a preloaded script needs. */
+export interface Access {
+  read: string;
+  write?: string;
+  env?: string;
+}
+
 /**
- * Returns a script that starts Deno with the probe's permissions: `--allow-sys`, and
- * reading one file. Deno joins the lists of repeated `--allow-read` flags, so a further
+ * Returns a script that starts Deno with further permissions: `--allow-sys`, and those
+ * for `access`. Deno joins the lists of repeated `--allow-read` flags, so a further
  * one is harmless unless the node has the whole permission. Deno 2.7 refuses a second
  * `--allow-sys`. In doubt, the script adds less: then the node runs without a probe.
  */
-export function denoWrapper(deno: string, requests: string): string {
+export function denoWrapper(deno: string, access: Access): string {
   // A comma would split the path into a list.
-  const read = requests.includes(",") ? "" : `--allow-read=${requests}`;
+  const flag = (name: keyof Access) =>
+    quotedForSh(
+      access[name]?.includes(",") === false
+        ? `--allow-${name}=${access[name]}`
+        : "",
+    );
   return `#!/bin/sh
-sys=--allow-sys read=${quotedForSh(read)}
+sys=--allow-sys read=${flag("read")} write=${flag("write")} env=${flag("env")}
 # The new flags go before the argument with this number.
 at=
 i=0 previous=
@@ -27,12 +39,16 @@ for word; do
     # Deno refuses other permissions beside these, or lets them replace those of the set.
     --allow-all | --permission-set*) at=; break ;;
     --allow-read) read= ;;
+    --allow-write) write= ;;
+    --allow-env) env= ;;
     --allow-sys | --allow-sys=*) sys= ;;
     --*) ;;
     -*)
       # Short flags may be joined, as in -qA or -RW=path. Only the last one has the list.
       case \${word%%=*} in *[AP]*) at=; break ;; esac
       case \${word%%=*} in *S*) sys= ;; esac
+      case \${word%%?=*} in *W*) write= ;; esac
+      case \${word%%?=*} in *E*) env= ;; esac
       case \${word%%?=*} in *R*) read= ;; esac ;;
     # The arguments after the script are its own.
     *.js | *.[cm]js | *.ts | *.[cm]ts | *.[jt]sx) at=\${at:-$i}; break ;;
@@ -45,7 +61,7 @@ i=0
 for word; do
   i=$((i + 1))
   shift
-  [ $i = "$at" ] && set -- "$@" $sys \${read:+"$read"}
+  [ $i = "$at" ] && set -- "$@" $sys \${read:+"$read"} \${write:+"$write"} \${env:+"$env"}
   set -- "$@" "$word"
 done
 exec ${quotedForSh(deno)} "$@"

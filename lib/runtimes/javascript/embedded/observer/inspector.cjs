@@ -1,0 +1,78 @@
+/** Gets the user's scripts and their block coverage from V8's inspector. Loading this file starts the counters. */
+const { callSites, guarded, ownPath } = require("./stacks.cjs");
+
+const session = new (require("node:inspector").Session)();
+const scripts = [];
+/** Deno's function that delivers the inspector's replies. */
+let deliver;
+
+/** Returns the reply at once. Deno would wait for the next tick, which never comes in an endless loop. */
+function post(method, parameters) {
+  const { nextTick } = process;
+  let reply;
+  if (process.versions.deno) process.nextTick = (step) => deliver = step;
+  try {
+    session.post(method, parameters, (_error, result) => reply = result);
+  } finally {
+    process.nextTick = nextTick;
+  }
+  deliver?.();
+  return reply;
+}
+
+/** Adds the past and future scripts to `scripts`. Only the first call has an effect. */
+function watchScripts(listener) {
+  if (session.listenerCount("Debugger.scriptParsed") > 0) return;
+  session.on(
+    "Debugger.scriptParsed",
+    guarded(({ params }) => {
+      const { scriptId, url, sourceMapURL: mapUrl } = params;
+      const file = ownPath(url);
+      if (!file) return;
+      const code = post("Debugger.getScriptSource", { scriptId }).scriptSource;
+      if (code.startsWith("(gyreMark)")) return;
+      const origins = process.versions.deno && originsInDeno(url, code);
+      scripts.push({ scriptId, file, code, mapUrl, origins });
+      listener?.(scriptId, code);
+    }),
+  );
+  session.on("Debugger.paused", () => post("Debugger.resume"));
+  post("Debugger.enable");
+}
+
+/**
+ * Deno keeps its source maps to itself, but applies them to stacks. So a script
+ * with the same name captures a stack at the first word of each line.
+ */
+function originsInDeno(filename, code) {
+  const columns = code.split("\n").map((text) =>
+    /^\s*(\/[/*]|\* )/.test(text) ? -1 : text.search(/\w/)
+  );
+  const marks = columns.map((column) =>
+    column < 0 ? "[]," : `${" ".repeat(column)}gyreMark(${column}),`
+  );
+  const markAll = require("node:vm").runInThisContext(
+    `(gyreMark) => [\n${marks.join("\n")}]`,
+    { filename, lineOffset: -1 },
+  );
+  return markAll((column) => {
+    const site = callSites(3)[2];
+    return [[column, ownPath(site.getFileName()), site.getLineNumber()]];
+  });
+}
+
+function countedScripts() {
+  const { result } = post("Profiler.takePreciseCoverage");
+  watchScripts();
+  return scripts.map((script) => ({
+    ...script,
+    functions: result.find(({ scriptId }) => scriptId === script.scriptId)
+      ?.functions,
+  }));
+}
+
+session.connect();
+post("Profiler.enable");
+post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
+
+module.exports = { countedScripts, post, scripts, watchScripts };

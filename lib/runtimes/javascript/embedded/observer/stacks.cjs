@@ -1,0 +1,66 @@
+/** Captures stacks, and hooks functions without changing their results. */
+const { fileURLToPath } = require("node:url");
+
+const MAX_CALLS = 40;
+/** Matches the files of packages, also in Deno's cache, and those of the observer. */
+const LIBRARY = /\/(node_modules|deno\/npm|gyre_observer)\//;
+
+/** The different stacks so far, and the index of each by its text. */
+const stacks = [];
+const indices = new Map();
+
+/** Returns the path of a script, if that may be the user's. */
+function ownPath(name) {
+  if (!/^(file:|\/)/.test(name) || LIBRARY.test(name)) return undefined;
+  return name.startsWith("/") ? name : fileURLToPath(name);
+}
+
+function callSites(limit = MAX_CALLS) {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  try {
+    Error.prepareStackTrace = (_error, sites) => sites;
+    Error.stackTraceLimit = limit;
+    return new Error().stack;
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  }
+}
+
+function stackIndex(sites = callSites()) {
+  const calls = sites.map((
+    site,
+  ) => [
+    ownPath(site.getFileName()),
+    site.getLineNumber(),
+    site.getColumnNumber(),
+    site.isAsync(),
+  ])
+    .filter(([file]) => file);
+  const key = calls.join();
+  if (!indices.has(key)) indices.set(key, stacks.push(calls) - 1);
+  return indices.get(key);
+}
+
+function guarded(step) {
+  return (...args) => {
+    try {
+      step(...args);
+    } catch {
+      // An error of the observer must not reach the program.
+    }
+  };
+}
+
+/** Calls a listener with the result and the arguments of each successful call of a method. */
+function after(object, name, listener) {
+  const notify = guarded(listener);
+  object[name] = new Proxy(object[name], {
+    apply(method, self, args) {
+      const result = Reflect.apply(method, self, args);
+      notify(result, ...args);
+      return result;
+    },
+  });
+}
+
+module.exports = { after, callSites, guarded, ownPath, stackIndex, stacks };

@@ -1,0 +1,62 @@
+/** Makes Node.js and Deno load a script before the program, whichever command starts them. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { basename, delimiter, dirname, join } from "node:path";
+import process from "node:process";
+import type { NodeCommand, Variables } from "../runtime.ts";
+import { isFile } from "../shared/folders.ts";
+import { type Access, denoWrapper, nodeWrapper } from "./wrappers.ts";
+
+export interface Preload {
+  /** The script. The wrappers go into its folder. */
+  file: string;
+  access: Access;
+}
+
+/** Returns the command with a wrapper in place of Deno or Node.js. */
+export function wrapped(
+  { bin, args }: NodeCommand,
+  preload: Preload,
+): NodeCommand | undefined {
+  // The user's own program may be called "node", so its wrapper stays off the PATH.
+  const wrapper = wrapperOf(bin, preload, "bin");
+  return wrapper === undefined ? undefined : { bin: wrapper, args };
+}
+
+/** Writes the wrappers for the PATH. Returns a function that adds the variables which load the script. */
+export function loaderOf(preload: Preload): (env: Variables) => Variables {
+  const paths = (process.env["PATH"] ?? "").split(delimiter);
+  const wrappers = ["deno", "node"].flatMap((name) => {
+    const path = paths.map((one) => join(one, name)).find(isFile);
+    const wrapper = path && wrapperOf(path, preload, name);
+    return wrapper ? dirname(wrapper) : [];
+  });
+  return (env) => ({
+    ...env,
+    ...wrappers.length > 0 &&
+      { PATH: [...wrappers, env["PATH"]].join(delimiter) },
+    NODE_OPTIONS: `${optionFor(preload)} ${env["NODE_OPTIONS"] ?? ""}`.trim(),
+  });
+}
+
+/** Writes a wrapper for Deno or Node.js into a new subfolder, and returns its path. Other programs get none. */
+function wrapperOf(
+  program: string,
+  preload: Preload,
+  subfolder: string,
+): string | undefined {
+  const name = basename(program);
+  if (!["deno", "node"].includes(name) || process.platform === "win32") {
+    return undefined;
+  }
+  const script = name === "deno"
+    ? denoWrapper(program, preload.access)
+    : nodeWrapper(program, optionFor(preload));
+  const wrapper = join(dirname(preload.file), subfolder, name);
+  mkdirSync(dirname(wrapper));
+  writeFileSync(wrapper, script, { mode: 0o755 });
+  return wrapper;
+}
+
+function optionFor({ file }: Preload): string {
+  return `--require ${JSON.stringify(file)}`;
+}

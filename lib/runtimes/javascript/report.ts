@@ -1,0 +1,102 @@
+/** Translates the observer's report from positions in the running code to the user's lines. */
+import type { Place } from "../runtime.ts";
+import { textOf } from "../shared/folders.ts";
+import type { Report, Stack } from "../shared/observer.ts";
+import { type CountedScript, countsOf } from "./counts.ts";
+import { originsOf, type Script } from "./source_map.ts";
+
+export const FUNCTION_START =
+  /\bfunction\b|=>( [{(])?( *\/\/.*)?$|^(?!(if|else|for|while|switch|catch|return|await)\b)(\w+ )*[*#]?\w+(<.*>)? ?\((.*\)(: .*)? ?\{)?$/;
+/** Matches code that starts a thread or a process. Those have their own counters. */
+const STARTS_WORKER = /\bnew [\w.]*Worker\(|\bfork\)?\(/;
+/** Matches a line that waits for input, or for a limited time. */
+const IDLE_LINE = /\bfor await\b|stdin|sleep|delay|setTimeout|\bwait\(\d/i;
+const OPEN_LOOP = /^\s*(while\b|do\b|for ?\(;;)/;
+
+/** Lines and columns count from 1. An asynchronous caller awaits the result. */
+type Call = [file: string, line: number, column: number, isAsync: boolean];
+
+/** The contents of the file that `embedded/observer/main.cjs` writes. Numbers are indices of stacks. */
+export interface RawReport extends Pick<Report, "runtime" | "writes"> {
+  stacks: Call[][];
+  scripts: (Script & Pick<CountedScript, "functions">)[];
+  /** Whether the runtime has applied source maps to the stacks, as Deno does. */
+  isMapped: boolean;
+  /** Whether the process has ended with this report. */
+  isFinal?: boolean;
+  waiting?: number[];
+  running?: number;
+}
+
+export function translate(raw: RawReport): Report {
+  const scripts = raw.scripts.map((one) => ({
+    ...one,
+    origins: originsOf(one),
+  }))
+    .filter(({ origins }) => origins.flat().some(([, file]) => file));
+  const counts = countsOf(scripts);
+  const placesOf = ([path, row, column]: Call): Place[] => {
+    if (raw.isMapped) {
+      return counts.some(({ file }) => file === path)
+        ? [{ file: path, line: row }]
+        : [];
+    }
+    const [script, ...others] = scripts.filter(({ file }) => file === path);
+    if (others.some(({ code }) => code !== script!.code)) return [];
+    const [, file, line] =
+      script?.origins[row - 1]?.findLast(([from]) => from < column) ?? [];
+    return file ? [{ file, line }] : [];
+  };
+  // A library may send while the user's code only awaits the library's main loop.
+  const stacks = raw.stacks.map((calls) =>
+    calls.some((call) => !call[3] && placesOf(call).length > 0)
+      ? calls.flatMap(placesOf)
+      : []
+  );
+  const isComplete = raw.isFinal &&
+    !scripts.some(({ code }) => STARTS_WORKER.test(code));
+  return {
+    runtime: raw.runtime,
+    writes: raw.writes,
+    stacks,
+    counts: isComplete ? counts : undefined,
+    waiting: blocked((raw.waiting ?? []).map((index) => stacks[index]!)),
+    running: stacks[raw.running ?? -1],
+  };
+}
+
+/** Keeps the innermost `await` of each chain of calls, unless it waits in a healthy node, too. */
+function blocked(stacks: readonly Stack[]): Stack[] {
+  const waits = stacks.filter(([first]) =>
+    first && /\bawait\b/.test(linesUpTo(first)[0]!)
+  );
+  const callers = waits.flatMap((stack) => stack.slice(1));
+  return waits.filter((stack) =>
+    !stack.some(isIdle) &&
+    !callers.some(({ file, line }) =>
+      file === stack[0]!.file && line === stack[0]!.line
+    )
+  );
+}
+
+/** Whether a line sleeps, or awaits something in a loop that may be meant to last. */
+function isIdle(place: Place): boolean {
+  const lines = linesUpTo(place);
+  if (!/\bawait\b/.test(lines[0]!)) return false;
+  if (IDLE_LINE.test(lines[0]!)) return true;
+  let depth = Infinity;
+  for (const text of lines) {
+    const indentation = text.search(/\S/);
+    if (indentation < 0 || indentation >= depth) continue;
+    if (OPEN_LOOP.test(text)) return true;
+    if (depth < Infinity && FUNCTION_START.test(text.trim())) break;
+    depth = indentation;
+  }
+  return false;
+}
+
+/** Returns a line and those above it, the nearest first, without comments. */
+function linesUpTo({ file, line }: Place): string[] {
+  return textOf(file!).replace(/\/\/.*/g, "").split("\n").slice(0, line)
+    .reverse();
+}
