@@ -93,7 +93,8 @@ export function hasLines(result: TestResult, { silent }: Symptoms): boolean {
   return isShown || threadSwitch?.place !== undefined ||
     silent !== undefined && silent === threadError?.node ||
     problemsOf(result)[0]?.kind === "data-race" ||
-    pipeEvents.some(({ e }) => e === "exit");
+    // Gyre itself ends a node that loops.
+    pipeEvents.some(({ e }) => e === "exit") && looping === undefined;
 }
 
 /**
