@@ -7,9 +7,8 @@ import type {
   StuckAt,
 } from "../report/analysis/source_lines.ts";
 import { sourceLine } from "../report/text/source_line.ts";
-import type { Place } from "../runtimes/runtime.ts";
+import type { Place } from "../runtimes/shared/place.ts";
 import type { Stack } from "../runtimes/shared/observer.ts";
-import { groupBy } from "../util/group_by.ts";
 import { blamedMessages } from "./blamed.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import { keyOf, type SenderIndex } from "./senders.ts";
@@ -86,10 +85,13 @@ function stuckAt({ result, processes }: ObservedRun, node: string): StuckAt[] {
   }));
 }
 
-/** Keeps the first item with each stack, unless that is empty. */
+/** Removes the calls with which an earlier item's stack starts, too, and then the items without any. */
 function distinct<T extends { stack: Stack }>(items: readonly T[]): T[] {
-  const known = items.filter(({ stack }) => stack.length > 0);
-  return [...groupBy(known, ({ stack }) => keyOf(...stack)).values()].map((
-    [first],
-  ) => first!);
+  const starts = new Set<string>();
+  return items.flatMap((item) => {
+    const keys = item.stack.map((_, i) => keyOf(...item.stack.slice(0, i + 1)));
+    const stack = item.stack.filter((_, i) => !starts.has(keys[i]!));
+    for (const key of keys) starts.add(key);
+    return stack.length > 0 ? { ...item, stack } : [];
+  });
 }

@@ -2,7 +2,7 @@
 import { isInternal, labelOf } from "../explain/traffic.ts";
 import type { FrequentLine, Senders } from "../report/analysis/source_lines.ts";
 import { type Fault, MAX_SHOWN, type SentMessage } from "../runner/network.ts";
-import type { Place } from "../runtimes/runtime.ts";
+import type { Place } from "../runtimes/shared/place.ts";
 import type { Report, Stack } from "../runtimes/shared/observer.ts";
 import { groupBy } from "../util/group_by.ts";
 import type { ObservedRun } from "./observed_run.ts";

@@ -1,6 +1,7 @@
 /** All that Gyre knows of one language. Only `name`, `recognizes` and `blindSpots` are required. */
 import type { Buffer } from "node:buffer";
-import type { Observer } from "./shared/observer.ts";
+import type { Memory, MemoryReader, Report } from "./shared/observer.ts";
+import type { Place } from "./shared/place.ts";
 import type { Elf, Span } from "./shared/elf.ts";
 
 export interface Runtime {
@@ -206,16 +207,6 @@ export interface VirtualRun {
   collectsEarly?: boolean;
 }
 
-/** A place in the source. A program without debug information has no files or lines. */
-export interface Place {
-  file?: string | undefined;
-  line?: number | undefined;
-  /** The function, without its types. */
-  name?: string | undefined;
-  /** The start of the line's text, if Gyre has read it. */
-  code?: string | undefined;
-}
-
 /** A call in a stack. */
 export interface Frame extends Place {
   name: string;
@@ -315,6 +306,31 @@ export interface Probe {
   condition?: string;
   /** A library that keeps the callback of each RPC until its reply comes. */
   leakyLibrary?: LeakyLibrary;
+}
+
+/**
+ * Finds the lines behind a failure. It either runs inside the program and has a `signal`,
+ * or reads the program's memory. `shared/observer.ts` describes its report.
+ */
+export interface Observer extends Pick<Probe, "install" | "wrap"> {
+  /** On this signal, it writes its report and ends the process. */
+  signal?: "SIGABRT" | "SIGQUIT";
+  /** Returns `undefined` if the program's tables have an unknown format. */
+  reader?(memory: Memory): MemoryReader | undefined;
+  /**
+   * Turns the contents of a file into a report, if they aren't one already.
+   *
+   * @param path The file.
+   */
+  translate?(
+    contents: unknown,
+    path: string,
+    program: ProbedProgram,
+  ): Promise<Report> | Report;
+  /** Matches the first line of a function, without its indentation. */
+  functionStart: RegExp;
+  /** Matches a line that opens a branch for errors, or that reports one. */
+  errorLine: RegExp;
 }
 
 export interface NodeCommand {

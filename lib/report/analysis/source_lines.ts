@@ -1,6 +1,6 @@
 /** The lines of the user's code that the repeat of a failed run has shown: `lines` in `results.json`. */
 import type { TestResult } from "../../runner/result.ts";
-import type { Place } from "../../runtimes/runtime.ts";
+import type { Place } from "../../runtimes/shared/place.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
 
 export interface SourceLines {

@@ -1,5 +1,5 @@
 /** The lines of the user's code behind a failure, in words. */
-import type { Place } from "../../runtimes/runtime.ts";
+import type { Place } from "../../runtimes/shared/place.ts";
 import { RUNTIMES } from "../../runtimes/runtimes.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
 import { indentedTable } from "../../util/columns.ts";
@@ -34,7 +34,13 @@ export function placeLines(lines: SourceLines): string[] {
       stack: [block],
     })),
   ];
-  if (items.length === 0) return [`No lines of your code: ${lackText(lack)}.`];
+  if (items.length === 0) {
+    return [
+      lack
+        ? `No lines of your code: ${lackText(lack)}.`
+        : "Gyre repeated the run to watch your code, but found no line to add.",
+    ];
+  }
   const nameOf = placeNamer(items.flatMap(({ stack }) => stack));
   const rows = indentedTable(
     items.flatMap(({ label, stack }) =>
@@ -152,8 +158,8 @@ function blockText({ opener }: Block): string {
     : "No node reached this line:";
 }
 
-function lackText(lack: Lack | undefined): string {
-  switch (lack?.kind) {
+function lackText(lack: Lack): string {
+  switch (lack.kind) {
     case "language":
       return `Gyre finds them only in ${
         listed(
@@ -181,7 +187,5 @@ function lackText(lack: Lack | undefined): string {
       return "the repeat was interrupted";
     case "no-report":
       return "Gyre could not observe this program in a repeat";
-    case undefined:
-      return "a repeat failed in the same way, but no line stands out in it";
   }
 }

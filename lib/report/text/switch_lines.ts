@@ -1,6 +1,6 @@
 /** Describes the thread switch that triggers a failure. */
 import type { ThreadSwitch } from "../../runner/threads/switch.ts";
-import type { Place } from "../../runtimes/runtime.ts";
+import type { Place } from "../../runtimes/shared/place.ts";
 import { fileAndLine } from "./thread_lines.ts";
 import { indentedTable } from "../../util/columns.ts";
 

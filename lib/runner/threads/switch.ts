@@ -1,6 +1,6 @@
 /** The result of the experiments on a failure that needs a thread switch. */
 import type { LockWait } from "../../process/lock_experiment.ts";
-import type { Place } from "../../runtimes/runtime.ts";
+import type { Place } from "../../runtimes/shared/place.ts";
 
 export interface ThreadSwitch {
   /** The runtime's word for a thread. */

@@ -1,5 +1,6 @@
 /** Observes Go from outside, so that a repeat runs the same program in the same way. */
-import type { Memory, MemoryReader, Observer } from "../shared/observer.ts";
+import type { Memory, MemoryReader } from "../shared/observer.ts";
+import type { Observer } from "../runtime.ts";
 import { readCounters } from "./counters.ts";
 import { lineTableOf } from "./line_table.ts";
 

@@ -2,11 +2,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { EMBEDDED } from "../../util/embedded.ts";
-import {
-  MAX_RECORDED,
-  type Observer,
-  REPORTS_VARIABLE,
-} from "../shared/observer.ts";
+import { MAX_RECORDED, REPORTS_VARIABLE } from "../shared/observer.ts";
+import type { Observer } from "../runtime.ts";
 import { loaderOf, type Preload, wrapped } from "./preload.ts";
 import { FUNCTION_START, type RawReport, translate } from "./report.ts";
 

@@ -1,5 +1,5 @@
 /** Translates the observer's report from positions in the running code to the user's lines. */
-import type { Place } from "../runtime.ts";
+import type { Place } from "../shared/place.ts";
 import { textOf } from "../shared/folders.ts";
 import type { Report, Stack } from "../shared/observer.ts";
 import { type CountedScript, countsOf } from "./counts.ts";

@@ -4,35 +4,13 @@
  * Until then, it should make no system call and not read the clock, because either changes the run.
  */
 import type { Buffer } from "node:buffer";
-import type { Place, Probe, ProbedProgram } from "../runtime.ts";
+import type { Place } from "./place.ts";
 
 export const REPORTS_VARIABLE = "GYRE_REPORTS";
 /** This variable is "1" if the report needs line counts. Without them, an observer may save time. */
 export const COUNTS_VARIABLE = "GYRE_COUNTS";
 /** An observer records no more output than this, in characters. */
 export const MAX_RECORDED = 100_000_000;
-
-/** An observer either runs inside the program and has a `signal`, or reads the program's memory. */
-export interface Observer extends Pick<Probe, "install" | "wrap"> {
-  /** On this signal, it writes its report and ends the process. */
-  signal?: "SIGABRT" | "SIGQUIT";
-  /** Returns `undefined` if the program's tables have an unknown format. */
-  reader?(memory: Memory): MemoryReader | undefined;
-  /**
-   * Turns the contents of a file into a report, if they aren't one already.
-   *
-   * @param path The file.
-   */
-  translate?(
-    contents: unknown,
-    path: string,
-    program: ProbedProgram,
-  ): Promise<Report> | Report;
-  /** Matches the first line of a function, without its indentation. */
-  functionStart: RegExp;
-  /** Matches a line that opens a branch for errors, or that reports one. */
-  errorLine: RegExp;
-}
 
 /** The user's calls, innermost first. Those of libraries are left out. */
 export type Stack = readonly Place[];

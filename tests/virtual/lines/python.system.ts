@@ -18,7 +18,7 @@ for (const style of byForm(["print"], ["print", "bytes", "os"])) {
     using project = new Project(FILES);
     const { stdout } = await project.gyre(`${LOSSY} --bin node.py -- ${style}`);
     const { sent: [lost], neverRan } = linesOf(project);
-    assert(marked(SOURCE, "forward").includes(lost?.stack[0]!.line!), stdout);
+    assert(marked(SOURCE, "forward").includes(lost!.stack[0]!.line!), stdout);
     assertEquals(neverRan.map(({ line }) => line), marked(SOURCE, "never"));
     await assertTrueSenders(project, 3);
   });
