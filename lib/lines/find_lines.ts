@@ -23,6 +23,7 @@ import { type ObservedRun, observedRun } from "./observed_run.ts";
 import { placesOf, quoter } from "./places.ts";
 import { SenderIndex } from "./senders.ts";
 import {
+  hadFlood,
   hasLines,
   matchMessages,
   type Symptoms,
@@ -172,7 +173,7 @@ async function repeat(
     throw new NoLines({ kind: interruption.aborted ? "interrupted" : "slow" });
   }
   const symptoms = symptomsOf(run.result, grade(run.result));
-  if (symptoms?.key !== key) {
+  if (symptoms?.key !== key && !(symptoms?.isFlood && hadFlood(result))) {
     const outcome = symptoms ? "invalid" : run.result.outcome;
     throw new NoLines({
       kind: outcome === "valid"

@@ -5,6 +5,7 @@ import { STORM_PER_REQUEST } from "../explain/storm.ts";
 import { mainCauseOf } from "../report/analysis/blame.ts";
 import type { Summary } from "../report/analysis/summary.ts";
 import {
+  causesOfTest,
   messagesPerRequest,
   problemsOf,
 } from "../report/analysis/test_causes.ts";
@@ -72,6 +73,13 @@ export function symptomsOf(
   const isOmission = !silent && cause !== "stale-read" &&
     OMISSIONS.includes(problem.kind);
   return { key: `${problem.kind} ${cause} ${natureOf(result)}`, isOmission };
+}
+
+/** Whether a run had a flood. In real time, a flood ends in all kinds of failures, but virtual time stops it early. */
+export function hadFlood(result: TestResult): boolean {
+  return causesOfTest(result).some(({ kind }) =>
+    kind === "storm" || kind === "circle"
+  );
 }
 
 function silentNode(result: TestResult): string | undefined {

@@ -39,7 +39,7 @@ const CALL = { size: 16, name: 4, parent: 8 };
 const INLINED = { table: 2, data: 3 };
 const NO_DATA = 0xffffffff;
 /** The number of functions on which the address of their data is tried. */
-const SAMPLES = 20;
+const SAMPLES = 100;
 
 /** Returns the tables of a program; `undefined` if their format is unknown. */
 export function lineTableOf(memory: Memory): LineTable | undefined {
@@ -147,10 +147,13 @@ export class LineTable {
       return name > 0 && name < this.#module[MODULE.names + 1]! &&
         this.#image[this.#table(MODULE.names) + name - 1] === 0;
     };
+    // The first name has the offset 0, which can't be told from empty memory.
     const data = this.#module.slice(MODULE.text).map((word) =>
       word - this.#start
     )
-      .find((base) => samples.every((calls) => hasName(base + calls)));
+      .find((base) =>
+        samples.filter((calls) => hasName(base + calls)).length > 0.8 * SAMPLES
+      );
     if (data === undefined) throw new RangeError("no inlined calls");
     return data;
   }
