@@ -100,7 +100,11 @@ async function choices(named: string, files: Record<string, string>) {
         text = short(await withProgramFor(named, folder, prepare, () => {}));
         return;
       }
-      const { picks, others } = programsFor(ids, named.split(" "), folder);
+      const { picks, others } = await programsFor(
+        ids,
+        named.split(" "),
+        folder,
+      );
       text = [
         ...picks.flatMap(({ program, candidates }, i) =>
           program

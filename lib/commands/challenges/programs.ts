@@ -110,12 +110,12 @@ export interface Programs {
  * @param command The command as the user types it, for an example in an error.
  * @throws {UsageError} No challenge has a program.
  */
-export function programsFor(
+export async function programsFor(
   ids: readonly string[],
   named: readonly string[],
   bin: string,
   command?: string,
-): Programs {
+): Promise<Programs> {
   const files = withNames(programsIn(bin), bin);
   const hasNames = ids.some((id) => pickProgram(id, files).candidates[0]);
   // Use --bin as it is if no file is named after these challenges, and it is

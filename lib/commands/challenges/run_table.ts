@@ -53,7 +53,12 @@ export async function runTable<T extends Flags, Options>(
   const { values } = parsed;
   const named = leadingChallenges(parsed, args);
   const bin = String(values["bin"] ?? values["node"] ?? "");
-  const { picks, others } = programsFor(ids, named, bin, command.line.name);
+  const { picks, others } = await programsFor(
+    ids,
+    named,
+    bin,
+    command.line.name,
+  );
   const rows = ids.map((id, i) => rowOf(id, picks[i]!, named.includes(id)));
   const requestOf = ({ id, program, stated }: Row) =>
     withProgram(requestFor(id, parsed, args), program!, stated);
