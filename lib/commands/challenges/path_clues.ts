@@ -5,7 +5,7 @@ import { CHALLENGES } from "../../maelstrom/challenges.ts";
 /** For each challenge number, the words in a path that name its workload. */
 const WORKLOADS = {
   1: /echo/,
-  2: /uniq|\b[ug]?uids?\b|\bids?\b/,
+  2: /uniq|\b[ug]?uids?\b|\bids?\b|(^|\/ )generate$/,
   3: /broadcast/,
   4: /counter|\bgcount\b|grow only/,
   5: /kafka|replicated log/,
@@ -121,6 +121,15 @@ export function pathCluesOf(path: string, folder: string): PathClues {
       ) ||
       parts !== undefined && ids.length === 0,
   };
+}
+
+/** Returns the parts of one challenge that a heading, a target or a path names. */
+export function partsNamedIn(name: string, number: string): string[] {
+  const text = wordsOf(name);
+  const { digits = number, letters, title = [] } = matchesIn(text);
+  const parts = letters ? [...letters].map((one) => digits + one) : title;
+  return (seriesIn(text) ?? parts)
+    .filter((id) => id[0] === number && CHALLENGES.has(id));
 }
 
 /** Splits a path into words, such as "cmd / 3c fault tolerant broadcast". */

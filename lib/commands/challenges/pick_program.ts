@@ -2,7 +2,7 @@
  * Picks the program for a challenge by its file name, or none if the choice is
  * unclear.
  */
-import { extname } from "node:path";
+import { basename, extname } from "node:path";
 import type { Found } from "../../runtimes/programs.ts";
 import type { NodeCommand } from "../../runtimes/runtime.ts";
 import { type PathClues, pathCluesOf } from "./path_clues.ts";
@@ -34,13 +34,16 @@ export function withNames(
   found: readonly Found[],
   folder: string,
 ): NamedFile[] {
-  return found.map((file) => {
-    const name = pathCluesOf(file.path, folder);
-    // A script with extra words in its name may be a helper, so trust the name
-    // only if the script reads its input, as a node does.
-    const mayBeHelper = !name.isPlain && file.ignoresInput === true;
-    return { ...file, ...name, isDoubtful: name.isDoubtful || mayBeHelper };
-  })
+  // Cargo's build script has a function `main`, but is no node.
+  return found.filter(({ path }) => basename(path) !== "build.rs").map(
+    (file) => {
+      const name = pathCluesOf(file.path, folder);
+      // A script with extra words in its name may be a helper, so trust the name
+      // only if the script reads its input, as a node does.
+      const mayBeHelper = !name.isPlain && file.ignoresInput === true;
+      return { ...file, ...name, isDoubtful: name.isDoubtful || mayBeHelper };
+    },
+  )
     .filter(({ kind, numbers, isSilent }) =>
       kind === "program" || numbers.length > 0 && !isSilent
     );
@@ -81,10 +84,18 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
     !one.isDoubtful && (one.hasWorkload || !isCounted(one))
   );
   const isExact = ({ ids }: PathClues) => ids.includes(id);
+  // "counter-alt" is a variant of "counter". But "kafka-v2" may solve a later
+  // part than "kafka".
+  const isOriginal = (one: NamedFile) =>
+    (id.length === 1 || isExact(one)) &&
+    sure.filter((other) => id.length === 1 || isExact(other))
+      .every(({ path }) => path.startsWith(one.path.replace(/\.\w+$/, "")));
   const best = [
     isExact,
     ({ kind }: Found) => kind === "program",
+    ({ path }: Found) => !/^generate(\.|$)/.test(basename(path)),
     winsTies,
+    isOriginal,
   ].reduce(preferring, sure);
   // Next to kafka-5b, a plain "kafka" could solve 5a or 5c, but hardly both.
   // Use it for the earlier part, and report the later one as unclear.
@@ -107,9 +118,6 @@ export function winsTies({ path, isDeclared }: Found): boolean {
 }
 
 /** Returns the files that pass a test, or all if none does. */
-export function preferring(
-  files: NamedFile[],
-  test: (file: NamedFile) => boolean,
-): NamedFile[] {
+export function preferring<T>(files: T[], test: (file: T) => boolean): T[] {
   return files.some(test) ? files.filter(test) : files;
 }
