@@ -6,6 +6,7 @@ import { EXPORTS } from "../lib/util/installation.ts";
 export const ENTRIES: readonly string[] = [
   ...Object.keys(COMMANDS).map((name) => `commands/${name}`),
   "commands/challenges/worker",
+  "commands/challenges/stated/shell_words",
   "search/programs/worker",
   "search/nodes/translate",
   "search/nodes/worker",

@@ -97,7 +97,12 @@ function forCmd(word: string): string {
 /** Downloads now what the first tests would, so that they work without a network. */
 function prepare(deno: string): void {
   const steps = [
-    ["cache", "lib/process/wasi/shim.ts", "lib/search/nodes/strip_types.ts"],
+    [
+      "cache",
+      "lib/process/wasi/shim.ts",
+      "lib/search/nodes/strip_types.ts",
+      "lib/commands/challenges/stated/shell_words.ts",
+    ],
     ["run", "-A", "scripts/assets.ts", "player.txt"],
   ];
   for (const [command, ...rest] of steps) {

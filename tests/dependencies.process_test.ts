@@ -73,6 +73,7 @@ const PACKAGES: Record<string, string[]> = {
     "node:vm",
     "node:worker_threads",
     "node:zlib",
+    "shell-quote",
     "sucrase",
   ],
   "./stdio": [

@@ -19,6 +19,7 @@ const INLINE_MAP =
 
 /** The modules that import a package which is not optional, with its name. All have the MIT licence. */
 const BUNDLED: Readonly<Record<string, string>> = {
+  "lib/commands/challenges/stated/shell_words": "shell-quote",
   "lib/search/nodes/strip_types": "sucrase",
   "lib/process/wasi/shim": "@bjorn3/browser_wasi_shim",
 };

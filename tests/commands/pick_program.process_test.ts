@@ -122,16 +122,15 @@ async function choices(named: string, files: Record<string, string>) {
   return text;
 }
 
-test("all never starts a file whose name fits no challenge, unless the folder is that program", async () => {
+test("all starts a folder's only program, unless it looks like a tool", async () => {
   const nodesInC = { "echo.c": "", "broadcast.c": "", "run_tests.py": PYTHON };
   for (const named of ["all", "1 3b", "3b"]) {
     match(await choices(named, nodesInC), /a build: .*broadcast\.c.*--bin$/);
   }
   match(await choices("4", nodesInC), /^--bin: no program .*run_tests/);
   const module = { "go.mod": "", "cmd/helper/main.go": GO };
-  for (const files of [{ "helper.py": PYTHON }, module]) {
-    match(await choices("all", files), /^--bin: no program .*helper/);
-  }
+  match(await choices("all", { "helper.py": PYTHON }), /^--bin: no program /);
+  assertEquals(await choices("all", module), EVERY("cmd/helper"));
   assertEquals(await choices("1 2", module), "1=. 2=.");
   assertEquals(await choices("3b", { "helper.py": PYTHON }), "helper.py");
   assertEquals(
@@ -218,10 +217,10 @@ test("TypeScript is picked like JavaScript, and gives way to an equal rival", as
   assertEquals(await choices("1 5a", files), "1=echo.ts 5a=kafka");
   const one = { "main.ts": `import "./echo.ts";\n${READS}`, "echo.ts": "" };
   assertEquals(await choices("1", one), "main.ts");
-  assertEquals(await choices("all", one), "1?main.ts");
+  assertEquals(await choices("all", one), EVERY("main.ts"));
 });
 
-test("all starts a script of any name only if a manifest names it, and it reads stdin", async () => {
+test("all starts the script that a manifest names, if it reads stdin", async () => {
   const files = {
     "src/app.ts": READS,
     "deploy.ts": "",
@@ -247,7 +246,7 @@ test("all starts a script of any name only if a manifest names it, and it reads 
   }
   for (const text of ['{ "main": "deploy.ts" }', "null", "{"]) {
     const other = { ...files, "main.ts": READS, "package.json": text };
-    match(await choices("all", other), /^--bin: no program .*main\.ts/);
+    assertEquals(await choices("all", other), EVERY("main.ts"));
   }
 });
 
@@ -265,5 +264,5 @@ test("the programs of Maven and Gradle are modules, not classes", async () => {
     "common/build.gradle.kts": "",
     "common/src/main/kotlin/Broadcast.kt": "",
   };
-  assertEquals(await choices("all", modules), "1=echo");
+  assertEquals(await choices("all", modules), EVERY("echo"));
 });

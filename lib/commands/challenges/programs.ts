@@ -1,6 +1,6 @@
 /** Chooses the program for each challenge from the folder of `--bin`. */
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
-import { programsIn } from "../../runtimes/programs.ts";
+import { type Found, programsIn } from "../../runtimes/programs.ts";
 import {
   NotOneProgram,
   ProgramError,
@@ -17,14 +17,17 @@ import {
   winsTies,
   withNames,
 } from "./pick_program.ts";
+import { pickStated } from "./stated/pick.ts";
+import { statementsIn } from "./stated/statements.ts";
+import { programText } from "./table.ts";
 
 /** The maximum number of files that the error "Gyre can't start …" lists. */
 const MAX_FOREIGN = 3;
 
 /**
- * Finds the program for a single challenge, and passes it to `prepare`. If the
- * folder's build tool has a default program, that one is used. Otherwise Gyre
- * picks one by its name.
+ * Finds the program for a single challenge, and passes it to `prepare`. The
+ * repository's own commands come first, then the default program of the
+ * folder's build tool, then the names of the files.
  *
  * @param prepare Throws {@linkcode NotOneProgram} if the source contains
  * several programs.
@@ -37,9 +40,15 @@ export async function withProgramFor<Task>(
   warn: (text: string) => void,
 ): Promise<Task> {
   const isChallenge = id !== undefined && CHALLENGES.has(id);
-  const files = isChallenge || !sourceAt(bin)
-    ? withNames(programsIn(bin), bin)
-    : [];
+  const found = isChallenge || !sourceAt(bin) ? programsIn(bin) : [];
+  const files = withNames(found, bin);
+  if (isChallenge) {
+    const [own] = await picksFor([id], [id], bin, found, warn);
+    if (own?.program && own.stated) {
+      warn(`the program for challenge ${id} is ${programText(own)}`);
+      return await prepare(own.program, own.stated);
+    }
+  }
   if (files.length === 0) return await prepare(bin);
   if (!isChallenge) return await prepare(withoutChallenge(bin, files, warn));
   const picked = pickNamed(id, files);
@@ -116,26 +125,10 @@ export async function programsFor(
   bin: string,
   command?: string,
 ): Promise<Programs> {
-  const files = withNames(programsIn(bin), bin);
-  const hasNames = ids.some((id) => pickProgram(id, files).candidates[0]);
-  // Use --bin as it is if no file is named after these challenges, and it is
-  // either a program or a folder whose compiler can choose one.
-  const isBin = !hasNames && (files.length === 0 || isProgram(files) ||
-    sourceAt(bin) && !named.includes("all"));
-  const main = mainProgramOf(files);
-  const isForAll = main?.isDeclared &&
-    !ids.some((id) => pickProgram(id, files).program);
-  const picks = ids.map((id): Picked => {
-    if (isBin) return { program: bin, candidates: [bin], isForAll: true };
-    if (named.includes(id) || isForAll) return pickNamed(id, files);
-    const picked = pickProgram(id, files);
-    // Don't suggest a module, which can't run by itself. Suggest the main
-    // program, which imports it.
-    const isModule = files.some(({ path, kind }) =>
-      kind === "module" && path === picked.candidates[0]
-    );
-    return isModule ? { ...pickNamed(id, files), program: undefined } : picked;
-  });
+  const found = programsIn(bin);
+  const files = withNames(found, bin);
+  const warn = (text: string) => console.error(`${command ?? "gyre"}: ${text}`);
+  const picks = await picksFor(ids, named, bin, found, warn);
   const offered = picks.flatMap(({ candidates }) => candidates);
   if (offered.length === 0) throw noneNamed(bin, ids, files, command);
   if (picks.every((one) => one.isForeign || one.candidates.length === 0)) {
@@ -149,10 +142,48 @@ export async function programsFor(
   const unsolved = ids.filter((_, i) => picks[i]!.candidates.length === 0);
   const others = files.filter((file) =>
     !offered.includes(file.path) &&
-    (named.includes("all") && !isBin && isRunnable(file) ||
+    (named.includes("all") && !offered.includes(bin) && isRunnable(file) ||
       unsolved.some((id) => fits(file, id)))
   );
   return { picks, others: others.map(({ path }) => path) };
+}
+
+/** Picks by the names of the files, and corrects that with the repository's own commands. */
+async function picksFor(
+  ids: readonly string[],
+  named: readonly string[],
+  bin: string,
+  found: readonly Found[],
+  warn: (text: string) => void,
+): Promise<Picked[]> {
+  const files = withNames(found, bin);
+  const byName = ids.map((id) => pickProgram(id, files));
+  // Use --bin as it is if no file is named after these challenges, and it is
+  // either a program or a folder whose compiler can choose one.
+  const isBin = byName.every(({ candidates }) => candidates.length === 0) &&
+    (files.length === 0 || isProgram(files) ||
+      sourceAt(bin) && !named.includes("all"));
+  const top = isBin && isProgram(files) &&
+    programsOf(files).find(({ isAtTop }) => isAtTop)!.path;
+  const statements = (await statementsIn(bin, found, warn))
+    .map((one) => one.program === top ? { ...one, program: bin } : one);
+  const main = mainProgramOf(files);
+  const isAlone = main && !main.ignoresInput &&
+    byName.every(({ program = main.path, isForeign }) =>
+      program === main.path && (main.isDeclared || !isForeign)
+    );
+  return ids.map((id, i) => {
+    let picked = byName[i]!;
+    // A program that is named after 3a knows the workload of 3b, but doesn't solve it.
+    const usesMain = isAlone && !main.ids.some((own) => own[0] === id[0]);
+    if (isBin && (files.length > 0 || statements.length === 0)) {
+      picked = { program: bin, candidates: [bin], isForAll: true };
+    } else if (named.includes(id) || usesMain) picked = pickNamed(id, files);
+    const isExact = files.some(({ path, ids }) =>
+      path === picked.program && (id.length === 1 || ids.includes(id))
+    );
+    return pickStated(id, statements, picked, isExact);
+  });
 }
 
 /** Picks the program for a challenge that the user has named. That may be a folder's main program, whatever its name. */

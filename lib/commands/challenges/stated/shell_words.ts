@@ -1,0 +1,36 @@
+/** Splits a line into shell words. The npm package has this file as a bundle, so that it needs no other package. */
+// The specifier is complete, because projects that link to Gyre don't have its import map.
+// deno-lint-ignore no-import-prefix
+import parse from "npm:shell-quote@1.12.1/parse.js";
+
+/**
+ * Returns the words of each command in a line, without redirections. A
+ * parenthesis or `;;` counts as a command. A malformed line has no commands.
+ *
+ * @param unknown The replacement for a pattern such as `*.jar`.
+ */
+export function splitLine(
+  line: string,
+  valueOf: (variable: string) => string,
+  unknown: string,
+): string[][] {
+  const commands: string[][] = [[]];
+  let isRedirected = false;
+  try {
+    const plain = line.replace(/\s\d>/g, " >");
+    for (const token of parse(plain, valueOf, { splitUnquoted: true })) {
+      const words = commands.at(-1)!;
+      if (isRedirected) isRedirected = false;
+      else if (typeof token === "string") words.push(token);
+      else if ("comment" in token) break;
+      else if (token.op === "glob") {
+        words.push(token.pattern.replace(/[*?]/g, unknown));
+      } else if (/[<>]/.test(token.op)) isRedirected = true;
+      else if (/[()]|;;/.test(token.op)) commands.push([token.op], []);
+      else commands.push([]);
+    }
+  } catch {
+    return [];
+  }
+  return commands;
+}
