@@ -132,6 +132,7 @@ test("a target, or else the order, tells 3d from 3e", async () => {
 });
 
 test("copied commands neither overrule names nor prove a solution", async () => {
+  await check({ "x.py": NODE, "README.md": `${ECHO} x.py` }, { 1: "x.py*" });
   const text = `${ECHO} x.py\n${IDS} gone.py\n${FAST} x.py`;
   const files = { ...TWO, "ids.py": NODE, "broadcast.py": NODE };
   await check({ ...files, "README.md": text }, {

@@ -50,7 +50,7 @@ export function pickStated(
   const chosen = best.find(isBare) ?? best[0]!;
   const { program, stated, isProse, clues } = chosen;
   // A README may list every challenge for one program, whether solved or not.
-  const hasOtherUse = clues.numbers.length > 0 ||
+  const hasOtherUse = byName.isForAll || clues.numbers.length > 0 ||
     all.some((one) => one.program === program && !related.includes(one));
   const isForAll = isProse && isBare(chosen) && hasOtherUse &&
     !clues.numbers.includes(id[0]!);
