@@ -49,10 +49,14 @@ export function pickStated(
   }
   const chosen = best.find(isBare) ?? best[0]!;
   const { program, stated, isProse, clues } = chosen;
-  // A README may list every challenge for one program, whether solved or not.
-  const hasOtherUse = byName.isForAll || clues.numbers.length > 0 ||
-    all.some((one) => one.program === program && !related.includes(one));
-  const isForAll = isProse && isBare(chosen) && hasOtherUse &&
+  // A file may list every challenge for one program, whether solved or not.
+  const isShared = all.some((one) =>
+    one.program === program && !related.includes(one)
+  );
+  const hasOtherUse = isProse
+    ? isShared || byName.isForAll || clues.numbers.length > 0
+    : isShared && byName.isForAll === true;
+  const isForAll = isBare(chosen) && hasOtherUse &&
     !clues.numbers.includes(id[0]!);
   return { program, candidates, stated, isForAll };
 }
