@@ -21,7 +21,7 @@ const TOPOLOGY = { type: "topology", topology: { n0: [] } };
 const NONSENSE = { type: "gyreprobe" };
 /** Matches the words with which programs refuse a type, and the errors of a failed lookup in a table of handlers. */
 const REFUSAL =
-  /\b(unknown|unhandled|unexpected|unrecogni[sz]ed|unsupported)\W+(\w+ )?(type|message|msg|request|variant|body|payload|command|event|method|rpc|op)|no (\w+ )?handler|handler.* not (found|registered)|not (yet )?(supported|implemented)|invalid (\w+ )?type|(key|attribute|value)error.*<type>|(resolve|discriminator|serializer).*<type>|is not (a function|callable)/i;
+  /\b(unknown|unhandled|unexpected|unrecogni[sz]ed|unsupported)\W+(\w+ )?(type|message|msg|request|variant|body|payload|command|event|method|rpc|op)|no (\w+ ){0,2}handler|handler.* not (found|registered)|not (yet )?(supported|implemented)|invalid (\w+ )?type|(key|attribute|value)error.*<type>|(resolve|discriminator|serializer).*<type>|is not (a function|callable)/i;
 
 export type Knowledge =
   | { kind: "known" }

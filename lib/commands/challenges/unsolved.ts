@@ -36,7 +36,14 @@ export async function dropUnsolved(
     }));
   }
   // A table in which nothing runs is no success.
-  if (tasks.size === 0) unsolved.forEach((row) => row.isOptional = false);
+  for (const row of tasks.size === 0 ? unsolved : []) {
+    if (!row.isOptional) continue;
+    row.isOptional = false;
+    row.result!.lines = [
+      "The program knows none of these workloads, as Gyre starts it.",
+      HOW_TO_PASS,
+    ];
+  }
 }
 
 function endOf(knowledge: Exclude<Knowledge, { kind: "known" }>): Partial<Row> {
