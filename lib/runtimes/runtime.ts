@@ -314,7 +314,7 @@ export interface Probe {
  */
 export interface Observer extends Pick<Probe, "install" | "wrap"> {
   /** On this signal, it writes its report and ends the process. */
-  signal?: "SIGABRT" | "SIGQUIT";
+  signal?: "SIGABRT" | "SIGQUIT" | "SIGURG";
   /** Returns `undefined` if the program's tables have an unknown format. */
   reader?(memory: Memory): MemoryReader | undefined;
   /**
