@@ -5,7 +5,7 @@ import { workFolder } from "../shared/cache.ts";
 import { ancestorsOf, hasAny } from "../shared/folders.ts";
 import type { Compiler, Source, Target } from "../runtime.ts";
 import { BuildFailure, onlyProgram, runTool } from "../shared/toolchain.ts";
-import { probeFlags } from "./allocator.ts";
+import { type Addition, observerAddition, probeAddition } from "./additions.ts";
 
 /** The probe needs the lines of the code. */
 const WITH_LINES = {
@@ -67,32 +67,41 @@ async function build(
   isProbed: boolean,
 ): Promise<string> {
   const compile = isInProject(source.folder) ? buildProject : buildFile;
+  if (target === "observed") {
+    return await compile(
+      source,
+      output,
+      target,
+      await observerAddition(source),
+    );
+  }
   if (!isProbed) return await compile(source, output, target);
   try {
-    return await compile(source, output, target, await probeFlags(source));
+    return await compile(source, output, target, await probeAddition(source));
   } catch (error) {
     if (!(error instanceof BuildFailure)) throw error;
-    const command = await compile(source, output, target, []);
+    const command = await compile(source, output, target, { flags: [] });
     const [, reason = error.output] = /^error.*?: (.*)/m.exec(error.output) ??
       [];
     return `${command} but without a probe (adding it failed: ${reason})`;
   }
 }
 
-/** @param probe The flags that add the probe. If they are given, the program also gets debug information. */
+/** A program with an addition also gets debug information. */
 async function buildFile(
   source: Source,
   output: string,
   target: Target,
-  probe?: string[],
+  addition?: Addition,
 ): Promise<string> {
   const level = target === "debug" ? "-g" : "-O";
   await runTool(source, [
-    "rustc",
-    level,
+    ...addition?.wrapper
+      ? [addition.wrapper, "rustc"] as const
+      : ["rustc", level] as const,
     ...target === "debug" ? [FRAME_POINTERS] : [],
     "--edition=2021",
-    ...probe ? ["-Cdebuginfo=1", ...probe] : [],
+    ...addition ? ["-Cdebuginfo=1", ...addition.flags] : [],
     "-o",
     output,
     `./${source.file ?? "main.rs"}`,
@@ -104,7 +113,7 @@ async function buildProject(
   source: Source,
   output: string,
   target: Target,
-  probe?: string[],
+  addition?: Addition,
 ): Promise<string> {
   const metadata: Metadata = JSON.parse(
     await runTool(source, [
@@ -123,9 +132,10 @@ async function buildProject(
     ...target === "debug" ? [] : ["--release"],
     ...features.length > 0 ? ["--features", features.join()] : [],
   ];
+  const { folder, env } = cargoSettings(metadata.workspace_root, addition);
   const messages = await runTool(source, [
     "cargo",
-    probe ? "rustc" : "build",
+    addition ? "rustc" : "build",
     ...options,
     // Unlike RUSTFLAGS, this adds to the flags in the project's configuration.
     ...target === "debug"
@@ -135,12 +145,10 @@ async function buildProject(
     `--package=${packageName}`,
     `--${kind}=${name}`,
     `--manifest-path=${manifest}`,
-    `--target-dir=${
-      workFolder("cargo", metadata.workspace_root + (probe ? " probed" : ""))
-    }`,
+    `--target-dir=${folder}`,
     "--message-format=json-render-diagnostics",
-    ...probe ? ["--", ...probe] : [],
-  ], probe ? WITH_LINES : {});
+    ...addition ? ["--", ...addition.flags] : [],
+  ], env);
   // Macros may print to stdout, too.
   const { executable, filenames }: Artifact = JSON.parse(
     messages.match(/\{"reason":"compiler-artifact".*"executable":".*/g)!.at(
@@ -156,6 +164,25 @@ async function buildProject(
     });
   }
   return ["cargo build", ...options, `--${kind}`, name].join(" ");
+}
+
+/** Returns the target folder and the variables for a workspace's build. */
+function cargoSettings(
+  root: string,
+  addition?: Addition,
+): { folder: string; env: Record<string, string> } {
+  if (!addition) return { folder: workFolder("cargo", root), env: {} };
+  if (!addition.wrapper) {
+    return { folder: workFolder("cargo", `${root} probed`), env: WITH_LINES };
+  }
+  const env = {
+    RUSTC_WORKSPACE_WRAPPER: addition.wrapper,
+    // From 1.91 on, Cargo reuses the plain build's dependencies. It gives wrapped crates other file names.
+    CARGO_BUILD_BUILD_DIR: workFolder("cargo", root),
+    // Build scripts and macros get counters, too, and would write them into the project.
+    LLVM_PROFILE_FILE: "/dev/null",
+  };
+  return { folder: workFolder("cargo", `${root} observed`), env };
 }
 
 function isInProject(folder: string): boolean {

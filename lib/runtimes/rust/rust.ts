@@ -4,6 +4,7 @@ import { atLocks } from "../shared/blind_spots.ts";
 import { mutexSites } from "../shared/machine_code.ts";
 import { compiler } from "./build.ts";
 import { leakyLibrary } from "./leaky_library.ts";
+import { observer } from "./observer.ts";
 import { pathsOf } from "./symbols.ts";
 
 /** The locks of the standard library and of `parking_lot`, and the semaphore in those of Tokio. */
@@ -50,6 +51,7 @@ export const rust: Runtime = {
     condition:
       "unless they are linked statically, or have their own #[global_allocator]",
   },
+  observer,
   advice: { launcher: "cargo run" },
 };
 

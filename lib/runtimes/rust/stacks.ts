@@ -1,0 +1,112 @@
+/** Tells from a thread's frames whether it sends, computes, is blocked or is idle. */
+import type { Frame } from "../runtime.ts";
+import { textOf } from "../shared/folders.ts";
+import type { Stack } from "../shared/observer.ts";
+
+/** Matches the first line of a function, a closure or an async block. */
+export const FUNCTION_START = /\bfn \w|(\|( -> .*)?|\basync( move)?) \{$/;
+/** Matches the files of copied crates, and those that build scripts have generated. */
+export const FOREIGN = /\/vendor\/[^/]+\/src\/|\/build\/[^/]+\/out\//;
+/** The frames outside of these files have only started Tokio. */
+const EXECUTOR = /\/tokio[^/]*\/src\/runtime\/(task\/|park|runtime)/;
+
+// These match the names of the calls inside libraries.
+const LOCK = /mutex|rwlock/i;
+const SEND = /Sender\b.*::send\b/;
+const RECEIVE = /Receiver\b.*::recv\b/;
+const IDLE = /sleep|futex_wait|\bpark|Stdin|::join\b/;
+
+// These match the user's lines.
+const LOOP = /^('\w+: )?(loop|while|for)\b|\bloop \{/;
+const NEW_CHANNEL = /(channel|bounded|rpc|call|request|send)\w*(::<.*>)?\(/;
+
+export interface Thread {
+  /** The innermost comes first. */
+  frames: readonly Frame[];
+  /** Whether it waits for another thread, without a timeout. */
+  isBlocked: boolean;
+  /** Whether it was the last to read stdin. */
+  readsInput: boolean;
+}
+
+/** Returns no calls if the user's `BufWriter` has overflowed, because it then writes earlier messages. */
+export function senderOf(frames: readonly Frame[]): Stack {
+  const overflow = frames.findLastIndex(({ name }) =>
+    /\bwrite(_all)?_cold\b/.test(name)
+  );
+  const stdout = frames.findLastIndex(({ file }) =>
+    file?.includes("/linewriter")
+  );
+  return overflow > stdout ? [] : ownCalls(frames);
+}
+
+export function waitingOf(threads: readonly Thread[]): Stack[] {
+  return threads.filter(isStuck).map(({ frames }) => ownCalls(frames));
+}
+
+/** Returns `undefined` if threads compute in several functions, because any of them may be the one that loops. */
+export function runningOf(threads: readonly Thread[]): Stack | undefined {
+  const stacks = threads.filter(({ frames, isBlocked }) =>
+    !isBlocked && !IDLE.test(libraryCalls(frames))
+  )
+    .map(({ frames }) => ownCalls(frames)).filter(({ length }) => length > 0);
+  return new Set(stacks.map(([inner]) => inner!.name)).size === 1
+    ? stacks[0]
+    : undefined;
+}
+
+function isStuck({ frames, isBlocked, readsInput }: Thread): boolean {
+  const [place, caller] = ownCalls(frames);
+  const calls = libraryCalls(frames);
+  if (!isBlocked || !place) return false;
+  if (readsInput || SEND.test(calls)) return true;
+  const lines = textOf(place.file!).split("\n").map((text) =>
+    text.replace(/\/\/.*/, "").trim()
+  );
+  if (RECEIVE.test(calls)) {
+    // The function `main` may wait for the program's end.
+    const isMain = !caller && place.name!.endsWith("::main");
+    return !isMain && awaitsReply(lines.slice(0, place.line));
+  }
+  // The idle workers of a pool wait for the lock around their channel.
+  return LOCK.test(calls) && !/condvar|stdin/i.test(calls) &&
+    !/\.recv|stdin/.test(lines.slice(place.line! - 1, place.line! + 2).join());
+}
+
+/** Whether the last line receives from a channel that was made for one use. A channel for work is older than its loop. */
+function awaitsReply(lines: readonly string[]): boolean {
+  const start = lines.findLastIndex((text) =>
+    LOOP.test(text) || FUNCTION_START.test(text)
+  );
+  const statements = lines.slice(start + 1).join("").split(";");
+  const [before = "", name] = /.*?(\w*)\.recv\(/.exec(
+    statements.findLast((text) => text.includes(".recv(")) ?? "",
+  ) ?? [];
+  const origin = name
+    ? statements.findLast((text) =>
+      RegExp(`\\blet [^=]*\\b${name}\\b`).test(text)
+    )
+    : before;
+  return NEW_CHANNEL.test(origin ?? "");
+}
+
+function isOwn({ isOwn, file = "" }: Frame): boolean {
+  return isOwn && file.endsWith(".rs") && !FOREIGN.test(file);
+}
+
+function ownCalls(frames: readonly Frame[]): Stack {
+  const end = frames.findIndex(({ file = "" }) => EXECUTOR.test(file));
+  return frames.slice(0, end === -1 ? undefined : end).filter(isOwn)
+    .map(({ file, line, name }) => ({
+      file: file!.replaceAll("/./", "/"),
+      line,
+      name,
+    }));
+}
+
+/** Returns the calls inside the user's innermost one, each on a line. */
+function libraryCalls(frames: readonly Frame[]): string {
+  return frames.slice(0, frames.findIndex(isOwn)).map(({ name }) => name).join(
+    "\n",
+  );
+}
