@@ -46,12 +46,20 @@ export function blamedMessages(
   const replyTo = (entry: HistoryEntry) =>
     traffic.at(traffic.requestOf(entry)?.reply);
   const receipt: Found[] = add ? [["receipt", replyTo(add), add.index]] : [];
-  const replies = failed.flatMap((entry): Found[] => [
-    ["reply", replyTo(entry), entry.index],
-    ...writesFor(entry, history, traffic).map((
-      write,
-    ): Found => ["write", write, entry.index]),
-  ]);
+  const requestsOf = (entry: HistoryEntry, role: "write" | "read") =>
+    requestsFor(entry, history, traffic).filter(({ body }) =>
+      WRITES.includes(body.type) === (role === "write")
+    )
+      .map((request): Found => [role, request, entry.index]);
+  const replies = [
+    ...failed.flatMap((
+      entry,
+    ): Found[] => [
+      ["reply", replyTo(entry), entry.index],
+      ...requestsOf(entry, "write"),
+    ]),
+    ...failed.slice(0, 1).flatMap((entry) => requestsOf(entry, "read")),
+  ];
   const { kind, messages: evidence = [] } = mainCauseOf(result) ?? {};
   const [first, second] = evidence;
   let found: Found[];
@@ -92,8 +100,8 @@ export function blamedMessages(
   });
 }
 
-/** Returns a node's writes during an operation, if it had no other operation then, or if they have its value. */
-function writesFor(
+/** Returns a node's requests to services during an operation, if it had no other operation then, or if they have its value. */
+function requestsFor(
   entry: HistoryEntry,
   history: readonly HistoryEntry[],
   { messages }: Traffic,
@@ -106,7 +114,7 @@ function writesFor(
     sentMs < completedAt + ROUNDING_MS;
   return messages.filter((one) => {
     if (
-      !SERVICES.has(one.dest) || !WRITES.includes(one.body.type) ||
+      !SERVICES.has(one.dest) ||
       !isDuring(entry, one)
     ) return false;
     const hasValueOf = ({ value }: HistoryEntry) =>

@@ -21,7 +21,7 @@ export interface SourceLines {
  * - `carrier`: it had the missing value, and arrived.
  * - `receipt`: it answered a message with the missing value.
  * - `reply`: it answered a failed operation, or one that this contradicts.
- * - `write`: it went to a service during such an operation.
+ * - `write`, `read`: it went to a service during such an operation.
  * - `access`: it is the request to a service that the cause names.
  * - `last`: it was the node's last step for a request that got no reply.
  * - `slow`: it was the longest step of the value that spread most slowly.
@@ -33,6 +33,7 @@ export type Role =
   | "receipt"
   | "reply"
   | "write"
+  | "read"
   | "access"
   | "last"
   | "slow"

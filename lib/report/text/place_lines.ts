@@ -140,6 +140,7 @@ function messageText(
         ? `The reply ${message}`
         : `The reply ${shown(type)} to operation ${operation}`;
     case "write":
+    case "read":
       return `The ${message} during operation ${operation}`;
     case "access":
       return `The ${message}`;

@@ -18,10 +18,14 @@ Deno.test("repeat: a wrong reply and its write get their lines, in the JSON, the
     JSON.parse(stdout),
     JSON.parse(project.read("store/latest/results.json")),
   );
-  assertEquals(sent.map(({ role, stack }) => [role, stack[0]!.line]), [[
-    "reply",
-    REPLY,
-  ], ["write", ...marked(SOURCE, "write")]]);
+  assertEquals(sent.map(({ role, stack }) => [role, stack[0]!.line]), [
+    [
+      "reply",
+      REPLY,
+    ],
+    ["write", ...marked(SOURCE, "write")],
+    ["read", ...marked(SOURCE, "read")],
+  ]);
   assertEquals([fromOtherRun, project.read("starts")], [undefined, "xx"]);
   match(project.read("store/latest/index.html"), /Sent by +echo\.py:/);
   match(

@@ -32,5 +32,6 @@ for line in sys.stdin:
     else:
         while mode == "dawdles":
             time.sleep(1e-6)
+        send(request["dest"], "lin-kv", type="read", msg_id=2, key="last")  # read
         send(request["dest"], "lin-kv", type="write", msg_id=1, key="last", value=1)  # write
         reply(request, echo="other" if mode == "differs" else "wrong")  # reply
