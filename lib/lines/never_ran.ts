@@ -92,13 +92,12 @@ function blocksIn(outline: Outline, counts: readonly LineCounts[]): Block[] {
   for (const line of missed.sort((a, b) => a - b)) {
     if (line <= (blocks.at(-1)?.lastLine ?? 0)) continue;
     const rest = outline.rest(line);
-    const end = rest.find((one) => ran.has(one)) ?? Infinity;
+    // If later code of its block ran, the line is only a part of a statement, or its count is wrong.
+    if (rest.some((one) => ran.has(one))) continue;
     const parent = outline.parent(line);
     const isFirst = parent > 0 &&
       !outline.statementsBefore(line).some((one) => ran.has(one));
-    const lastLine = missed.findLast((one) =>
-      one < end && one <= rest.at(-1)!
-    )!;
+    const lastLine = missed.findLast((one) => one <= rest.at(-1)!)!;
     blocks.push({
       file,
       line,

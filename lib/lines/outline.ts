@@ -7,10 +7,10 @@ const ONLY_BRACKETS = /^[\s()[\]{};,]*$/;
 
 export class Outline {
   readonly #lines: readonly string[];
-  readonly #functionStart: RegExp;
+  readonly #functionStart: RegExp | undefined;
 
   /** @param functionStart Matches the first line of a function. */
-  constructor(text: string, functionStart: RegExp) {
+  constructor(text: string, functionStart?: RegExp) {
     this.#lines = ["", ...text.split("\n")];
     this.#functionStart = functionStart;
   }
@@ -51,7 +51,7 @@ export class Outline {
   functionsAround(line: number): number[] {
     const starts: number[] = [];
     while ((line = this.parent(line)) > 0) {
-      if (this.#functionStart.test(this.text(line))) starts.push(line);
+      if (this.#functionStart?.test(this.text(line))) starts.push(line);
     }
     return starts;
   }

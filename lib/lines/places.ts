@@ -8,9 +8,11 @@ import type {
 } from "../report/analysis/source_lines.ts";
 import { sourceLine } from "../report/text/source_line.ts";
 import type { Place } from "../runtimes/shared/place.ts";
+import { textOf } from "../runtimes/shared/folders.ts";
 import type { Stack } from "../runtimes/shared/observer.ts";
 import { blamedMessages } from "./blamed.ts";
 import type { ObservedRun } from "./observed_run.ts";
+import { Outline } from "./outline.ts";
 import { keyOf, type SenderIndex } from "./senders.ts";
 import type { Symptoms } from "./symptoms.ts";
 
@@ -50,11 +52,19 @@ export function quoter(
     ...processes.map(({ report }) => report?.builtMs ?? Infinity),
   );
   return (place) => {
-    const code = sourceLine(place.file, place.line);
+    const code = codeAt(place);
     return code && statSync(place.file!).mtimeMs <= builtMs
       ? { ...place, code }
       : place;
   };
+}
+
+/** A line such as `.await;` says little without the start of its statement. */
+function codeAt({ file = "", line = 0 }: Place): string | undefined {
+  const code = sourceLine(file, line);
+  if (!code?.startsWith(".")) return code;
+  const start = sourceLine(file, new Outline(textOf(file)).parent(line));
+  return `${start ?? ""} … ${code}`;
 }
 
 function sentBy(

@@ -49,6 +49,7 @@ test("never ran: a block that any node ran, or may have run, is not named", () =
   );
   assertEquals(chosen(source), ["a"]);
   assertEquals(chosen(source, true), undefined);
+  assertEquals(chosen(func("f", "-  for x {\n     y()\n   }")), []);
 });
 
 test("never ran: errors, logs, other workloads and the program's end are left out", () => {

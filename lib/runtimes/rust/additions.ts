@@ -22,6 +22,7 @@ const CRATE = "libgyre_std.rlib";
 const WRAPPER = "wrapper.sh";
 /** The linker redirects the calls of these functions to the observer. */
 const WRAPPED = [
+  "memcpy",
   "read",
   "write",
   "writev",

@@ -20,6 +20,8 @@ import { FOREIGN } from "./stacks.ts";
 const NEGATIVE = 2 ** 62;
 /** Matches the lines of a pattern or a signature, empty arms, and lines that only open a branch. */
 const OPENER = /=> (\{\}?|\(\)),?$|^[})]|^(&?(mut )?\w+(: .*)?,|where)$/;
+/** The call of a macro may get the count of any branch inside it. These macros have none. */
+const MACRO = /\b(?!(json|vec|format|line|println|writeln|todo)!)\w+!\s*[([{]/;
 
 type Region = [
   line: number,
@@ -145,7 +147,8 @@ function byFile(functions: readonly LineCounts[]): LineCounts[] {
     const ran = new Set(group.flatMap((one) => one.ran));
     const missed = group.flatMap((one) => one.missed).filter((line) => {
       const text = lines[line - 1]?.trim() ?? "";
-      return !ran.has(line) && !OPENER.test(text) && !/\bfn \w/.test(text);
+      return !ran.has(line) && !OPENER.test(text) && !MACRO.test(text) &&
+        !/\bfn \w/.test(text);
     });
     return { file, ran: [...ran], missed };
   });

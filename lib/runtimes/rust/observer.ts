@@ -14,8 +14,10 @@ const KINDS = [
   "blocked",
   "blocked-reader",
   "profile",
+  "copy",
 ] as const;
 const HEADER_SIZE = 12;
+const TOKIO_STDOUT = /tokio::io::stdout::Stdout\b.*poll_write/;
 
 interface Entry {
   kind: typeof KINDS[number];
@@ -57,7 +59,7 @@ async function translate(
   const framesOf = ({ addresses }: Entry) =>
     addresses.flatMap((one) => known.get(one) ?? []);
   const threads = entries.filter(({ kind }) =>
-    kind !== "write" && kind !== "profile"
+    kind === "thread" || kind.startsWith("blocked")
   ).map((entry) => ({
     frames: framesOf(entry),
     isBlocked: entry.kind !== "thread",
@@ -107,7 +109,20 @@ function writesIn(
   const writes: [number, string][] = [];
   const indices = new Map<string, number>();
   const parts: Buffer[] = [];
-  for (const entry of entries.filter(({ kind }) => kind === "write")) {
+  // The first write of a text gives its stack, so these come before those of Tokio's thread.
+  const handedOver = entries.filter((entry) =>
+    entry.kind === "copy" &&
+    framesOf(entry).some(({ name }) => TOKIO_STDOUT.test(name))
+  ).map((entry) => ({
+    ...entry,
+    data: Buffer.from(`${entry.data.toString().trimEnd()}\n`),
+  }));
+  for (
+    const entry of [
+      ...handedOver,
+      ...entries.filter(({ kind }) => kind === "write"),
+    ]
+  ) {
     parts.push(entry.data);
     if (!entry.data.includes("\n")) continue;
     const key = entry.addresses.join();

@@ -87,6 +87,24 @@ Deno.test(
   },
 );
 
+Deno.test("Rust: messages through Tokio's stdout have their true lines", {
+  ignore,
+}, async () => {
+  const write =
+    `use tokio::io::AsyncWriteExt; static TURN: Mutex<()> = Mutex::new(()); let _turn = TURN.lock();
+    let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap(); let _inside = runtime.enter(); let mut out = tokio::io::stdout();
+    let line = format!("{text}\\n"); let mut context = std::task::Context::from_waker(std::task::Waker::noop());
+    let _ = tokio::io::AsyncWrite::poll_write(std::pin::Pin::new(&mut out), &mut context, line.as_bytes());
+    return runtime.block_on(out.flush()).unwrap();`.replaceAll("\n", "");
+  using project = new Project({
+    "Cargo.toml":
+      '[package]\nname = "node"\nedition = "2021"\n[dependencies]\ntokio = { version = "=1.55.0", features = ["rt", "io-std", "io-util"] }',
+    "src/main.rs": SOURCE.replace("let mut out =", `if true { ${write} } $&`),
+  });
+  await project.gyre(`${LOSSY} --bin .`);
+  await assertTrueSenders(project, 3);
+});
+
 const WAITS = ["mutex", "rwlock", "full", "reply"];
 const LOOPS = ["compute", "log", "clock"];
 for (const bug of byForm(["mutex"], [...WAITS, ...LOOPS])) {

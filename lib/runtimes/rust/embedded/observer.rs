@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 const SIGURG: i32 = 23;
 const MAX_DEPTH: usize = 512;
 /// The size of the log in bytes. Writes may fill only half of it.
-const CAPACITY: usize = 1 << 28;
+const CAPACITY: usize = 1 << 29;
 
 enum Kind {
     Write = 1,
@@ -17,6 +17,7 @@ enum Kind {
     BlockedThread,
     BlockedReader,
     Profile,
+    Copy,
 }
 
 /// Each record has its kind, two sizes, the addresses of a stack, and data. Numbers have 32 bits.
@@ -38,6 +39,7 @@ struct Stack {
 
 extern "C" {
     static __ehdr_start: [u16; 9];
+    fn __real_memcpy(to: *mut u8, from: *const u8, size: usize) -> *mut u8;
     fn __real_read(fd: i32, bytes: *mut u8, size: usize) -> isize;
     fn __real_write(fd: i32, bytes: *const u8, size: usize) -> isize;
     fn __real_writev(fd: i32, parts: *const [usize; 2], count: i32) -> isize;
@@ -144,6 +146,21 @@ unsafe extern "C" fn __wrap_write(fd: i32, bytes: *const u8, size: usize) -> isi
 #[no_mangle]
 unsafe extern "C" fn __wrap_writev(fd: i32, parts: *const [usize; 2], count: i32) -> isize {
     record_write(fd, parts, __real_writev(fd, parts, count))
+}
+
+/// Tokio's stdout only copies a message, and another thread writes it. So copies of JSON objects
+/// are recorded, too. Their stacks tell which ones are Tokio's.
+#[no_mangle]
+unsafe extern "C" fn __wrap_memcpy(to: *mut u8, from: *const u8, size: usize) -> *mut u8 {
+    let is_object = size > 2
+        && matches!(
+            slice::from_raw_parts(from, size),
+            [b'{', b'"', .., b'}'] | [b'{', b'"', .., b'}', b'\n']
+        );
+    if is_object && USED.load(SeqCst) + size < CAPACITY / 2 {
+        __real_memcpy(record(Kind::Copy, size), from, size);
+    }
+    __real_memcpy(to, from, size)
 }
 
 #[no_mangle]
