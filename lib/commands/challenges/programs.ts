@@ -168,17 +168,16 @@ async function picksFor(
   const statements = (await statementsIn(bin, found, warn))
     .map((one) => one.program === top ? { ...one, program: bin } : one);
   const main = mainProgramOf(files);
-  const isAlone = main && !main.ignoresInput &&
+  // A first solution such as echo.py often answers any request, so it is not asked about others.
+  const isAlone = main && !main.ignoresInput && main.numbers.length === 0 &&
     byName.every(({ program = main.path, isForeign }) =>
       program === main.path && (main.isDeclared || !isForeign)
     );
   return ids.map((id, i) => {
     let picked = byName[i]!;
-    // A program that is named after 3a knows the workload of 3b, but doesn't solve it.
-    const usesMain = isAlone && !main.ids.some((own) => own[0] === id[0]);
     if (isBin && (files.length > 0 || statements.length === 0)) {
       picked = { program: bin, candidates: [bin], isForAll: true };
-    } else if (named.includes(id) || usesMain) picked = pickNamed(id, files);
+    } else if (named.includes(id) || isAlone) picked = pickNamed(id, files);
     const isExact = files.some(({ path, ids }) =>
       path === picked.program && (id.length === 1 || ids.includes(id))
     );

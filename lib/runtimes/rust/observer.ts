@@ -17,7 +17,8 @@ const KINDS = [
   "copy",
 ] as const;
 const HEADER_SIZE = 12;
-const TOKIO_STDOUT = /tokio::io::stdout::Stdout\b.*poll_write/;
+const TOKIO_WRITE =
+  /tokio::io::(stdout::Stdout|blocking::Blocking)\b.*poll_write/;
 
 interface Entry {
   kind: typeof KINDS[number];
@@ -109,20 +110,19 @@ function writesIn(
   const writes: [number, string][] = [];
   const indices = new Map<string, number>();
   const parts: Buffer[] = [];
-  // The first write of a text gives its stack, so these come before those of Tokio's thread.
-  const handedOver = entries.filter((entry) =>
+  const written = entries.filter(({ kind }) => kind === "write");
+  const copied = entries.filter((entry) =>
     entry.kind === "copy" &&
-    framesOf(entry).some(({ name }) => TOKIO_STDOUT.test(name))
+    framesOf(entry).some(({ name }) => TOKIO_WRITE.test(name))
   ).map((entry) => ({
     ...entry,
     data: Buffer.from(`${entry.data.toString().trimEnd()}\n`),
   }));
-  for (
-    const entry of [
-      ...handedOver,
-      ...entries.filter(({ kind }) => kind === "write"),
-    ]
-  ) {
+  // Tokio's stderr uses the same function. Only the last copy for stdout may be unwritten.
+  const areMessages = copied.length <=
+    written.filter(({ data }) => data.includes("\n")).length + 1;
+  // The first write of a text gives its stack, so copies come before the writes of Tokio's thread.
+  for (const entry of areMessages ? [...copied, ...written] : written) {
     parts.push(entry.data);
     if (!entry.data.includes("\n")) continue;
     const key = entry.addresses.join();
