@@ -1,6 +1,7 @@
 /** Builds a program of a Cargo project, or a single file of Rust. */
 import { copyFileSync, cpSync } from "node:fs";
 import { basename, dirname, join, sep } from "node:path";
+import process from "node:process";
 import { workFolder } from "../shared/cache.ts";
 import { ancestorsOf, hasAny } from "../shared/folders.ts";
 import type { Compiler, Source, Target } from "../runtime.ts";
@@ -137,10 +138,6 @@ async function buildProject(
     "cargo",
     addition ? "rustc" : "build",
     ...options,
-    // Unlike RUSTFLAGS, this adds to the flags in the project's configuration.
-    ...target === "debug"
-      ? [`--config=build.rustflags=['${FRAME_POINTERS}']`]
-      : [],
     "--quiet",
     `--package=${packageName}`,
     `--${kind}=${name}`,
@@ -148,7 +145,15 @@ async function buildProject(
     `--target-dir=${folder}`,
     "--message-format=json-render-diagnostics",
     ...addition ? ["--", ...addition.flags] : [],
-  ], env);
+  ], {
+    ...env,
+    // Unlike RUSTFLAGS, this adds to the project's flags, be they a list or a string.
+    ...target === "debug" && {
+      CARGO_BUILD_RUSTFLAGS: `${
+        process.env["CARGO_BUILD_RUSTFLAGS"] ?? ""
+      } ${FRAME_POINTERS}`,
+    },
+  });
   // Macros may print to stdout, too.
   const { executable, filenames }: Artifact = JSON.parse(
     messages.match(/\{"reason":"compiler-artifact".*"executable":".*/g)!.at(
