@@ -2,6 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { match, notEqual } from "node:assert/strict";
 import { existsSync, readdirSync } from "node:fs";
+import { sourceAt } from "../../lib/runtimes/source.ts";
 import { GYRE } from "./native/gyre.ts";
 import { bugsFile, Project } from "./project.ts";
 
@@ -304,6 +305,26 @@ Deno.test("source: a Cargo program gets its required features", async () => {
     "src/main.rs": rustExit("a"),
   });
   await assertBuilds(project, ".", "a");
+});
+
+Deno.test("source: a Go module is built although go.work doesn't list it", async () => {
+  using project = new Project({
+    "go.work": "go 1.21\nuse ./a\n",
+    "a/go.mod": "module a\ngo 1.21\n",
+    "b/go.mod": "module b\ngo 1.21\n",
+    "b/main.go": goExit("b"),
+  });
+  await assertBuilds(project, "b", "b");
+});
+
+Deno.test("source: a debug build keeps rustflags that are a string", async () => {
+  using project = new Project({
+    "Cargo.toml": crate("a"),
+    ".cargo/config.toml": '[build]\nrustflags = "--cfg own"',
+    "src/main.rs": `#[cfg(own)] ${rustExit("a")}`,
+  });
+  const source = sourceAt(project.folder)!;
+  await source.compiler.build(source, "debug", `${project.folder}/a`, false);
 });
 
 for (const runner of ["tsx@4.20.6", "ts-node@10.9.2"]) {

@@ -51,7 +51,10 @@ async function build(
   );
   // The user's own variables may be set for another system.
   const host = { GOOS: settings.GOHOSTOS, GOARCH: settings.GOHOSTARCH };
-  const env = isWasm ? WASM : host;
+  const env = {
+    ...isWasm ? WASM : host,
+    ...await isOutsideWorkspace(source, settings) && { GOWORK: "off" },
+  };
   const choices = await inputsOf(source, env, isManifest(settings.GOMOD));
   const compile = (kind?: Target) =>
     withFirstThatBuilds(choices, async (inputs) => {
@@ -103,6 +106,16 @@ async function build(
       ? `${command} but without switches at locks (adding them failed: ${reason})`
       : `${command}, as -race failed (${reason})`;
   }
+}
+
+/** Go refuses to build a module below a `go.work` that doesn't list it. */
+async function isOutsideWorkspace(
+  source: Source,
+  { GOMOD, GOWORK }: Settings,
+): Promise<boolean> {
+  if (!isManifest(GOMOD) || !isManifest(GOWORK)) return false;
+  const listed = await runTool(source, ["go", "list", "-m", "-f={{.GoMod}}"]);
+  return !listed.split("\n").includes(GOMOD);
 }
 
 /** Returns the module cache and the vendor folders. Go's stacks have forward slashes on all systems. */
