@@ -4,18 +4,19 @@ import { isAbsolute, resolve } from "node:path";
 import { findProgram, withExtension } from "../process/find_program.ts";
 import { interpreted } from "../process/interpreters.ts";
 import { commandOf, problemWithProgram } from "../process/program_file.ts";
-import type { NodeCommand, Source } from "../runtimes/runtime.ts";
+import { executableFor, staleExecutable } from "../runtimes/executables.ts";
+import type { Caveats, NodeCommand, Source } from "../runtimes/runtime.ts";
 import { all } from "../runtimes/runtimes.ts";
 import { hasAny, textOf } from "../runtimes/shared/folders.ts";
-import { ProgramError } from "../runtimes/shared/toolchain.ts";
+import { ProgramError, shownPath } from "../runtimes/shared/toolchain.ts";
 import { UsageError } from "../util/command_line.ts";
 import { sourceAt } from "../runtimes/source.ts";
 
 /** The command that starts a node. */
-export interface Program extends NodeCommand {
+export interface Program extends NodeCommand, Caveats {
   /** Set if the program must be built first. `bin` is then the source's folder. */
   source?: Source;
-  /** Set if Gyre had to add an interpreter, which Maelstrom wouldn't do. */
+  /** Set if Gyre has chosen an interpreter or a build, or if the build is old. */
   warning?: string;
 }
 
@@ -46,27 +47,38 @@ export function programOf(
     one.commandOf && hasAny(path, one.manifests)
   );
   if (project) {
-    const built = project.commandOf!(path);
+    const { file, ...built } = project.commandOf!(path);
     const found = isAbsolute(built.bin) ? built.bin : findProgram(built.bin);
     if (found === undefined) throw notInPath(bin, built.bin);
-    return { ...built, bin: found, args: [...built.args, ...args] };
+    return { bin: found, args: [...built.args, ...args], ...starting(file) };
   }
   const problem = problemWithProgram(path);
+  const built = problem && executableFor(path);
+  if (built) return { bin: built, args, ...starting(built) };
   if (problem && isNodeModule(path)) {
     throw new ProgramError(
       `${bin} only exports a node: name the script that runs it, such as main.ts, or use gyre sim --node`,
     );
   }
   const script = interpreted(path);
-  if (!problem && !script) return commandOf(path, args);
+  if (!problem && !script) {
+    return { ...commandOf(path, args), ...staleness(path) };
+  }
   if (script) {
-    const { interpreter, forMaelstrom } = script;
+    const { interpreter, forMaelstrom, env, substitute, defaultArgs = [] } =
+      script;
     if (script.bin === undefined) throw notInPath(bin, interpreter);
     return {
       bin: script.bin,
-      args: [...script.args, ...args],
-      warning:
-        `starting ${bin} with ${interpreter}. Maelstrom needs more: ${forMaelstrom}`,
+      args: [...script.args, ...args.length > 0 ? args : defaultArgs],
+      env,
+      substitute,
+      ...forMaelstrom &&
+        {
+          warning:
+            `starting ${bin} with ${interpreter}. Maelstrom needs more: ${forMaelstrom}`,
+        },
+      ...staleness(path),
     };
   }
   const [, program, file = "SCRIPT"] = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/
@@ -77,6 +89,23 @@ export function programOf(
     );
   }
   throw new ProgramError(problem!);
+}
+
+function starting(file: string): Pick<Program, "warning" | "staleBuild"> {
+  return { warning: `starting ${shownPath(file)}`, ...staleness(file) };
+}
+
+function staleness(
+  file: string,
+): Pick<Program, "warning" | "staleBuild"> | undefined {
+  const [staleBuild = staleExecutable(file)] = all("projects")
+    .flatMap((one) => one.staleBuildOf?.(file) ?? []);
+  return staleBuild && {
+    staleBuild,
+    warning: `starting ${
+      shownPath(file)
+    }, which is older than its source. ${staleBuild.step}`,
+  };
 }
 
 function notInPath(bin: string, interpreter: string): ProgramError {

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { parse, posix } from "node:path";
 import process from "node:process";
-import type { Scripts } from "../runtimes/runtime.ts";
+import type { Launch, Scripts } from "../runtimes/runtime.ts";
 import { all } from "../runtimes/runtimes.ts";
 import { quoted } from "../util/shell.ts";
 import { findProgram } from "./find_program.ts";
@@ -13,13 +13,14 @@ import { isWindows, system } from "./system/system.ts";
 const ON_WINDOWS = "a .cmd file that starts it";
 
 /** A script that Gyre starts with its interpreter. */
-export interface InterpretedScript {
+export interface InterpretedScript
+  extends Pick<Launch, "env" | "defaultArgs" | "substitute"> {
   /** The interpreter's name, and its path if it is installed. */
   interpreter: string;
   bin: string | undefined;
   /** The arguments, up to the script. */
   args: readonly string[];
-  /** The change with which Maelstrom could start it. */
+  /** The change with which Maelstrom could start it, or "" if it needs none. */
   forMaelstrom: string;
 }
 
@@ -51,6 +52,12 @@ function asProject(
     !problemWithProgram(path);
   const launched = launch({ path, named, isStartable, locate });
   if (launched === undefined) return undefined;
+  if (launched.firstLine === undefined) {
+    return {
+      ...launched,
+      forMaelstrom: "a script that starts it with the options of its project",
+    };
+  }
   const [name] = launched.firstLine;
   const line = lineFor(launched.firstLine);
   const steps = [

@@ -1,6 +1,21 @@
-/** Ruby, Perl and Erlang. Their locks aren't the user's. */
+/** Ruby, Perl, Erlang and other interpreters. Their locks aren't the user's. */
+import { extname, posix } from "node:path";
 import type { Runtime } from "./runtime.ts";
 import { betweenThreads } from "./shared/blind_spots.ts";
+import { ProgramError, shownPath } from "./shared/toolchain.ts";
+
+const INTERPRETERS: Readonly<Record<string, string>> = {
+  rb: "ruby",
+  pl: "perl",
+  php: "php",
+  lua: "lua",
+  exs: "elixir",
+  jl: "julia",
+  rkt: "racket",
+};
+export const OTHER_SCRIPT = new RegExp(
+  `\\.(${Object.keys(INTERPRETERS).join("|")})$`,
+);
 
 /** An exception of Ruby has its place, its message and its class in one line. */
 const EXCEPTION = /^\S.*:\d+:in .* \([A-Z][\w:]*\)$/;
@@ -9,6 +24,25 @@ export const otherInterpreter: Runtime = {
   name: "another interpreter",
   recognizes: ({ name }) => /^(ruby|perl|beam\.smp)[\d.]*$/.test(name),
   blindSpots: (search) => betweenThreads(search, "n += 1"),
+  scripts: {
+    files: OTHER_SCRIPT,
+    main: /^[\w:.()]+\.(main|run)\b|^if .*__FILE__|^(STDIN|\$stdin)\.each/m,
+    entry: /^main\./,
+    interpreter: ["ruby"],
+    launch({ path, named, isStartable, locate }) {
+      if (isStartable) return undefined;
+      const [own = INTERPRETERS[extname(path).slice(1)]!, ...args] = named;
+      const interpreter = posix.basename(own);
+      const bin = locate(interpreter);
+      if (bin === undefined) {
+        throw new ProgramError(
+          `${shownPath(path)} needs ${interpreter}, which is not in the PATH`,
+        );
+      }
+      const firstLine = [interpreter, ...args];
+      return { interpreter, bin, args: [...args, path], firstLine };
+    },
+  },
   errors: {
     find: (log) =>
       log.flatMap((text, at) =>

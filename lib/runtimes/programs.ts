@@ -1,24 +1,26 @@
 /** Finds the programs in a repository. It needs no compiler, so it also finds those that don't build. */
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, parse, relative, sep } from "node:path";
 import process from "node:process";
+import { groupBy } from "../util/group_by.ts";
+import { FOREIGN, hasMain, toolsFor } from "./build_tools.ts";
+import { executablesIn } from "./executables.ts";
+import { OTHER_SCRIPT } from "./other_interpreter.ts";
 import type { Projects } from "./runtime.ts";
 import { all } from "./runtimes.ts";
-import { textOf } from "./shared/folders.ts";
+import { filesIn, textOf } from "./shared/folders.ts";
 
 /** Folders with other people's code, or with output. `demo` has Maelstrom's own nodes. */
 const SKIPPED =
-  /^(\..*|node_modules|vendor|venv|site-packages|target|dist|store|demo)$/;
+  /^(\..*|node_modules|vendor|venv|site-packages|target|dist|store|demo|CMakeFiles|_deps|_build|dist-newstyle)$/;
 const MAX_DEPTH = 6;
 const MAX_BYTES = 1_000_000;
 /** The first line of a script that is not for a shell. Those usually start tests. */
 const INTERPRETED = /^#!(?!.*[ /](ba|z|da|fi)?sh\b)/;
-/** Source in languages that Gyre can neither build nor start. */
-const FOREIGN =
-  /\.(c|cc|cpp|cs|fs|java|kt|scala|clj|rb|exs?|erl|gleam|hs|ml|zig|nim|swift|dart|php|lua|pl|cr|jl|roc|odin|rkt|scm|lisp)$/;
 const AT_TOP = /^(src[/\\]main\.\w+|[^/\\]+)$/;
-/** A statement that imports modules, in Python or JavaScript. */
-const IMPORT = /^\s*(?:import|from) .*|\b(?:require\(|from )["'].*/gm;
+/** A statement that imports modules, in a script. */
+const IMPORT =
+  /^\s*(?:import|from|require\w*|Code\.require_file)[ (].*|\b(?:require\(|from )["'].*/gm;
 
 /** The ways in which a script reads stdin, and the names of libraries that do so for it. */
 const INPUT = /stdin|\binput\(|fileinput|\b(open|read\w*)\(0\b| of console\)/i;
@@ -32,10 +34,12 @@ export interface Found {
    * - "program": it has a function `main`, starts a node, or is an executable script.
    * - "script": Gyre can start it, but its text doesn't show that it starts a node.
    * - "module": a "script" that another one imports.
-   * - "foreign": source that Gyre can't start.
+   * - "foreign": source that the user must build.
    * - "other": a binary, a shell script, or Go or Rust without `main`.
    */
   kind: "program" | "script" | "module" | "foreign" | "other";
+  /** Set for a program that the user builds: its path without the output folders. */
+  alias?: string;
   /** Whether it is compiled source at the top of the folder, so that the folder may be its package. */
   isAtTop?: boolean;
   /** Whether the manifest of a project names it as a program. */
@@ -51,16 +55,19 @@ interface SourceFile extends Found {
 
 /** Returns the possible nodes below a folder, sorted by their paths. */
 export function programsIn(folder: string): Found[] {
-  const paths = filesIn(folder, MAX_DEPTH);
+  const paths = filesIn(
+    folder,
+    MAX_DEPTH,
+    (path) => SKIPPED.test(basename(path)) || isCopyOfGyre(path),
+  );
   const projects = projectsAmong(paths);
   const declared = new Set(
     projects.flatMap((one) => one.programsOf(one.folder)),
   );
   const isPart = (path: string) =>
-    projects.some(({ folder, parts }) => {
-      const inner = relative(folder, path);
-      return !inner.startsWith("..") && parts?.test(inner);
-    });
+    projects.some(({ folder, parts }) =>
+      isInside(folder, path) && parts?.test(relative(folder, path))
+    );
   const files = paths.flatMap((path) => !isPart(path) && read(path) || []);
   const mains = files.filter(({ kind }) => kind === "program");
   const shortened = (file: string) => {
@@ -95,7 +102,67 @@ export function programsIn(folder: string): Found[] {
   });
   const built = [...declared].filter((path) => !isScript(path))
     .map((path): Found => ({ path, kind: "program", isDeclared: true }));
-  return [...found, ...built].sort((a, b) => a.path < b.path ? -1 : 1);
+  return withExecutables([...found, ...built], folder)
+    .sort((a, b) => a.path < b.path ? -1 : 1);
+}
+
+/** Replaces foreign source with the executables that are built from it. */
+function withExecutables(found: Found[], folder: string): Found[] {
+  const foreign = found.filter(({ kind }) => kind === "foreign");
+  if (foreign.length === 0) return found;
+  // The folder is a program in Go or Rust, which an old executable must not replace.
+  if (found.some(({ kind, isAtTop }) => kind === "program" && isAtTop)) {
+    return found.map((one) =>
+      foreign.includes(one) ? { ...one, kind: "other" } : one
+    );
+  }
+  const built = executablesIn(folder);
+  const replaced = new Set(built.map(({ path }) => path));
+  const isDeclared = !found.some(({ kind, path, ignoresInput }) =>
+    kind === "program" && !ignoresInput && !replaced.has(path)
+  );
+  const projects = groupBy(
+    foreign.map(({ path }) => path),
+    (path) =>
+      toolsFor(dirname(path)).find(({ sources }) => sources.test(path))?.root,
+  );
+  for (const [root, sources] of projects) {
+    const path = join(folder, relative(folder, root ?? folder));
+    const { length } = built.filter((one) => isInside(path, one.path));
+    if (length === 0) {
+      if (root && isDeclared && projects.size === 1 && isInside(folder, path)) {
+        // The whole project needs its build, whatever its files are called.
+        return [...found.filter((one) => !foreign.includes(one)), {
+          path,
+          alias: path,
+          kind: "program",
+          isDeclared,
+        }];
+      }
+      continue;
+    }
+    // If only some programs are built, the others still need a row.
+    const mains = sources.filter((one) =>
+      hasMain(one) && !/test|spec/i.test(relative(folder, one))
+    );
+    for (const source of sources) {
+      if (mains.length <= length || !mains.includes(source)) {
+        replaced.add(source);
+      }
+    }
+  }
+  return [
+    ...found.filter(({ path }) => !replaced.has(path)),
+    ...built.map((one): Found => ({
+      ...one,
+      kind: "program",
+      isDeclared,
+    })),
+  ];
+}
+
+function isInside(folder: string, path: string): boolean {
+  return !relative(folder, path).startsWith("..");
 }
 
 function projectsAmong(
@@ -139,20 +206,6 @@ function isCompiled(path: string): boolean {
   return all("compiler").some(({ files }) => files.test(path));
 }
 
-function filesIn(folder: string, depth: number): string[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-      const path = join(folder, entry.name);
-      if (!entry.isDirectory()) return path;
-      return depth > 0 && !SKIPPED.test(entry.name) && !isCopyOfGyre(path)
-        ? filesIn(path, depth - 1)
-        : [];
-    });
-  } catch {
-    return []; // it is no folder, or can't be read
-  }
-}
-
 /** `gyre new` copies the package into a project, with its templates. */
 function isCopyOfGyre(folder: string): boolean {
   return basename(folder) === "gyre" &&
@@ -181,7 +234,8 @@ function read(path: string): SourceFile | undefined {
   const imports = new Set(
     statements.flatMap((line) => line.split(/node:|[^\w-]+/)),
   );
-  const ignoresInput = isScript(path) && !INPUT.test(text) &&
+  const ignoresInput = isScript(path) && !OTHER_SCRIPT.test(path) &&
+    !INPUT.test(text) &&
     ![...imports].some((word) => NODE_LIBRARY.test(word));
   const found = (kind: Found["kind"]) => ({
     path,

@@ -175,11 +175,27 @@ export interface ScriptFile {
 }
 
 /** The command for a script. Its arguments end with the script's path. */
-export interface Launch extends NodeCommand {
+export interface Launch extends NodeCommand, Caveats {
   /** The interpreter's name, for people. */
   interpreter: string;
-  /** The words for a line with `#!` that would do the same. */
-  firstLine: readonly string[];
+  /** The words for a line with `#!` that would do the same, if one can. */
+  firstLine: readonly string[] | undefined;
+  /** The script's arguments, unless the user gives some. */
+  defaultArgs?: readonly string[] | undefined;
+}
+
+/** The reasons why a run may not show how the user's source behaves. */
+export interface Caveats {
+  staleBuild?: StaleBuild | undefined;
+  /** Set if the project's runner is missing. `step` says how to install it. */
+  substitute?: { used: string; wanted: string; step: string } | undefined;
+}
+
+/** A build that is older than its source. */
+export interface StaleBuild {
+  file: string;
+  /** The command that builds it again, and its folder, in words. */
+  step: string;
 }
 
 export interface Projects {
@@ -190,11 +206,13 @@ export interface Projects {
   /** Matches the paths in a project that are only parts of its programs, such as classes. */
   parts?: RegExp;
   /**
-   * Returns the command for a program that is named by its folder, and a line for the user.
+   * Returns the command for a program that is named by its folder, and the built file.
    *
    * @throws {ProgramError}
    */
-  commandOf?(folder: string): NodeCommand & { warning: string };
+  commandOf?(folder: string): NodeCommand & { file: string };
+  /** Says whether a file is a build of such a project that is older than its source. */
+  staleBuildOf?(file: string): StaleBuild | undefined;
 }
 
 /** A run in virtual time. */

@@ -112,7 +112,7 @@ test("a script gets the interpreter of its project", async () => {
     "package.json": '{"devDependencies":{"tsx":"4"}}',
     "node_modules/tsx/dist/loader.mjs": "",
   };
-  assertEquals(await interpreterOf({ "a.ts": "", ...tsx }), "deno");
+  assertEquals(await interpreterOf({ "a.ts": "", ...tsx }), "tsx");
   assertEquals(await interpreterOf({ "a.ts": "", ...tsx }, "node"), "tsx");
   assertEquals(await interpreterOf({ "a.ts": 'import "@/b";', ...tsx }), "tsx");
   assertEquals(
@@ -138,10 +138,10 @@ test("a script runs as its first line says, unless that line can't work", () =>
         ["deno", "deno run -A --unstable-sloppy-imports", undefined],
         ["deno run -R", "deno run -R", undefined],
         ["node", "node", undefined],
-        ["node --import tsx", "node --import tsx", undefined],
+        ["node --expose-gc", "node --expose-gc", undefined],
         ["npx zx", "npx zx", undefined],
-        ["npx -y tsx", "node", "node"],
-        ["npx ts-node", "node", "node"],
+        ["npx -y tsx", "tsx", "tsx"],
+        ["npx ts-node", "ts-node", "ts-node"],
         ["", "node", "node"],
       ] as const
     ) {

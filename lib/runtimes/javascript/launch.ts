@@ -1,43 +1,69 @@
 /** Starts JavaScript and TypeScript as their project does: with Deno, Bun, Node.js, tsx or ts-node. */
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { isBuiltin } from "node:module";
-import { dirname, posix } from "node:path";
+import { dirname, isAbsolute, posix } from "node:path";
 import process from "node:process";
+import { pathToFileURL } from "node:url";
 import { system } from "../../process/system/system.ts";
 import type { Launch, ScriptFile } from "../runtime.ts";
 import { ancestorsOf, hasAny, isFile } from "../shared/folders.ts";
 import {
   ProgramError,
   shownPath,
+  stepOf,
   UnbuiltProgram,
   UnreadyProgram,
 } from "../shared/toolchain.ts";
 import { type Needs, needsOf } from "./needs.ts";
 import { installed, type Project, projectOf } from "./project.ts";
-import { RUNNERS } from "./runners.ts";
+import { RUNNERS, settingsOf } from "./runners.ts";
+import {
+  type Flag,
+  parseCommand,
+  type StartCommand,
+  wordsOfFlag,
+} from "./start_script.ts";
 
 /** As in Node.js, a script gets all permissions, and its imports need no extensions. */
 const DENO_ARGUMENTS = ["run", "-A", "--unstable-sloppy-imports"];
+const PERMISSION = /^(-[ARWNESIP]|--(allow-|deny-|permission-set))/;
 /** The arguments of `deno run` that `deno cache` doesn't take. */
 const ONLY_FOR_RUN =
   /^(run$|-[ARWNESP]|--(allow-(?!import)|deny-|v8-flags|no-prompt))/;
+/** The flags with which Node.js loads a module first. The group is set for an ES module. */
+const PRELOAD = /^(?:-r|--require|(--import|--(?:experimental-)?loader))$/;
+/** A flag and its module that may teach Node.js TypeScript. */
+const LOADER = /tsx|ts-node|loader|register|import/;
+const RUNNER_NAME = /(?<![.\w])(tsx|ts-node)\b/;
 
 interface Script extends ScriptFile {
   isTypeScript: boolean;
   project: Project;
   needs: Needs;
+  start: StartCommand | undefined;
 }
 
 export function launch(file: ScriptFile): Launch | undefined {
   const { path, named: [program = "", ...args], isStartable } = file;
+  const project = projectOf(path);
+  const start = startOf(file, project);
   const script: Script = {
     ...file,
     isTypeScript: path.endsWith("ts"),
-    project: projectOf(path),
+    project,
     needs: needsOf(path),
+    start,
   };
   const name = posix.basename(program);
-  if (!followsFirstLine(script, name, args)) return asProject(script);
+  if (!followsFirstLine(script, name, args)) {
+    const launched = asProject(script);
+    return {
+      ...launched,
+      ...hasOptions(start) && { firstLine: undefined },
+      env: { ...launched.env, ...start?.env },
+      defaultArgs: start?.args,
+    };
+  }
   // A bare "deno" would give a script that nobody has made executable no permissions.
   const isBareDeno = name === "deno" && args.length === 0 && !isStartable;
   const own = program.startsWith("/") && isFile(program) ? program : undefined;
@@ -52,73 +78,211 @@ export function launch(file: ScriptFile): Launch | undefined {
   return isStartable ? undefined : launched;
 }
 
+/** Returns the project's command for a script. The start script also lends its flags to other files in its language. */
+function startOf(
+  { path, named }: ScriptFile,
+  { scripts: { start = "", dev = "", ...others }, folder }: Project,
+): StartCommand | undefined {
+  const parse = (text: string) => parseCommand(text, folder);
+  const main = parse(start);
+  if (main?.file === path) return main;
+  const own = [dev, ...Object.values(others)].map(parse).filter((one) =>
+    one?.file === path &&
+    !one.flags.some(([name]) => /^--(test|check)/.test(name))
+  );
+  // Several scripts may choose different modes of one program.
+  if (own[0]) return { ...own[0], args: [], ...own[1] && { env: {} } };
+  if (RUNNER_NAME.test(named.join(" "))) return parse(named.join(" "));
+  const fits = (main?.file ?? "").endsWith("ts") === path.endsWith("ts");
+  return main && { ...main, args: [], ...!fits && { runner: "", flags: [] } };
+}
+
+function hasOptions(start: StartCommand | undefined): boolean {
+  return start !== undefined &&
+    (start.flags.some(([name]) => !PERMISSION.test(name)) ||
+      start.args.length + Object.keys(start.env).length > 0);
+}
+
 /** Whether the line with `#!` names a way to run the file as it is. */
 function followsFirstLine(
-  { isTypeScript, isStartable, locate }: Script,
+  script: Script,
   name: string,
   args: readonly string[],
 ): boolean {
-  // A node starts outside its project, where npx would not find the project's tools.
-  const usesNpx = name === "npx" && args.some((arg) => arg in RUNNERS);
-  if (name === "" || usesNpx) return false;
-  if (name === "node" && isTypeScript && args.length === 0) {
+  const { isTypeScript, isStartable, locate, start } = script;
+  // A node starts outside its project, where it would not find the project's runner.
+  if (name === "" || RUNNER_NAME.test([name, ...args].join(" "))) return false;
+  if (name === "node" && args.length === 0) {
+    if (hasOptions(start) || RUNNERS[start?.runner ?? ""]) return false;
     // The line is often meant for the compiler's output.
-    const asks = ["-p", "process.features.typescript"];
-    return isStartable &&
-      /strip|transform/.test(run(locate(name) ?? name, asks).stdout);
+    if (isTypeScript) return isStartable && stripsTypes(script, []);
   }
   return isStartable || ["deno", "bun"].includes(name) ||
     locate(name) !== undefined;
 }
 
+function stripsTypes({ locate }: Script, flags: readonly Flag[]): boolean {
+  const own = flags.map(([name]) => name).filter((one) => /-types$/.test(one));
+  const asks = [...own, "-p", "process.features.typescript"];
+  return /strip|transform/.test(run(locate("node") ?? "node", asks).stdout);
+}
+
 function asProject(script: Script): Launch {
-  const { project, needs, isTypeScript, locate } = script;
-  const isOfDeno = project.hasDenoJson &&
-    (isTypeScript || !project.hasPackageJson && !needs.commonJs);
-  if (needs.deno || isOfDeno && (isTypeScript || locate("deno"))) {
-    return withDeno(script);
-  }
-  const usesBun = needs.bun || project.manager === "bun" && locate("bun");
-  if (usesBun || !isTypeScript) {
-    const launched = withInterpreter(script, usesBun ? "bun" : "node", []);
+  const { needs, locate, start } = script;
+  const wanted = runnerOf(script);
+  const flags = start?.runner === wanted ? start.flags : [];
+  if (wanted === "deno") return withDeno(script, flags);
+  if (wanted === "bun" && (needs.bun || locate("bun"))) {
+    const launched = withInterpreter(script, "bun", flags.flatMap(wordsOfFlag));
     checkPackages(script);
     return launched;
   }
-  if (needs.commonJs || !locate("deno")) return withRunner(script);
-  // Deno starts several times as fast as tsx and ts-node, and needs no installation.
-  try {
-    return withDeno(script);
-  } catch (error) {
-    // Only those runners know some imports, such as the `paths` of tsconfig.json.
-    const hasRunner = project.packages.some((name) => name in RUNNERS);
-    if (error instanceof UnbuiltProgram && hasRunner) return withRunner(script);
-    throw error;
-  }
+  return wanted && withRunner(script, wanted, flags) ||
+    withSubstitute(script, wanted, flags);
 }
 
-function withDeno(script: Script): Launch {
-  const launched = withInterpreter(script, "deno", DENO_ARGUMENTS);
+/** Starts a script whose project names no runner, or one that is missing. */
+function withSubstitute(
+  script: Script,
+  wanted: string,
+  flags: readonly Flag[],
+): Launch {
+  const { project, needs, isTypeScript, locate } = script;
+  const missing = wanted === "bun"
+    ? wanted
+    : Object.keys(RUNNERS).find((name) =>
+      project.packages.includes(name) &&
+      !installed(project, `${name}/package.json`)
+    );
+  const command = missing === "bun"
+    ? "npm install --global bun"
+    : `${project.manager} ${missing ? "install" : "add -D tsx"}`;
+  // Only Node.js can load the modules of the start script.
+  const canUseDeno = isTypeScript && !needs.commonJs && locate("deno") &&
+    !flags.some(([name, value = ""]) =>
+      PRELOAD.test(name) && !RUNNER_NAME.test(value)
+    );
+  const withNode = () => {
+    checkPackages(script);
+    const kept = wanted === "node"
+      ? flags.filter(([name]) => !/-types$/.test(name))
+      : [];
+    const launched = isTypeScript
+      ? withRunner(script, "tsx", kept) ?? withRunner(script, "ts-node", [])
+      : withRunner(script, "node", kept);
+    if (launched) return launched;
+    throw new UnreadyProgram(
+      script.path,
+      missing ?? "tsx",
+      command,
+      project.folder,
+    );
+  };
+  const isForNode = wanted ||
+    hasAny(project.folder, ["package.json", "tsconfig.json"]);
+  let launched: Launch;
+  try {
+    launched = canUseDeno && !RUNNERS["tsx"]!(project, [])
+      ? withDeno(script, [])
+      : withNode();
+  } catch (error) {
+    // Only the runners know some imports, such as the `paths` of tsconfig.json.
+    if (!(error instanceof UnbuiltProgram && isForNode)) throw error;
+    launched = withNode();
+  }
+  const used = launched.interpreter;
+  const step = stepOf(command, project.folder);
+  return isForNode && (missing || used !== "tsx")
+    ? { ...launched, substitute: { used, wanted: missing ?? "tsx", step } }
+    : launched;
+}
+
+/** Returns the runner that a project is written for, or "" if it names none. */
+function runnerOf(script: Script): string {
+  const { project, needs, isTypeScript, locate, start } = script;
+  if (needs.deno) return "deno";
+  if (needs.bun) return "bun";
+  if (start?.runner) return start.runner;
+  const isOfDeno = isTypeScript ||
+    !project.hasPackageJson && !needs.commonJs && locate("deno");
+  if (project.hasDenoJson && isOfDeno) return "deno";
+  if (project.manager === "bun") return "bun";
+  if (!isTypeScript) return "node";
+  if (project.packages.includes("tsx")) return "tsx";
+  // A project that compiles with tsc may have ts-node only for its tests.
+  const compiles = /\btsc\b/.test(Object.values(project.scripts).join());
+  return project.packages.includes("ts-node") && !compiles && !project.isModule
+    ? "ts-node"
+    : "";
+}
+
+function withDeno(script: Script, flags: readonly Flag[]): Launch {
+  const own = flags.filter(([name]) =>
+    !PERMISSION.test(name) && !name.endsWith("sloppy-imports")
+  );
+  const args = [...DENO_ARGUMENTS, ...own.flatMap(wordsOfFlag)];
+  const launched = withInterpreter(script, "deno", args);
   cacheImports(script, launched);
   return launched;
 }
 
-function withRunner(script: Script): Launch {
-  const { path, project, locate } = script;
+/** Starts Node.js, tsx or ts-node. Returns `undefined` if the installed ones can't run the script. */
+function withRunner(
+  script: Script,
+  name: string,
+  given: readonly Flag[],
+): Launch | undefined {
+  const { project, locate, isTypeScript } = script;
+  const flags = given.flatMap((flag) => resolved(script, flag));
+  if (flags.length < given.length) return undefined;
+  const lacksLoader = name === "node" && isTypeScript &&
+    !given.some(([name, value = ""]) =>
+      PRELOAD.test(name) && LOADER.test(name + value)
+    );
+  if (lacksLoader && !stripsTypes(script, flags)) return undefined;
+  const words = flags.flatMap(wordsOfFlag);
+  const args = name === "node"
+    ? words
+    : RUNNERS[name]?.(project, flags, locate(name));
+  if (!args && !locate(name)) return undefined;
   checkPackages(script);
-  for (const [name, argumentsFor] of Object.entries(RUNNERS)) {
-    const args = argumentsFor(project);
-    if (args === undefined) continue;
-    return {
-      ...withInterpreter(script, "node", args),
-      interpreter: name,
-      firstLine: [name],
-    };
+  return {
+    ...withInterpreter(script, args ? "node" : name, args ?? words),
+    ...(isTypeScript || flags.length > 0) &&
+      { env: settingsOf(project, flags) },
+    interpreter: name,
+    firstLine: [name],
+  };
+}
+
+/**
+ * Gives the module in a flag its full path, because a node starts outside its project.
+ *
+ * @returns No flag if the module is a runner that isn't installed.
+ */
+function resolved({ path, project, locate }: Script, flag: Flag): Flag[] {
+  const [name, value = ""] = flag;
+  const [isPreload, isImport] = PRELOAD.exec(name) ?? [];
+  if (!isPreload) return [flag];
+  if (isAbsolute(value)) {
+    return [[name, isImport ? pathToFileURL(value).href : value]];
   }
-  const global = Object.keys(RUNNERS).find(locate);
-  if (global) return withInterpreter(script, global, []);
-  const declared = project.packages.find((name) => name in RUNNERS);
-  const command = `${project.manager} ${declared ? "install" : "add -D tsx"}`;
-  throw new UnreadyProgram(path, declared ?? "tsx", command, project.folder);
+  const { status, stdout } = run(locate("node") ?? "node", [
+    `--input-type=${isImport ? "module" : "commonjs"}`,
+    `--eval=console.log(${
+      isImport ? "import.meta" : "require"
+    }.resolve(process.argv[1]))`,
+    value,
+  ], project.folder);
+  if (status === 0) return [[name, stdout.trim()]];
+  if (RUNNER_NAME.test(value)) return [];
+  if (!project.packages.some((one) => value.startsWith(one))) return [flag];
+  throw new UnreadyProgram(
+    path,
+    `the package ${value}`,
+    `${project.manager} install`,
+    project.folder,
+  );
 }
 
 function withInterpreter(

@@ -51,7 +51,7 @@ export function needsOf(script: string): Needs {
   };
 }
 
-function moduleAt(path: string): string | undefined {
+export function moduleAt(path: string): string | undefined {
   return [...ENDINGS.map((ending) => path + ending), path.replace(/js$/, "ts")]
     .find(isFile);
 }

@@ -1,7 +1,8 @@
 /** Reads the manifests of projects for Deno, Bun and Node.js. */
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import type { Projects } from "../runtime.ts";
 import { ancestorsOf, hasAny, isFile, textOf } from "../shared/folders.ts";
+import { parseCommand } from "./start_script.ts";
 
 const DENO_MANIFESTS = ["deno.json", "deno.jsonc"];
 const MANIFESTS = [...DENO_MANIFESTS, "package.json"];
@@ -25,27 +26,29 @@ export interface Project {
   hasDenoJson: boolean;
   hasPackageJson: boolean;
   manager: string;
-  /** The names of the packages in its `package.json`. */
+  /** The names of the packages in its `package.json`, and in that of its workspace. */
   packages: readonly string[];
+  /** Whether its files are ES modules. */
+  isModule: boolean;
+  /** The commands of its scripts or tasks, by their names. */
+  scripts: Readonly<Record<string, string>>;
 }
 
 export const projects: Projects = {
   manifests: MANIFESTS,
   programsOf(folder) {
-    const fields = MANIFESTS.flatMap((name) => {
-      const { tasks, scripts, bin, main, module, exports } = manifestAt(
-        join(folder, name),
-      );
-      const { start, dev } = Object(tasks ?? scripts);
-      return [
-        start?.command ?? start,
-        bin,
-        main,
-        module,
-        dev?.command ?? dev,
-        exports,
-      ];
-    });
+    const { start, dev } = scriptsIn(folder);
+    const fileOf = (command = "") => {
+      const file = parseCommand(command, folder)?.file;
+      return file ? relative(folder, file).replaceAll("\\", "/") : command;
+    };
+    const fields = MANIFESTS.filter((name) => hasAny(folder, [name])).flatMap(
+      (name) => {
+        const { bin, main, module, exports } = manifestAt(join(folder, name));
+        const mains = main ? [main, `${main}.js`, `${main}/index.js`] : [];
+        return [fileOf(start), bin, ...mains, module, fileOf(dev), exports];
+      },
+    );
     // The first field that names an existing file counts.
     return fields.map((field) =>
       (JSON.stringify(field)?.match(SCRIPT) ?? []).flatMap((name) =>
@@ -65,13 +68,14 @@ function sourceOf(folder: string, name: string): string | undefined {
 export function projectOf(script: string): Project {
   const folders = ancestorsOf(dirname(script));
   const folder = folders.find((one) => hasAny(one, MANIFESTS)) ?? folders[0]!;
-  const { dependencies, devDependencies, scripts } = manifestAt(
-    join(folder, "package.json"),
+  const [own = {}, ...outer] = ancestorsOf(folder).map((one) =>
+    manifestAt(join(one, "package.json"))
   );
-  const packages = Object.keys({
-    ...Object(dependencies),
-    ...Object(devDependencies),
-  });
+  const packages = [own, ...outer.filter((one) => one["workspaces"])]
+    .flatMap(({ dependencies, devDependencies }) =>
+      Object.keys({ ...Object(dependencies), ...Object(devDependencies) })
+    );
+  const scripts = scriptsIn(folder);
   const namesBun = /\bbun\b/.test(JSON.stringify([packages, scripts]));
   // A workspace has its lock file at the top.
   const [locked] = folders.flatMap((one) =>
@@ -85,7 +89,19 @@ export function projectOf(script: string): Project {
     hasPackageJson: hasAny(folder, ["package.json"]),
     manager: locked ?? (namesBun ? "bun" : "npm"),
     packages,
+    isModule: own["type"] === "module",
+    scripts,
   };
+}
+
+function scriptsIn(folder: string): Record<string, string> {
+  return Object.fromEntries(
+    MANIFESTS.toReversed().flatMap((name) => {
+      const { tasks, scripts } = manifestAt(join(folder, name));
+      return Object.entries(Object(tasks ?? scripts))
+        .map(([name, task]) => [name, String(Object(task).command ?? task)]);
+    }),
+  );
 }
 
 /** Returns the path of a file in the `node_modules` of a project, or of its workspace. */

@@ -1,29 +1,60 @@
 /** The packages with which Node.js runs TypeScript. */
+import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { isFile } from "../shared/folders.ts";
+import { ancestorsOf, isFile } from "../shared/folders.ts";
 import { installed, type Project } from "./project.ts";
+import { type Flag, wordsOfFlag } from "./start_script.ts";
 
-/** Each returns the arguments of Node.js before the script, if the project has installed it. */
-export const RUNNERS: Readonly<
-  Record<string, (project: Project) => string[] | undefined>
-> = {
+const TSCONFIG_FLAG = /^(--tsconfig|--project|-P)$/;
+
+/**
+ * Returns the arguments of Node.js before the script, if the runner is installed.
+ *
+ * @param global The runner's command in the PATH.
+ */
+type Runner = (
+  project: Project,
+  flags: readonly Flag[],
+  global?: string,
+) => string[] | undefined;
+
+export const RUNNERS: Readonly<Record<string, Runner>> = {
   // The command tsx opens a socket, which virtual time refuses, so only its loader is used.
-  "tsx"(project) {
-    const loader = installed(project, "tsx/dist/loader.mjs");
-    if (loader === undefined) return undefined;
-    // tsx looks for this file in the working directory, but a node starts elsewhere.
-    const config = join(project.folder, "tsconfig.json");
-    const setUp = `process.env.TSX_TSCONFIG_PATH ??= ${JSON.stringify(config)}`;
+  "tsx"(project, flags, global) {
+    const loader = installed(project, "tsx/dist/loader.mjs") ??
+      (global && join(realpathSync(global), "../loader.mjs"));
+    if (!loader || !isFile(loader)) return undefined;
+    const own = flags.filter(([name]) => !/^--(tsconfig|no-cache)$/.test(name));
     return [
-      ...isFile(config)
-        ? ["--import", `data:text/javascript,${encodeURIComponent(setUp)}`]
-        : [],
-      ...["--import", pathToFileURL(loader).href],
+      "--import",
+      pathToFileURL(loader).href,
+      ...own.flatMap(wordsOfFlag),
     ];
   },
-  "ts-node"(project) {
+  "ts-node"(project, flags) {
     const command = installed(project, "ts-node/dist/bin.js");
-    return command === undefined ? undefined : [command, "--transpile-only"];
+    if (command === undefined) return undefined;
+    if (!project.isModule) {
+      const own = flags.filter(([name]) => name !== "--esm");
+      return [command, "--transpile-only", ...own.flatMap(wordsOfFlag)];
+    }
+    const loader = pathToFileURL(join(command, "../../esm.mjs")).href;
+    const own = flags.filter(([name]) => /^(-r|--require)$/.test(name));
+    return ["--no-warnings", "--loader", loader, ...own.flatMap(wordsOfFlag)];
   },
 };
+
+/** Returns the variables that name a project's settings. Tools look for those in the working directory, but a node starts elsewhere. */
+export function settingsOf(
+  { folder }: Project,
+  flags: readonly Flag[],
+): Record<string, string> {
+  const config = flags.find(([name]) => TSCONFIG_FLAG.test(name))?.[1] ??
+    ancestorsOf(folder).map((one) => join(one, "tsconfig.json")).find(isFile);
+  return {
+    ...config && { TSX_TSCONFIG_PATH: config, TS_NODE_PROJECT: config },
+    TS_NODE_TRANSPILE_ONLY: "true",
+    DOTENV_CONFIG_PATH: join(folder, ".env"),
+  };
+}

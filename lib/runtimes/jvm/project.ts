@@ -1,11 +1,10 @@
 /** Finds the jars and start scripts that Maven and Gradle have built. */
-import { statSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import process from "node:process";
-import { groupBy } from "../../util/group_by.ts";
 import type { Projects } from "../runtime.ts";
 import {
   ancestorsOf,
+  changedMs,
   hasAny,
   isFile,
   pathsIn,
@@ -14,9 +13,10 @@ import {
 import {
   ProgramError,
   shownPath,
+  staleBuild,
   UnreadyProgram,
 } from "../shared/toolchain.ts";
-import { hasMainClass } from "./jar.ts";
+import { type Jar, readJar } from "./jar.ts";
 
 const isWindows = process.platform === "win32";
 const MANIFESTS = ["pom.xml", "build.gradle", "build.gradle.kts"];
@@ -28,21 +28,29 @@ const VARIANT =
   /^original-|(-\d+\..*|-all|-fat|-shaded|-standalone|-jar-with-dependencies)?\.(jar|bat)$/g;
 /** Gradle writes a start script even for a project without a main class. */
 const NO_MAIN_CLASS = /CLASSPATH%?"[\s\\]*("\$@"|%\*)/;
+const MAIN_CLASS = /CLASSPATH%?"[\s\\]+([\w.]+)/;
+/** The path of a build in its module. */
+const BUILT = /^((target|build.libs).)?[^/\\]+\.jar$|^build.install\b/;
+
+/** A jar or a start script. */
+interface Build extends Jar {
+  file: string;
+}
 
 export const projects: Projects = {
   manifests: MANIFESTS,
   parts: /\.(java|kts?|scala|groovy|jar)$|^(build[/\\]|gradlew|mvnw)/,
   programsOf(folder) {
     const built = builtIn(folder);
-    if (built.length > 1) return built;
+    if (built.length > 1) return built.map(({ file }) => file);
     const isProgram = built.length === 1 ||
       sourcesIn(folder).some((one) => MAIN.test(textOf(one)));
     return isProgram ? [folder] : [];
   },
   commandOf(folder) {
-    const [file] = builtIn(folder);
+    const { file, isComplete } = builtIn(folder)[0] ?? {};
     const { root, command, usesPreview } = buildOf(folder);
-    if (file === undefined) {
+    if (file === undefined || !isComplete && command.endsWith("installDist")) {
       const [jar] = jarsIn(folder);
       // Gradle's task "build" leaves a jar without a main class, but "installDist" is still to come.
       if (jar === undefined || !/ (package|jar)$/.test(command)) {
@@ -54,12 +62,8 @@ export const projects: Projects = {
         } has no Main-Class. Set one in the project and run ${command}, or name a script that runs java -cp`,
       );
     }
-    const age = changedMs(file) < lastEditMs(folder)
-      ? `, which is older than its source. To build it again: ${command}`
-      : "";
-    const warning = `starting ${shownPath(file)}${age}`;
     if (!file.endsWith(".jar")) {
-      return { bin: resolve(file), args: [], warning };
+      return { bin: resolve(file), args: [], file };
     }
     // Maven and Gradle have built it with this version of Java.
     const own = join(
@@ -75,36 +79,57 @@ export const projects: Projects = {
     return {
       bin: process.env["JAVA_HOME"] && isFile(own) ? own : "java",
       args,
-      warning,
+      file,
     };
+  },
+  staleBuildOf(file) {
+    const folder = ancestorsOf(dirname(file)).find((one) =>
+      hasAny(one, MANIFESTS)
+    );
+    if (!folder || !BUILT.test(relative(folder, file))) return undefined;
+    const { root, command } = buildOf(folder);
+    const manifest = MANIFESTS.map((one) => textOf(join(folder, one))).join();
+    const names = manifest.match(/(?<=["']:|<artifactId>)[\w.-]+/g) ?? [];
+    const modules = [folder, ...names.map((name) => join(root, name))];
+    return Math.max(...modules.flatMap(sourcesIn).map(changedMs)) >
+        builtMs(file)
+      ? staleBuild(file, command, root)
+      : undefined;
   },
 };
 
-/** Returns the best build of each program. A start script or a larger jar has the dependencies, which a smaller jar may lack. */
-function builtIn(folder: string): string[] {
+/** Returns the newest build of each program. One that lacks its dependencies is the last choice. */
+function builtIn(folder: string): Build[] {
   const scripts = pathsIn(join(folder, "build", "install"))
     .flatMap((one) => pathsIn(join(one, "bin")))
     .filter((path) =>
       path.endsWith(".bat") === isWindows && !NO_MAIN_CLASS.test(textOf(path))
-    );
-  const jars = jarsIn(folder).filter(hasMainClass).sort((a, b) =>
-    statSync(b).size - statSync(a).size
+    ).map((file): Build => {
+      const mainClass = MAIN_CLASS.exec(textOf(file))?.[1] ?? file;
+      return { file, mainClass, isComplete: true };
+    });
+  const jars = jarsIn(folder).flatMap((file) => {
+    const jar = readJar(file);
+    return jar ? { file, ...jar } : [];
+  });
+  const builds = [...scripts, ...jars].sort((a, b) =>
+    Number(b.isComplete) - Number(a.isComplete) ||
+    builtMs(b.file) - builtMs(a.file)
   );
-  const programs = groupBy(
-    [...scripts, ...jars],
-    (path) => basename(path).replace(VARIANT, ""),
-  );
-  return [...programs.values()].map(([best, ...others]) =>
-    others.reduce(newerVersion, best!)
+  const nameOf = ({ file }: Build) => basename(file).replace(VARIANT, "");
+  // Two scripts may start one class with different options.
+  const isSame = (a: Build, b: Build) =>
+    nameOf(a) === nameOf(b) ||
+    a.mainClass === b.mainClass && (jars.includes(a) || jars.includes(b));
+  return builds.filter((one) =>
+    builds.find((other) => isSame(one, other)) === one
   );
 }
 
-/** The jar of an earlier version stays in its folder. */
-function newerVersion(best: string, other: string): string {
-  const [a, b] = [best, other].map((path) =>
-    path.replace(/[\d.]+(-SNAPSHOT)?/g, "")
-  );
-  return a === b && changedMs(other) > changedMs(best) ? other : best;
+/** A start script is as new as the jars that it starts. */
+function builtMs(file: string): number {
+  const jars = file.endsWith(".jar") ? [] : pathsIn(join(file, "../../lib"));
+  return Math.max(...(jars.length > 0 ? jars : [file]).map(changedMs));
 }
 
 function jarsIn(folder: string): string[] {
@@ -120,14 +145,6 @@ function sourcesIn(folder: string): string[] {
   return pathsIn(join(folder, "src", "main"), true).filter((path) =>
     SOURCE.test(path) && isFile(path)
   );
-}
-
-function lastEditMs(folder: string): number {
-  return Math.max(...sourcesIn(folder).map(changedMs));
-}
-
-function changedMs(path: string): number {
-  return statSync(path).mtimeMs;
 }
 
 /** Returns the command that builds a module, and the folder of the whole project, in which it runs. */

@@ -28,6 +28,24 @@ export function pathsIn(folder: string, recursive = false): string[] {
     .sort().map((name) => join(folder, name));
 }
 
+/** Returns the files below a folder. It follows no links to folders. */
+export function filesIn(
+  folder: string,
+  depth: number,
+  skips: (folder: string) => boolean,
+): string[] {
+  return orElse(() => readdirSync(folder, { withFileTypes: true }), [])
+    .flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (!entry.isDirectory()) return path;
+      return depth > 0 && !skips(path) ? filesIn(path, depth - 1, skips) : [];
+    });
+}
+
+export function changedMs(path: string): number {
+  return orElse(() => statSync(path).mtimeMs, 0);
+}
+
 function orElse<T>(read: () => T, fallback: T): T {
   try {
     return read();

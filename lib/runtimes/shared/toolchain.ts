@@ -8,7 +8,7 @@ import { system } from "../../process/system/system.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { quoted } from "../../util/shell.ts";
-import type { Source } from "../runtime.ts";
+import type { Source, StaleBuild } from "../runtime.ts";
 
 /** A tool has refused the source. */
 export class BuildFailure extends Error {
@@ -42,13 +42,28 @@ export class UnreadyProgram extends ProgramError {
   readonly step: string;
 
   /** @param folder The folder in which the command must run. */
-  constructor(path: string, lack: string, command: string, folder = ".") {
-    const place = shownPath(folder) === "." ? "" : ` in ${shownPath(folder)}`;
-    const step = `Run this${place}:\n  ${command}`;
+  constructor(path: string, lack: string, command?: string, folder = ".") {
+    const step = stepOf(command, folder);
     super(`${shownPath(path)} needs ${lack}. ${step}`);
     this.step = step;
     this.lack = lack;
   }
+}
+
+/** Tells the user to run a command in a folder. */
+export function stepOf(command: string | undefined, folder = "."): string {
+  const place = shownPath(folder) === "." ? "" : ` in ${shownPath(folder)}`;
+  return command === undefined
+    ? "Build an executable program or script, and name that with --bin"
+    : `Run this${place}:\n  ${command}`;
+}
+
+export function staleBuild(
+  path: string,
+  command: string | undefined,
+  folder: string,
+): StaleBuild {
+  return { file: relative(".", path), step: stepOf(command, folder) };
 }
 
 /** Returns a path as the user would type it. */

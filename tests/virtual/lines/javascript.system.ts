@@ -1,5 +1,6 @@
 /** The lines of JavaScript and TypeScript, in Node.js and Deno. */
 import { assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
 import { byForm } from "../../support/form.ts";
 import { npmProgram, OLD_DENO } from "../../support/npm_program.ts";
 import { Project } from "../project.ts";
@@ -99,6 +100,20 @@ for (const [command, setUp] of COMMANDS) {
       await assertTrueSenders(project, command.startsWith("deno") ? 6 : 3);
     },
   );
+}
+
+for (const runner of ["tsx", "ts-node"]) {
+  Deno.test(`JavaScript: the lines are true if Gyre starts ${runner} itself`, {
+    ignore,
+  }, async () => {
+    using project = await projectFor(
+      "node",
+      `${TOOLS} && npm pkg set scripts.start="${runner} node.ts"`,
+    );
+    const { stdout, stderr } = await project.gyre(`${LOSSY} --bin node.ts`);
+    match(stderr, RegExp(`with ${runner}`));
+    assertNeverRan(project, TYPED, stdout + stderr);
+  });
 }
 
 for (const command of USUAL) {
