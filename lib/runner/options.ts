@@ -3,7 +3,7 @@ import type { TopologyShape } from "../maelstrom/topology.ts";
 import type { Latency } from "../maelstrom/latency.ts";
 import type { WorkloadOptions } from "../maelstrom/test_workload.ts";
 import type { Pace } from "../process/machine.ts";
-import type { NodeCommand } from "../runtimes/runtime.ts";
+import type { Caveats, NodeCommand } from "../runtimes/runtime.ts";
 import type { Script } from "./script.ts";
 
 /** A kind of fault that a test causes. */
@@ -17,7 +17,7 @@ export const NEMESIS_FAULTS: readonly NemesisFault[] = [
 ];
 
 /** The options of one test. */
-export interface TestOptions extends WorkloadOptions {
+export interface TestOptions extends WorkloadOptions, Caveats {
   /** The workload's name. */
   workload: string;
   /** Absolute path of the node's program. */

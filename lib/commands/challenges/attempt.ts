@@ -5,6 +5,7 @@ import { isDiskFull, StoreError } from "../../report/store/store.ts";
 import { errorText } from "../../search/nodes/load.ts";
 import { WorkerError } from "../../search/watched_worker.ts";
 import { type Flags, UsageError } from "../../util/command_line.ts";
+import { withCaveats } from "./caveats.ts";
 import type {
   ChallengeCommand,
   RunContext,
@@ -19,7 +20,7 @@ export async function attempt<Options>(
   context: RunContext,
 ): Promise<TaskResult<Options>> {
   try {
-    return await run(task.options, context);
+    return await withCaveats(await run(task.options, context), task);
   } catch (error) {
     if (error instanceof UsageError) throw error;
     return resultOfError(task, error);
