@@ -170,7 +170,7 @@ test("names decide without commands: generate, a variant, the only program", asy
   await check(files, { 1: "echo.py", 2: "generate.py" });
   await check({ ...files, "ids.py": NODE }, { 2: "ids.py" });
   await check({ "3a.py": NODE, "build.rs": "fn main() {}" }, {
-    1: "3a.py*",
+    1: "-",
     "3a": "3a.py",
     "3b": "-",
   });

@@ -16,8 +16,6 @@ export type NamedFile = Found & PathClues;
 export interface Picked {
   program: string | undefined;
   candidates: string[];
-  /** Whether the candidates are source that Gyre can't start. */
-  isForeign?: boolean;
   stated?: Stated | undefined;
   /** Whether nothing ties the program to this challenge, so that it may not solve it. */
   isForAll?: boolean;
@@ -37,7 +35,7 @@ export function withNames(
   // Cargo's build script has a function `main`, but is no node.
   return found.filter(({ path }) => basename(path) !== "build.rs").map(
     (file) => {
-      const name = pathCluesOf(file.path, folder);
+      const name = pathCluesOf(file.alias ?? file.path, folder);
       // A script with extra words in its name may be a helper, so trust the name
       // only if the script reads its input, as a node does.
       const mayBeHelper = !name.isPlain && file.ignoresInput === true;
@@ -55,7 +53,9 @@ export function fits({ numbers, ids }: PathClues, id: string): boolean {
 }
 
 export function pickProgram(id: string, files: readonly NamedFile[]): Picked {
-  const programs = files.filter(({ kind }) => kind === "program");
+  const programs = files.filter(({ kind, alias }) =>
+    kind === "program" && !alias
+  );
   // If a program in another language fits the challenge, a script next to it is
   // more likely a helper tool than a solution.
   const rivals = programs.filter((one) => fits(one, id) && !one.isDoubtful);
@@ -64,14 +64,18 @@ export function pickProgram(id: string, files: readonly NamedFile[]): Picked {
     rivals.every((one) => extname(one.path) === extname(path))
   );
   const picked = pickAmong(id, [...programs, ...scripts]);
+  // A build may be old, so source that Gyre can start comes first.
+  const built = pickAmong(id, files.filter(({ alias }) => alias));
+  if (built.program && !picked.program && rivals.length === 0) return built;
   if (picked.candidates.length > 0) return picked;
+  if (built.candidates.length > 0) return built;
   const pathsOf = (wanted: Found["kind"]) =>
     files.filter((one) => one.kind === wanted && !one.isTool && fits(one, id))
       .map(({ path }) => path);
   const [modules, foreign] = [pathsOf("module"), pathsOf("foreign")];
   return modules.length > 0 || foreign.length === 0
     ? { program: undefined, candidates: modules }
-    : { program: undefined, candidates: foreign, isForeign: true };
+    : { program: foreign[0], candidates: foreign };
 }
 
 function pickAmong(id: string, files: readonly NamedFile[]): Picked {
@@ -113,7 +117,8 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
  * and JVM projects lose such ties, for example to JavaScript compiled from
  * them.
  */
-export function winsTies({ path, isDeclared }: Found): boolean {
+export function winsTies({ path, isDeclared, alias }: Found): boolean {
+  if (alias) return false;
   return isDeclared ? /\.[cm]?js$/.test(path) : !/\.[cm]?ts$/.test(path);
 }
 

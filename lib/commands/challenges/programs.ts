@@ -21,9 +21,6 @@ import { pickStated } from "./stated/pick.ts";
 import { statementsIn } from "./stated/statements.ts";
 import { programText } from "./table.ts";
 
-/** The maximum number of files that the error "Gyre can't start …" lists. */
-const MAX_FOREIGN = 3;
-
 /**
  * Finds the program for a single challenge, and passes it to `prepare`. The
  * repository's own commands come first, then the default program of the
@@ -74,9 +71,8 @@ export async function withProgramFor<Task>(
   }
   if (program === undefined) {
     if (candidates.length === 0) throw noneNamed(bin, [id], files);
-    const problem = picked.isForeign ? "needs a build" : "is unclear";
     throw new ProgramError(
-      `the program for challenge ${id} ${problem}: ${adviceOn(picked)}`,
+      `the program for challenge ${id} is unclear: ${adviceOn(picked)}`,
     );
   }
   if (program !== bin) warn(`the program for challenge ${id} is ${program}`);
@@ -131,14 +127,6 @@ export async function programsFor(
   const picks = await picksFor(ids, named, bin, found, warn);
   const offered = picks.flatMap(({ candidates }) => candidates);
   if (offered.length === 0) throw noneNamed(bin, ids, files, command);
-  if (picks.every((one) => one.isForeign || one.candidates.length === 0)) {
-    const candidates = [...new Set(offered)];
-    throw new ProgramError(
-      `the programs in ${bin} need a build: ${
-        adviceOn({ candidates, isForeign: true })
-      }`,
-    );
-  }
   const unsolved = ids.filter((_, i) => picks[i]!.candidates.length === 0);
   const others = files.filter((file) =>
     !offered.includes(file.path) &&
@@ -170,9 +158,7 @@ async function picksFor(
   const main = mainProgramOf(files);
   // A first solution such as echo.py often answers any request, so it is not asked about others.
   const isAlone = main && !main.ignoresInput && main.numbers.length === 0 &&
-    byName.every(({ program = main.path, isForeign }) =>
-      program === main.path && (main.isDeclared || !isForeign)
-    );
+    byName.every(({ program = main.path }) => program === main.path);
   return ids.map((id, i) => {
     let picked = byName[i]!;
     if (isBin && (files.length > 0 || statements.length === 0)) {
@@ -189,7 +175,7 @@ async function picksFor(
 function pickNamed(id: string, files: readonly NamedFile[]): Picked {
   const picked = pickProgram(id, files);
   const only = mainProgramOf(files);
-  if (picked.program || picked.isForeign || !only) return picked;
+  if (picked.program || !only) return picked;
   // If the main program isn't named after a challenge, it may import the files
   // that are, so those don't compete with it.
   const hasRival = only.numbers.length > 0 &&
@@ -255,14 +241,9 @@ function noneNamed(
 
 /** Tells the user how to run one of the candidates. */
 export function adviceOn(
-  { candidates, isForeign }: Omit<Picked, "program">,
+  { candidates }: Omit<Picked, "program">,
 ): string {
-  const shown = isForeign ? candidates.slice(0, MAX_FOREIGN) : candidates;
-  const more = shown.length < candidates.length ? ", …" : "";
-  const paths = shown.map(quoted).join(", ") + more;
-  if (isForeign) {
-    return `Gyre can't start ${paths}. Build an executable program or script, and name that with --bin`;
-  }
+  const paths = candidates.map(quoted).join(", ");
   return candidates.length > 1
     ? `name one of ${paths}`
     : `name ${paths} if you mean it`;

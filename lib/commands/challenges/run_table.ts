@@ -119,7 +119,7 @@ function rowOf(
   picked: Picked,
   isNamed: boolean,
 ): Row {
-  const { program, candidates, isForeign, stated, isForAll } = picked;
+  const { program, candidates, stated, isForAll } = picked;
   const row = { id, program, stated, mayBeUnsolved: isForAll && !isNamed };
   if (program !== undefined) return row;
   const result = { grade: "unknown", lines: [] } as const;
@@ -130,9 +130,7 @@ function rowOf(
       candidates,
       result: {
         ...result,
-        summary: `${isForeign ? "needs a build" : "unclear"}: ${
-          adviceOn(picked)
-        }`,
+        summary: `unclear: ${adviceOn(picked)}`,
       },
     }
     : {
