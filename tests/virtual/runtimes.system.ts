@@ -175,7 +175,7 @@ Deno.test("projects: Maven's jar with a main class runs, and one that is out of 
   Deno.utimeSync(`${project.folder}/target/a-1.0.jar`, 0, 0);
   match(
     (await project.gyre(`${ECHO} --bin .`)).stderr,
-    /older than its source.*mvn package/,
+    /older than its source.*\n {2}mvn package/,
   );
 });
 
@@ -192,4 +192,39 @@ class B { B() { System.err.println("I am B"); } }`,
   );
   await logOf(project, "jar cfe a-1.0-all.jar A A.class B.class");
   match((await project.gyre(`${ECHO} --bin .`)).stdout, /I am B/);
+  // A newer jar that can't run doesn't win, and another name is no other program.
+  await logOf(project, "mv a-1.0-all.jar app.jar && touch a-1.0.jar");
+  match((await project.gyre(`${ECHO} --bin .`)).stdout, /I am B/);
+});
+
+Deno.test("projects: a jar replaces an older start script", async () => {
+  const script = "build/install/a/bin/a";
+  using project = new Project({
+    "build.gradle": "",
+    [script]: "#!/bin/sh",
+    "A.java":
+      `class A { public static void main(String[] a) { System.err.println("I am A"); } }`,
+  });
+  await logOf(project, "javac A.java && jar cfe a.jar A A.class");
+  match((await project.gyre(`${ECHO} --bin .`)).stdout, /I am A/);
+});
+
+Deno.test("projects: verdicts, rows and JSON say which executable is older than its source", async () => {
+  using project = new Project({
+    "Makefile": "CC = cc\nall: echo ids",
+    "echo.c": "int main() {}",
+    "ids.c": "int main() {}",
+  });
+  match((await project.gyre("test all --bin .")).stderr, /\n {2}make\n/);
+  await logOf(project, "make && sleep 0.1 && touch echo.c");
+  const output = async (command: string) =>
+    (await project.gyre(`${command} --bin .`)).stdout;
+  match(await output("test all"), /^1 +echo +\(build older.*\n2 +ids +failed/m);
+  for (const command of ["test", "sim", "leaks"]) {
+    match(await output(`${command} 1`), /^\(build older than its source\)/);
+  }
+  assertEquals(
+    JSON.parse(await output("test 1 --json")).staleBuild.file,
+    "echo",
+  );
 });
