@@ -61,6 +61,27 @@ export function programOf(
     );
   }
   const script = interpreted(path);
+  const root = all("scripts").find(({ files }) => files.test(path))
+    ?.importRootOf?.(path);
+  if (root && (script?.bin || !problem && !root.args)) {
+    const start = script
+      ? {
+        bin: script.bin!,
+        args: [...script.args.slice(0, -1), ...root.args ?? [path], ...args],
+      }
+      : commandOf(path, args);
+    const settings = [
+      ...Object.entries(root.env).map((pair) => pair.join("=")),
+      ...root.args ?? [],
+    ];
+    return {
+      ...start,
+      env: root.env,
+      warning: `starting ${bin} with ${
+        settings.join(" ")
+      }, so that it finds its imports. Maelstrom needs that, too`,
+    };
+  }
   if (!problem && !script) {
     return { ...commandOf(path, args), ...staleness(path) };
   }

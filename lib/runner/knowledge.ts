@@ -25,6 +25,8 @@ const REFUSAL =
 
 export type Knowledge =
   | { kind: "known" }
+  /** It has not answered `init`. */
+  | { kind: "no-init" }
   /** The program has refused a request of this type, or ignored it. */
   | { kind: "refused" | "silent"; type: string }
   /** It has printed its usage, and exited before `init`. */
@@ -70,12 +72,14 @@ async function knowledgeIn(
   if (type === "init") {
     return hasExited && lines.some((line) => USAGE.test(line))
       ? { kind: "usage", lines }
-      : KNOWN;
+      : { kind: "no-init" };
   }
   const isUnsupported = reply?.type === "error" &&
     reply["code"] === ErrorCode.notSupported;
   const refusals = refusalsIn(reaction, type);
-  if (sent.size > 0 || refusals.length > 0 && !isUnsupported) {
+  if (
+    sent.size > 0 || (isUnsupported ? placesIn(reaction) : refusals).length > 0
+  ) {
     const usual = await askNonsense();
     // A node that begins to work on a request, or fails in another place, has a handler for it.
     if (
@@ -103,7 +107,12 @@ function placesIn({ lines }: Reaction): string[] {
 }
 
 /** Returns the lines that refuse a request, without the request itself, and without times and ids. */
-function refusalsIn({ reply, lines }: Reaction, type: string): string[] {
+function refusalsIn(
+  { reply, lines, exitCode, hasError }: Reaction,
+  type: string,
+): string[] {
+  // With Maelstrom's Go library, a program that ignores the result of `Run` just ends.
+  if (exitCode === 0 && !reply && !hasError) return [""];
   const name = RegExp(
     `(?<![\\w/])(${type}|${NONSENSE.type})(?![\\w/]|\\.\\w)`,
     "gi",

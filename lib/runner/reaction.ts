@@ -23,6 +23,7 @@ export interface Reaction {
   type: string;
   reply: Body | undefined;
   hasExited: boolean;
+  exitCode?: number | null | undefined;
   /** Whether it has logged an error or a warning, or printed a line that Maelstrom rejects. */
   hasError: boolean;
   /** The first lines of its log, and its rejected line. */
@@ -86,7 +87,9 @@ export async function reactionTo(
     ]);
     await time.sleep(SETTLE_MS);
     const hasError = isRejected || processes.warnings()[NODE] !== earlier;
+    const exit = hasExited ? await processes.get(NODE)?.exited : undefined;
     const reaction = {
+      exitCode: exit?.code,
       type: body.type,
       reply,
       hasExited,

@@ -154,6 +154,8 @@ export interface Scripts {
    * @throws {ProgramError}
    */
   launch?(script: ScriptFile): Launch | undefined;
+  /** Returns the settings that a script needs to import the modules of its project, if any. */
+  importRootOf?(path: string): ImportRoot | undefined;
   /** The usual interpreter, and its arguments before the script. */
   interpreter: readonly [string, ...string[]];
   /** The change with which Maelstrom can start such a file. By default, that is a first line with `#!`. */
@@ -162,6 +164,12 @@ export interface Scripts {
   aliases?: readonly string[];
   /** A program on stdin with which the interpreter prints its own path in UTF-8. Its name may stand for a shim or a launcher. */
   printsPath?: string;
+}
+
+export interface ImportRoot {
+  env: Variables;
+  /** The interpreter's arguments in place of the script's path. */
+  args?: readonly string[];
 }
 
 export interface ScriptFile {

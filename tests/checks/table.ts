@@ -186,6 +186,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
       "virtual/native/isolation.system",
       "virtual/overtaken.system",
       "virtual/runtimes.system",
+      "virtual/tables.system",
       "virtual/wasi.system",
       "virtual/leaks/python_probe.system",
     ),

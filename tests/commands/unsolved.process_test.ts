@@ -55,6 +55,7 @@ Deno.test("unsolved: the refusals of common libraries mean that a workload is un
   const libraries: Handler[] = [
     likeGo,
     () => error(10),
+    () => ({ hasExited: true, exitCode: 0 }),
     (type) => error(13, `unknown message type ${type}`),
     (type) =>
       exits(
@@ -82,6 +83,11 @@ Deno.test("unsolved: a failure inside a handler is no refusal", async () => {
     () => exits("KeyError: 'txn'"),
     () => error(13, "unexpected type float64"),
     () => ({ hasError: true }),
+    () => ({ hasExited: true, exitCode: 0 }),
+    () => ({
+      ...error(10),
+      lines: ['  File "a.py", line 3, in transact', "KeyError: 'n'"],
+    }),
     () => ({ sent: new Set(["read"]) }),
     () => ({
       ...exits('12:00:00 No handler for {"type":"write_ok"}'),

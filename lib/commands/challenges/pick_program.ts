@@ -19,6 +19,8 @@ export interface Picked {
   stated?: Stated | undefined;
   /** Whether nothing ties the program to this challenge, so that it may not solve it. */
   isForAll?: boolean;
+  /** Whether it may not even be a node. It runs only if it knows the workload. */
+  isGuess?: boolean;
 }
 
 /** The way in which one of the repository's own commands starts a program. */
@@ -72,7 +74,10 @@ export function pickProgram(id: string, files: readonly NamedFile[]): Picked {
   const pathsOf = (wanted: Found["kind"]) =>
     files.filter((one) => one.kind === wanted && !one.isTool && fits(one, id))
       .map(({ path }) => path);
-  const [modules, foreign] = [pathsOf("module"), pathsOf("foreign")];
+  // A module is no candidate if it serves the programs of the challenge's other parts.
+  const hasParts = programs.some(({ numbers }) => numbers.includes(id[0]!));
+  const modules = hasParts ? [] : pathsOf("module");
+  const foreign = pathsOf("foreign");
   return modules.length > 0 || foreign.length === 0
     ? { program: undefined, candidates: modules }
     : { program: foreign[0], candidates: foreign };

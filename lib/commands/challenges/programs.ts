@@ -159,7 +159,7 @@ async function picksFor(
   // A first solution such as echo.py often answers any request, so it is not asked about others.
   const isAlone = main && !main.ignoresInput && main.numbers.length === 0 &&
     byName.every(({ program = main.path }) => program === main.path);
-  return ids.map((id, i) => {
+  const picks = ids.map((id, i) => {
     let picked = byName[i]!;
     if (isBin && (files.length > 0 || statements.length === 0)) {
       picked = { program: bin, candidates: [bin], isForAll: true };
@@ -169,6 +169,23 @@ async function picksFor(
     );
     return pickStated(id, statements, picked, isExact);
   });
+  // Learners often solve the first challenges in the folder's own program, and add others later.
+  const own = programsOf(files).find(({ isAtTop, numbers }) =>
+    isAtTop && numbers.length === 0
+  );
+  if (
+    !own || isBin || !isProgram(files) || !named.includes("all") ||
+    statements.some(({ program }) => program === own.path)
+  ) return picks;
+  const isOpen = (id: string) =>
+    ids.every((other, i) =>
+      other[0] !== id[0] || picks[i]!.candidates.length === 0
+    );
+  return picks.map((picked, i) =>
+    isOpen(ids[i]!) && !named.includes(ids[i]!)
+      ? { program: own.path, candidates: [], isForAll: true, isGuess: true }
+      : picked
+  );
 }
 
 /** Picks the program for a challenge that the user has named. That may be a folder's main program, whatever its name. */

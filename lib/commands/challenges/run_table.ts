@@ -22,7 +22,7 @@ import { adviceOn, programsFor } from "./programs.ts";
 import { RowThreads } from "./row_threads.ts";
 import { runRows } from "./rows.ts";
 import { type EndedRow, jsonOf, type Row, tableLines } from "./table.ts";
-import { dropUnsolved } from "./unsolved.ts";
+import { dropUnsolved, NO_PROGRAM } from "./unsolved.ts";
 import { viewOf } from "./table_view.ts";
 import { leadingChallenges, requestFor, withProgram } from "./arguments.ts";
 
@@ -104,7 +104,10 @@ export async function runTable<T extends Flags, Options>(
       { commandFor, columns: process.stdout.columns || undefined };
     console.log(tableLines(ended, { gyre, paint, ...short }).join("\n"));
   }
-  if (others.length > 0) console.error(`\nNot run: ${others.join(", ")}`);
+  const unused = others.filter((path) =>
+    !rows.some(({ program }) => program === path)
+  );
+  if (unused.length > 0) console.error(`\nNot run: ${unused.join(", ")}`);
   const grades = ended.flatMap((row) => row.isOptional ? [] : row.result.grade);
   return RANKS.findLast((grade) => grades.includes(grade)) ?? "valid";
 }
@@ -119,8 +122,14 @@ function rowOf(
   picked: Picked,
   isNamed: boolean,
 ): Row {
-  const { program, candidates, stated, isForAll } = picked;
-  const row = { id, program, stated, mayBeUnsolved: isForAll && !isNamed };
+  const { program, candidates, stated, isForAll, isGuess } = picked;
+  const row = {
+    id,
+    program,
+    stated,
+    isGuess,
+    mayBeUnsolved: isForAll && !isNamed,
+  };
   if (program !== undefined) return row;
   const result = { grade: "unknown", lines: [] } as const;
   return candidates.length > 0
@@ -135,9 +144,8 @@ function rowOf(
     }
     : {
       ...row,
-      verdict: "no-program",
+      ...NO_PROGRAM,
       isOptional: !isNamed,
-      result: { ...result, summary: "no program" },
     };
 }
 
@@ -171,6 +179,10 @@ async function prepareRows<T extends Flags, Options>(
       const isPicked = row.program !== bin;
       if (!(error instanceof ProgramError && (isUnbuilt || isPicked))) {
         throw error;
+      }
+      if (row.isGuess) {
+        Object.assign(row, NO_PROGRAM);
+        continue;
       }
       row.verdict = "not-started";
       if (error instanceof UnreadyProgram) {

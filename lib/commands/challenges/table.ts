@@ -25,6 +25,8 @@ export interface Row {
   stated?: Stated | undefined;
   /** Whether the user hasn't named the challenge, and its program is not its own. */
   mayBeUnsolved?: boolean | undefined;
+  /** Whether its program may not even be a node. */
+  isGuess?: boolean | undefined;
   /** Undefined until the row has finished. */
   result?: CommandResult | undefined;
   /** Whether the result doesn't count: the challenge is unsolved, and the user hasn't named it. */

@@ -9,6 +9,13 @@ import type { Row } from "./table.ts";
 
 const MAX_USAGE_LINES = 8;
 
+export const NO_PROGRAM = {
+  program: undefined,
+  verdict: "no-program",
+  isOptional: true,
+  result: { grade: "unknown", summary: "no program", lines: [] },
+} as const satisfies Partial<Row>;
+
 /** Gives those rows their results, and removes their tasks. */
 export async function dropUnsolved(
   tasks: Map<Row, Task<unknown>>,
@@ -30,8 +37,12 @@ export async function dropUnsolved(
       const knowledge = await examine(testOf(row).workload).catch(() =>
         undefined
       );
-      if (!knowledge || knowledge.kind === "known" || signal.aborted) return;
-      unsolved.push(Object.assign(row, endOf(knowledge)));
+      if (row.isGuess && knowledge?.kind !== "known") {
+        return void tasks.delete(Object.assign(row, NO_PROGRAM));
+      }
+      const end = knowledge && endOf(knowledge);
+      if (!end || signal.aborted) return;
+      unsolved.push(Object.assign(row, end));
       tasks.delete(row);
     }));
   }
@@ -46,7 +57,7 @@ export async function dropUnsolved(
   }
 }
 
-function endOf(knowledge: Exclude<Knowledge, { kind: "known" }>): Partial<Row> {
+function endOf(knowledge: Knowledge): Partial<Row> | undefined {
   const result = { grade: "unknown", lines: [] } as const;
   switch (knowledge.kind) {
     case "refused":

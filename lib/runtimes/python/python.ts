@@ -4,6 +4,7 @@ import process from "node:process";
 import type { Crash, Frame, Runtime, Wait } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
 import { borderOf, findExceptions, placesOf } from "../shared/stacks.ts";
+import { importRootOf } from "./imports.ts";
 import { isLibrary } from "./libraries.ts";
 import { probe } from "./probe.ts";
 
@@ -28,6 +29,7 @@ export const python: Runtime = {
     main:
       /^(if __name__|for .*stdin|while |([\w.()]+\.)?(main|run|serve|start|loop)\w*\()/m,
     interpreter: ["python3"],
+    importRootOf,
     // "python" comes first, as it respects a virtual environment. The installer puts only "py" on the PATH.
     aliases: ["python", "py", "python3"],
     printsPath:
@@ -99,7 +101,9 @@ function framesOf(lines: readonly string[]): Frame[] {
 
 /** Locks have no frames, so only the source shows that a line takes one. */
 function waitOf(lines: readonly string[]): Wait | undefined {
-  const [frame] = borderOf(framesOf(lines));
+  const [frame, called] = borderOf(framesOf(lines));
+  // Only a semaphore has such a frame, and idle workers wait for those.
+  if (called?.name === "acquire") return undefined;
   const [call] = frame && LOCK.exec(sourceOf(frame)) || [];
   return frame && call
     ? { frame, call: call.replace(/:$/, ""), isLock: true }

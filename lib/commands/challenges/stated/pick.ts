@@ -27,8 +27,11 @@ export function pickStated(
   const named = byName.isForAll ? [] : byName.candidates;
   const agrees = ({ program }: Statement) =>
     named.length === 0 || named.includes(program);
-  const mayOverrule = ({ isProse, clues: { numbers } }: Statement) =>
-    !isProse && !isExact && (numbers.length === 0 || numbers.includes(id[0]!));
+  const mayOverrule = ({ isProse, clues: { numbers, ids } }: Statement) =>
+    !isProse &&
+    (isExact
+      ? ids.includes(id)
+      : numbers.length === 0 || numbers.includes(id[0]!));
   const related = all.filter(({ ids }) => ids[0]![0] === id[0]);
   const own = related.filter((one) =>
     idsOf(one, related).includes(id) &&

@@ -1,0 +1,55 @@
+/** Finds the folder from which a script's project imports its own modules. */
+import { spawnSync } from "node:child_process";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join, relative, resolve, sep } from "node:path";
+import process from "node:process";
+import type { ImportRoot } from "../runtime.ts";
+import { ancestorsOf, isFile, pathsIn, textOf } from "../shared/folders.ts";
+
+/** Captures the package of an import. A relative import has none. */
+const IMPORT = /^(?:from|import) (\w*)/gm;
+/** Exits with 3 if the interpreter lacks one of the modules in its arguments. */
+const FIND =
+  "import sys, importlib.util as u; sys.exit(0 if all(map(u.find_spec, sys.argv[1:])) else 3)";
+
+/** Returns `undefined` if the script finds its imports by itself, or if they aren't in the working directory. */
+export function importRootOf(path: string): ImportRoot | undefined {
+  const text = textOf(path);
+  if (text.includes("sys.path")) return undefined;
+  const [own, ...outer] = ancestorsOf(dirname(path)) as [string, ...string[]];
+  const names = [...text.matchAll(IMPORT)].map(([, name]) => name!);
+  if (names.includes("")) {
+    const root = outer.find((folder) => !isFile(join(folder, "__init__.py"))) ??
+      own;
+    const module = relative(root, path).replace(/\.py$/, "").replaceAll(
+      sep,
+      ".",
+    );
+    return { env: variablesFor(root), args: ["-m", module] };
+  }
+  const wanted = (folder: string) =>
+    names.filter((name) => hasModule(folder, name) && !hasModule(own, name));
+  const root = outer.find((folder) =>
+    ancestorsOf(folder).includes(resolve(".")) && wanted(folder).length > 0
+  );
+  if (root === undefined) return undefined;
+  // A file such as uuid.py must not hide the module that the script means.
+  const python = process.platform === "win32" ? "python" : "python3";
+  const { status } = spawnSync(python, ["-c", FIND, ...wanted(root)], {
+    cwd: tmpdir(),
+  });
+  return status === 3 ? { env: variablesFor(root) } : undefined;
+}
+
+function hasModule(folder: string, name: string): boolean {
+  return isFile(join(folder, `${name}.py`)) ||
+    pathsIn(join(folder, name)).some((path) => path.endsWith(".py"));
+}
+
+function variablesFor(root: string): ImportRoot["env"] {
+  return {
+    PYTHONPATH: [process.env["PYTHONPATH"], root].filter(Boolean).join(
+      delimiter,
+    ),
+  };
+}
