@@ -11,6 +11,7 @@ import {
 } from "../report/analysis/test_causes.ts";
 import { natureOf } from "../report/text/short_run.ts";
 import type { SentMessage } from "../runner/network.ts";
+import { isNeverAnswered } from "../runner/resend.ts";
 import type { TestResult } from "../runner/result.ts";
 import { groupBy } from "../util/group_by.ts";
 
@@ -72,7 +73,12 @@ export function symptomsOf(
   if (problem === undefined || problem.kind === "unchecked") return undefined;
   const isOmission = !silent && cause !== "stale-read" &&
     OMISSIONS.includes(problem.kind);
-  return { key: `${problem.kind} ${cause} ${natureOf(result)}`, isOmission };
+  const stuck = result.history.find((one) => one.final && isNeverAnswered(one));
+  return {
+    key: `${problem.kind} ${cause} ${natureOf(result)}`,
+    isOmission,
+    ...stuck && !silent && { silent: stuck.node },
+  };
 }
 
 /** Whether a run had a flood. In real time, a flood ends in all kinds of failures, but virtual time stops it early. */

@@ -83,7 +83,10 @@ export function placeNamer(places: readonly Place[]): (place: Place) => string {
         other !== file && endOf(other, parts) === endOf(file, parts)
       )
     ) parts++;
-    return `${endOf(file, parts)}:${line}`;
+    // The folder that contains all files tells nothing.
+    const folder = file.slice(0, file.length - endOf(file, 1).length);
+    const isAtTop = files.every((other) => other.startsWith(folder));
+    return `${endOf(file, isAtTop ? 1 : parts)}:${line}`;
   };
 }
 
@@ -155,8 +158,8 @@ function messageText(
 
 function blockText({ opener }: Block): string {
   return opener?.code
-    ? `No node entered \`${opener.code.replace(/^\} | ?[{:]$/g, "")}\`:`
-    : "No node reached this line:";
+    ? `Inside \`${opener.code.replace(/^\} | ?[{:]$/g, "")}\`:`
+    : "Code that no node reached:";
 }
 
 function lackText(lack: Lack): string {

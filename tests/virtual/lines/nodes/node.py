@@ -17,6 +17,9 @@ def here():
     return sys._getframe(1).f_lineno
 
 
+def idle(work=threading.Semaphore(0)): work.acquire()
+
+
 def print_all():
     while True:
         print(outbox.get(), end="", flush=True)
@@ -33,6 +36,15 @@ def send(dest, body):
 def reply(request, **fields):
     body = request["body"]
     send(request["src"], {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], **fields})
+
+
+async def send_later(dest, body):
+    send(dest, body)
+
+
+async def ping():
+    await asyncio.gather(send_later(peers[0], {"type": "ping", "line": here()}))
+    await asyncio.gather(send_later(peers[0], {"type": "pong", "line": here()}))
 
 
 def retry():
@@ -77,10 +89,11 @@ for text in sys.stdin:
     body = request["body"]
     if body["type"] == "init":
         node_id, peers = body["node_id"], body["node_ids"]
-        for function in (retry, work, print_all):
+        for function in (retry, work, idle, print_all):
             start(function)
         reply(request)
     elif body["type"] == "topology":
+        asyncio.run(ping())
         reply(request)
     elif body["type"] == "generate":
         reply(request, id=1)

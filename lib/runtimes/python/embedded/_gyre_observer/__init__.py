@@ -19,6 +19,8 @@ if TYPE_CHECKING:
     Stack = Tuple[Tuple[str, int, str], ...]
 
 MAX_RECORDED = 100_000_000
+# The number of callers that are kept for the place at which a task was created.
+ORIGIN_DEPTH = 2
 LIBRARIES = (os.path.dirname(os.__file__) + os.sep, os.path.dirname(__file__), "<")
 
 own_files: dict[str, bool] = {}
@@ -57,12 +59,24 @@ def stack_of(frames: list[FrameType]) -> Stack:
     )
 
 
+def sender() -> Stack:
+    """Returns the present calls, followed by those that created the present task."""
+    frames = callers(sys._getframe())
+    try:
+        coroutine = sys.modules["asyncio"].current_task().get_coro()
+        inside = frames[: frames.index(coroutine.cr_frame) + 1]
+        origin = tuple(call for call in coroutine.cr_origin if is_own(call[0]))
+    except (KeyError, RuntimeError, AttributeError, ValueError, TypeError):
+        return stack_of(frames)
+    return stack_of(inside) + origin
+
+
 def record(data: str | bytes) -> None:
     global recorded
     recorded += len(data)
     if recorded > MAX_RECORDED:
         return
-    index = stacks.setdefault(stack_of(callers(sys._getframe())), len(stacks))
+    index = stacks.setdefault(sender(), len(stacks))
     if isinstance(data, str):
         text_writes.append((index, data))
     else:
@@ -144,6 +158,7 @@ def start(folder: str) -> None:
     _signal.signal(_signal.SIGQUIT, end)
     atexit.register(report)
     os.register_at_fork(before=lose_sight)
+    sys.set_coroutine_origin_tracking_depth(ORIGIN_DEPTH)
     watch_stream(sys.stdout)
     watch_stream(sys.stdout.buffer)
     os.write = recording_os_write

@@ -69,7 +69,7 @@ def waits_for_work(frame: FrameType, text: str) -> bool:
     if re.match(r"\s*(async )?for ", text):
         return True
     source = "".join(linecache.getlines(frame.f_code.co_filename))
-    return bool(re.search(r"\.(get|read|recv|receive)\w*\(\)", text)) and any(
+    return bool(re.search(r"\.(get|read|recv|receive|acquire)\w*\(\)", text)) and any(
         isinstance(node, ast.While)
         and node.lineno >= frame.f_code.co_firstlineno
         and node.lineno <= frame.f_lineno <= (node.end_lineno or 0)
