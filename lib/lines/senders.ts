@@ -25,7 +25,9 @@ export class SenderIndex {
   /** The types of the messages that were sent through each place. */
   readonly #typesAt = new Map<string, Set<string | undefined>>();
   /** The different stacks of all lines but the replies to `init`. */
-  readonly #later = new Set<Stack>();
+  readonly #later: Stack[] = [];
+  /** The number of those stacks that have each place. */
+  readonly #laterAt = new Map<string, number>();
   readonly #trimmed = new Map<Stack, Stack>();
 
   constructor({ result, processes, printed }: ObservedRun) {
@@ -44,21 +46,18 @@ export class SenderIndex {
     const rejected = result.faults.slice(0, 1).map((fault) =>
       this.#positionOf(fault)
     );
-    for (
-      const [stack = [], lines] of groupBy(
-        [...kept, ...rejected],
-        (at) => this.#stacks[at],
-      )
-    ) {
-      const types = new Set(lines.map((at) => this.#types[at]));
-      if (stack.length > 0 && [...types].some((type) => type !== FIRST_TYPE)) {
-        this.#later.add(stack);
-      }
-      for (const key of stack.map((place) => keyOf(place))) {
+    const byStack = groupBy([...kept, ...rejected], (at) => this.#stacks[at]);
+    for (const [stack = [], lines] of byStack) {
+      const types = [...new Set(lines.map((at) => this.#types[at]))];
+      const isLater = stack.length > 0 &&
+        types.some((type) => type !== FIRST_TYPE);
+      if (isLater) this.#later.push(stack);
+      for (const key of new Set(stack.map((place) => keyOf(place)))) {
         this.#typesAt.set(
           key,
           new Set([...this.#typesAt.get(key) ?? [], ...types]),
         );
+        if (isLater) this.#laterAt.set(key, (this.#laterAt.get(key) ?? 0) + 1);
       }
     }
   }
@@ -74,11 +73,11 @@ export class SenderIndex {
 
   /** Returns the files that only pass on the messages of other files, as a copied library does. */
   helperFiles(): string[] {
-    const leading = [...this.#later].map((stack) => this.#trim(stack))
+    const leading = this.#later.map((stack) => this.#trim(stack))
       .filter(([lead]) => lead && this.#typesOf(lead).size === 1).map((
         [lead],
       ) => lead!.file);
-    const sending = [...this.#later].map(([innermost]) => innermost!.file!);
+    const sending = this.#later.map(([innermost]) => innermost!.file!);
     return leading.length === 0
       ? []
       : sending.filter((file) => !leading.includes(file));
@@ -142,28 +141,25 @@ export class SenderIndex {
   #trim(stack: Stack): Stack {
     const sharers = (place: Place) => this.#typesOf(place).size;
     const fewest = Math.min(...stack.map(sharers));
-    const telling = stack.filter((place) => sharers(place) === fewest);
+    const calls = stack.filter((place) => !this.#isEverywhere(place));
+    const telling = calls.filter((place) => sharers(place) === fewest);
     // The file with a shared `send` may also have a helper that only one type uses, such as `rpc`.
     const helperFile = telling[0] !== stack[0] && stack[0]!.file;
     const lead = telling.find(({ file }) => file !== helperFile) ?? telling[0];
-    const isEverywhere = (place: Place) =>
-      sharers(place) > 1 &&
-      [...this.#later].every((other) =>
-        other.some((one) => keyOf(one) === keyOf(place))
-      );
-    if (lead === undefined || telling.every(isEverywhere)) return [];
-    const calls = stack.slice(
-      stack.indexOf(
-        isEverywhere(lead) ? telling.find((one) => !isEverywhere(one))! : lead,
-      ),
-    );
+    if (lead === undefined) return [];
     const isOfMainLoop = (place: Place) =>
-      isEverywhere(place) ||
       sharers(place) > fewest && this.#typesOf(place).has(FIRST_TYPE);
-    return calls.filter((place, i) =>
-      !isOfMainLoop(place) &&
-      calls.findIndex((one) => keyOf(one) === keyOf(place)) === i
+    const kept = calls.slice(calls.indexOf(lead)).filter((place) =>
+      !isOfMainLoop(place)
     );
+    // A recursive function is named once.
+    return [...new Map(kept.map((place) => [keyOf(place), place])).values()];
+  }
+
+  /** Whether all messages after `init` were sent through a place, although their types differ. */
+  #isEverywhere(place: Place): boolean {
+    return this.#typesOf(place).size > 1 &&
+      this.#laterAt.get(keyOf(place)) === this.#later.length;
   }
 
   #typesOf(place: Place): ReadonlySet<string | undefined> {

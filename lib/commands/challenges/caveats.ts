@@ -16,9 +16,8 @@ export async function withCaveats<Options>(
   { test }: Task<Options>,
 ): Promise<TaskResult<Options>> {
   if (test?.staleBuild) return withStaleBuild(result, test.staleBuild);
-  const mayHaveCrashed = !["valid", "interrupted"].includes(result.grade) &&
-    result.lines.some((line) => /\b(crashed|exited)\b/.test(line));
-  const error = test?.substitute && mayHaveCrashed && await loadError(test);
+  const error = test?.substitute && result.nodeError?.isCrash &&
+    await loadError(test);
   if (!error) return result;
   const { used, wanted, step } = test.substitute!;
   const summary =

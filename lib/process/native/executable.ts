@@ -16,7 +16,7 @@ export interface Executable {
   /** The address of its first instruction, in the file. */
   entry: number;
   lockSites: LockSites;
-  ownFunctions: readonly Span[];
+  ownFunctions(): readonly Span[];
   /** See {@linkcode Runtime.canPollInput}. */
   canPollInput: boolean;
 }
@@ -52,7 +52,7 @@ function read(pid: number, mapping: string): Executable {
     detectsRaces: false,
     entry: 0,
     lockSites: [],
-    ownFunctions: [],
+    ownFunctions: () => [],
     canPollInput: false,
   };
   if (runtime?.lockSites === undefined) return facts;
@@ -63,7 +63,7 @@ function read(pid: number, mapping: string): Executable {
       ...facts,
       entry: elf.entry,
       lockSites: runtime.lockSites(elf),
-      ownFunctions: runtime.ownFunctions?.(elf) ?? [],
+      ownFunctions: () => runtime.ownFunctions?.(elf) ?? [],
       canPollInput: runtime.canPollInput?.(elf) ?? false,
     };
   } catch (error) {

@@ -14,9 +14,10 @@ const MAX_STEPS = 5000;
  */
 export function stepToLoopStart(thread: Thread, step: () => boolean): void {
   const { pid } = thread.process;
-  const { ownFunctions, entry } = executableOf(pid);
+  const executable = executableOf(pid);
+  const ownFunctions = executable.ownFunctions();
   if (ownFunctions.length === 0) return;
-  const offset = loadedEntry(pid) - entry;
+  const offset = loadedEntry(pid) - executable.entry;
   let best = { stack: 0, at: 0 };
   for (let i = 0; i < 3 * MAX_STEPS && step(); i++) {
     thread.loadRegisters();
