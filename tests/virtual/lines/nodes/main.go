@@ -75,7 +75,7 @@ func forward[T any](peer string, value int, padding T) {
 
 func retry() {
 	for range time.Tick(500 * time.Millisecond) {
-		send(peers[0], fields{"type": "ping", "line": here()})
+		send(peers[0], fields{"type": "ping", "ns": time.Now().Nanosecond(), "line": here()})
 		for _, value := range unacknowledged {
 			forward(peers[0], value, 0) // never
 		}
