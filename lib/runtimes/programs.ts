@@ -16,7 +16,7 @@ const SKIPPED =
 const MAX_DEPTH = 6;
 const MAX_BYTES = 1_000_000;
 /** The first line of a script that is not for a shell. Those usually start tests. */
-const INTERPRETED = /^#!(?!.*[ /](ba|z|da|fi)?sh\b)/;
+const INTERPRETED = /^#!(?!.*[ /]((ba|z|da|fi)?sh|nix-shell)\b)/;
 const AT_TOP = /^(src[/\\]main\.\w+|[^/\\]+)$/;
 /** A statement that imports modules, in a script. */
 const IMPORT =

@@ -175,3 +175,12 @@ test("names decide without commands: generate, a variant, the only program", asy
     "3b": "-",
   });
 });
+
+test("a wrapper may change to the top folder, and a script for nix-shell is no node", () =>
+  check({
+    ...TWO,
+    "Makefile": `first:\n\t${ECHO} scripts/one.sh`,
+    "scripts/one.sh":
+      '#!/bin/sh\nHERE="$(dirname "$0")"\ncd "$(dirname "$HERE")" || exit 1\nexec ./x.py echo',
+    "bin/kafkanode": "#!/usr/bin/env nix-shell\n",
+  }, { 1: "x.py echo", "5a": "-" }));

@@ -111,9 +111,14 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
   const [taken] = files.flatMap(({ ids, isDoubtful }) => isDoubtful ? [] : ids)
     .filter((other) => other[0] === id[0]).sort();
   const isUnclear = !sure.some(isExact) && taken! < id && taken !== `${id[0]}a`;
+  const earlier = files.filter(({ ids }) =>
+    isUnclear && best.length > 0 && ids.includes(taken!)
+  );
   return {
     program: best.length === 1 && !isUnclear ? best[0]!.path : undefined,
-    candidates: (best.length > 0 ? best : fitting).map(({ path }) => path),
+    candidates: (best.length > 0 ? [...best, ...earlier] : fitting).map((
+      { path },
+    ) => path),
   };
 }
 

@@ -34,6 +34,7 @@ export function* linesOf(file: CommandFile): Generator<Line> {
   const read = { recipes, prose, shell: () => lines }[file.format];
   for (const line of read(lines, file)) {
     const text = limited(line.text).replace(OWN_FOLDER, () => folderOf(file))
+      .replace(/\$\(dirname "?\$\{?(\w+)\}?"?\)/g, "${$1}/..")
       .replace(/"?\$([@*]|\{[@*]\})"?/g, "") // assume no arguments
       .replace(/\$\((shell )?pwd\)|`pwd`/g, "${PWD}")
       .replace(/\$\((shell )?go env GOPATH\)/g, "${GOPATH}")

@@ -93,7 +93,7 @@ function unwrapped(
   if (!/^#!.*\b(ba|z)?sh\b/.test(text)) return;
   const name = path.slice(ROOT.length + 1);
   const [step, second] = stepsOf({ name, format: "shell", text })
-    .filter(({ words }) => words[0] !== "set");
+    .filter(({ words }) => !/^(set|exit)$/.test(words[0]!));
   if (!step || second) return;
   const start = step.words.findIndex((word) => !LAUNCHER.test(word));
   const passed = /\$\{?[@*]/.test(text) ? args : [];
