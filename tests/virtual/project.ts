@@ -1,5 +1,6 @@
 /** A user's folder with source code, in which Gyre runs. */
 import { Buffer } from "node:buffer";
+import { delimiter, dirname } from "node:path";
 import { writeFiles } from "../../lib/process/files.ts";
 import { type Outcome, outcome } from "../support/outcome.ts";
 import { GYRE } from "./native/gyre.ts";
@@ -9,6 +10,8 @@ const GOCACHE = (await outcome(["go", "env", "GOCACHE"])).stdout.trim();
 const DENO_DIR: string =
   JSON.parse((await outcome([Deno.execPath(), "info", "--json"])).stdout)
     .denoDir;
+/** Nodes may need Deno, which need not be installed. */
+const PATH = Deno.env.get("PATH") + delimiter + dirname(Deno.execPath());
 
 export class Project implements Disposable {
   readonly #root: string = Deno.realPathSync(Deno.makeTempDirSync());
@@ -35,7 +38,7 @@ export class Project implements Disposable {
   ): Promise<Outcome> {
     return outcome(command, {
       cwd: this.folder,
-      env: { XDG_CACHE_HOME: this.cache, GOCACHE, DENO_DIR, ...env },
+      env: { XDG_CACHE_HOME: this.cache, GOCACHE, DENO_DIR, PATH, ...env },
     });
   }
 

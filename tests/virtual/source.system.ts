@@ -212,7 +212,7 @@ Deno.test("source: all tests a module for each challenge, and each row keeps its
     "kafka-a.py": "main()",
   });
   const { code, stdout } = await project.gyre(
-    "test all --bin . --virtual-time --time-limit 1",
+    "test all --bin . --virtual-time --time-limit 1 --verbose",
   );
   assertEquals(code, 255);
   match(stdout, /^1 +1-echo +passed\n2 +2-ids +failed: .*\n3a +no program\n/);

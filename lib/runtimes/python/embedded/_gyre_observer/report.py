@@ -16,7 +16,7 @@ from .waits import blocked_handlers
 def write_report(folder: str, threads: list[list[FrameType]]) -> None:
     writes = [*text_writes, (0, "\n"), *byte_writes] if stacks else []
     handlers = blocked_handlers(threads, [text for _, text in writes])
-    report = {
+    report: dict[str, Any] = {
         "runtime": "Python",
         "stacks": [places_of(stack) for stack in list(stacks)],
         "writes": writes,

@@ -48,7 +48,7 @@ def tasks() -> list[list[FrameType]]:
 
 
 def chain_of(coroutine: Any) -> list[FrameType]:
-    if type(coroutine) is not CoroutineType:
+    if type(coroutine) is not CoroutineType or not coroutine.cr_frame:
         return []
     return [*chain_of(coroutine.cr_await), coroutine.cr_frame]
 
