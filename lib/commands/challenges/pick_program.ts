@@ -105,7 +105,7 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
     ({ path }: Found) => !/^generate(\.|$)/.test(basename(path)),
     winsTies,
     isOriginal,
-  ].reduce(preferring, sure);
+  ].reduce(preferring<NamedFile>, sure);
   // Next to kafka-5b, a plain "kafka" could solve 5a or 5c, but hardly both.
   // Use it for the earlier part, and report the later one as unclear.
   const [taken] = files.flatMap(({ ids, isDoubtful }) => isDoubtful ? [] : ids)

@@ -211,7 +211,7 @@ function mainProgramOf(files: readonly NamedFile[]): NamedFile | undefined {
   const [main, second] = [
     (one: NamedFile) => one.isDeclared === true,
     winsTies,
-  ].reduce(preferring, programs);
+  ].reduce(preferring<NamedFile>, programs);
   const hasRival = programs.some((one) =>
     one !== main && one.numbers.length > 0 && !one.isTool
   );

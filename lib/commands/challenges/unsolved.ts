@@ -60,6 +60,9 @@ export async function dropUnsolved(
 function endOf(knowledge: Knowledge): Partial<Row> | undefined {
   const result = { grade: "unknown", lines: [] } as const;
   switch (knowledge.kind) {
+    case "known":
+    case "no-init":
+      return undefined;
     case "refused":
       return {
         verdict: "not-implemented",

@@ -42,7 +42,7 @@ export function originsOf(script: Script): Origin[][] {
 
 function isOwn(file: string): boolean {
   const isGyre = (folder: string) =>
-    file.startsWith(join(folder, "lib/")) &&
+    ["lib/", "dist/npm/"].some((part) => file.startsWith(join(folder, part))) &&
     /"name": "@gyre\/node"/.test(
       textOf(join(folder, "deno.json")) + textOf(join(folder, "package.json")),
     );

@@ -120,6 +120,7 @@ class Shell {
       this.#set(name, isSure ? limited(value) : UNKNOWN);
       if (exports) this.#exported.add(name);
     }
+    return undefined;
   }
 
   #set(name: string, value: string): void {
