@@ -8,7 +8,7 @@ import { readTask } from "./options.ts";
 const LIB = new URL("../lib/", import.meta.url);
 /** Captures the parent of `embedded/`, and the path inside. It skips manifests and Cargo's output. */
 const SOURCE =
-  /(\w+)\/embedded\/(?!target\/)([\w/]+\.(?:c?js|go|java|md|py|rs))$/;
+  /(\w+)\/embedded\/(?!target\/)([\w/]+\.(?:c?js|css|go|java|md|py|rs))$/;
 
 /** Returns the text of each file, by its name in the module. */
 export function readEmbedded(): Record<string, string> {

@@ -1,7 +1,8 @@
 /** The pages of `gyre serve`: the list of stored runs, and the files of one. */
 import type { Limits } from "../../maelstrom/challenges.ts";
 import { limitedFigures } from "../analysis/figures.ts";
-import { escape, page } from "./html.ts";
+import { escape } from "./html.ts";
+import { page } from "./page.ts";
 import { FIGURE_NAMES, figureText } from "../text/limits_table.ts";
 import {
   isLeaks,
