@@ -122,7 +122,7 @@ export class Recurrence {
     switch (symptom?.kind) {
       case "crash":
         return hasExited &&
-          withoutNumbers(this.errors.ofCrash() ?? "") ===
+          withoutNumbers(this.errors.ofCrash()?.text ?? "") ===
             withoutNumbers(symptom.text);
       case "misprint":
         return this.misprint!.hasRecurred;

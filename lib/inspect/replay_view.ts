@@ -246,7 +246,7 @@ export class ReplayView implements ReplayListener {
     // A node that has left the run may not have got the input that makes it fail.
     const lacksInput = !exit && this.#given < this.#script.inputs.length;
     const hasRecurred = lacksInput ? hasShown || undefined : hasShown;
-    const error = exit && this.#recurrence.errors.ofCrash();
+    const error = exit && this.#recurrence.errors.ofCrash()?.text;
     const lines = [
       exit && `${node} ${how}${last}.`,
       error && `Its log says: ${error.slice(0, 2 * MAX_LINE)}`,

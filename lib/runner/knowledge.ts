@@ -103,7 +103,7 @@ function placesIn({ lines }: Reaction): string[] {
   return all("errors").flatMap(({ find }) => find(lines)).flatMap((
     { places },
   ) => places)
-    .filter(({ isOwn }) => isOwn).map(({ text }) => text);
+    .filter(({ isOwn }) => isOwn).flatMap(({ text }) => text ?? []);
 }
 
 /** Returns the lines that refuse a request, without the request itself, and without times and ids. */

@@ -1,6 +1,6 @@
 /** Finds the exceptions and panics in a node's log, however long their stacks are. */
-import type { Crash } from "../runtimes/runtime.ts";
 import { all } from "../runtimes/runtimes.ts";
+import type { Stack } from "../runtimes/shared/observer.ts";
 import { Latest } from "../util/latest.ts";
 
 /** The number of entries that are kept. An entry is a line and the stack below it. */
@@ -24,10 +24,16 @@ const FORMATS = all("errors");
 const STACK_LINE = anyOf([/^\s/, ...FORMATS.map((one) => one.stackLine)]);
 const IN_THREAD = anyOf(FORMATS.map((one) => one.inThread));
 
-/** An uncaught error that has ended a thread or a task, but not its process. */
-export interface ThreadError {
-  node: string;
+/** An exception or a panic in a log. */
+export interface LoggedError {
   text: string;
+  /** The user's calls in the thread that had it. */
+  stack?: Stack;
+}
+
+/** An uncaught error that has ended a thread or a task, but not its process. */
+export interface ThreadError extends LoggedError {
+  node: string;
   atMs: number;
 }
 
@@ -66,12 +72,12 @@ export class LogErrors {
   }
 
   /** Returns the first uncaught error of a thread. */
-  ofThread(): string | undefined {
-    return errorsIn(linesOf(this.#ofThread ?? []))[0]?.text;
+  ofThread(): LoggedError | undefined {
+    return errorsIn(linesOf(this.#ofThread ?? []))[0];
   }
 
   /** Returns the error that has ended the process, or else its last line, unless it has survived that. */
-  ofCrash(): string | undefined {
+  ofCrash(): LoggedError | undefined {
     // An error's heading stays with its message, whose stack may take long to print.
     const entries = this.#entries.items.filter(({ lines }, i, all) =>
       all[IN_THREAD.test(lines[0]!) && all[i + 1] ? i + 1 : i]!.atMs +
@@ -86,8 +92,10 @@ export class LogErrors {
     const usage = this.sentMs === -Infinity
       ? lines.find((line) => USAGE.test(line))
       : undefined;
-    return usage ?? bare ?? error?.text ??
+    if (error && !usage && !bare) return error;
+    const text = usage ?? bare ??
       lines.findLast((line) => line.trim() !== "")?.trim();
+    return text === undefined ? undefined : { text };
   }
 
   /** Returns a recent error, or else the last warning. */
@@ -100,12 +108,15 @@ export class LogErrors {
 }
 
 /** Returns the errors of all languages in order, each with its place in the user's code if it has one. */
-function errorsIn(lines: readonly string[]): Omit<Crash, "places">[] {
+function errorsIn(lines: readonly string[]): (LoggedError & { at: number })[] {
   return FORMATS.flatMap(({ find }) => find(lines))
     .sort((a, b) => a.at - b.at)
-    .map(({ at, text, places }) => {
+    .map(({ at, text, places, depth }) => {
       const place = places.find(({ isOwn }) => isOwn) ?? places[0];
-      return { at, text: place ? `${text} (${place.text})` : text };
+      const stack = places.slice(0, depth).filter(({ isOwn }) => isOwn)
+        .map(({ file, line, name }) => ({ file, line, name }));
+      const where = place?.text ? ` (${place.text})` : "";
+      return { at, text: text + where, stack };
     });
 }
 

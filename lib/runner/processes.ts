@@ -14,7 +14,7 @@ import type { TraceEvent } from "../sim/trace/event.ts";
 import { LogErrors, type ThreadError } from "./log_errors.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
-import type { NodeErrors } from "./result.ts";
+import type { NodeCrash, NodeErrors } from "./result.ts";
 import { StartGate } from "./start_gate.ts";
 import { ThreadEvidence } from "./threads/evidence.ts";
 import { REPORT_BORDER } from "./threads/races.ts";
@@ -64,6 +64,7 @@ export class Processes {
   #withThreadError:
     | { node: string; atMs: number; errors: LogErrors }
     | undefined;
+  #crash: NodeCrash | undefined;
   #heldBack: string | undefined;
   #isOver = false;
 
@@ -224,15 +225,16 @@ export class Processes {
 
   /** Returns the crashes so far, and the first uncaught error of a thread. */
   errors(): NodeErrors {
-    return { pipeEvents: this.#events, threadError: this.threadError() };
+    const threadError = this.#threadError();
+    return { pipeEvents: this.#events, threadError, crash: this.#crash };
   }
 
   /** Returns the first uncaught error of a thread in any node. */
-  threadError(): ThreadError | undefined {
+  #threadError(): ThreadError | undefined {
     if (this.#withThreadError === undefined) return undefined;
     const { node, atMs, errors } = this.#withThreadError;
-    const text = errors.ofThread();
-    return text === undefined ? undefined : { node, atMs, text };
+    const error = errors.ofThread();
+    return error && { node, atMs, text: error.text, stack: error.stack ?? [] };
   }
 
   /** Returns events for the inputs that were closed, for crashes, and for output without a line break at the time `t`. */
@@ -262,19 +264,18 @@ export class Processes {
     const how = signal === null ? `exited with code ${code}` : `got ${signal}`;
     const { log } = this.#processes.get(node)!;
     const isHalted = code === RACE_EXIT_CODE && log.at(-1) === REPORT_BORDER;
-    const error = isHalted
-      ? "its race detector ended it"
-      : this.#errors.get(node)!.ofCrash();
+    const { text: error, stack = [] } = isHalted
+      ? { text: "its race detector ended it" }
+      : this.#errors.get(node)!.ofCrash() ?? {};
+    const text = error ??
+      (log.length > 0
+        ? "its log shows no reason"
+        : "it wrote nothing to stderr");
     const t = this.#context.machine.time.nowUs() / 1000;
     this.#events.push({ t, e: "exit", node, text: error ?? "" });
     const last = this.#lastInputs.get(node)?.slice(0, MAX_SHOWN);
     const input = last === undefined ? "" : `. Its last input was ${last}`;
-    this.#context.failed(
-      `${node} crashed: it ${how}: ${
-        error ?? (log.length > 0
-          ? "its log shows no reason"
-          : "it wrote nothing to stderr")
-      }${input}`,
-    );
+    this.#crash ??= { node, atMs: t, how, text, stack };
+    this.#context.failed(`${node} crashed: it ${how}: ${text}${input}`);
   }
 }

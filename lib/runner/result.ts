@@ -32,6 +32,8 @@ export interface TestResult {
   warnings: Readonly<Record<string, string>>;
   /** The first uncaught error of a thread. */
   threadError?: ThreadError | undefined;
+  /** The first crash of a node. */
+  crash?: NodeCrash | undefined;
   /** The trace events "eof", "exit" and "unfinished": closed inputs, crashes, and output without a line break. */
   pipeEvents: readonly TraceEvent[];
   /** The data races that the nodes' detectors have reported. */
@@ -72,5 +74,14 @@ export interface TestResult {
   elapsedMs: number;
 }
 
+/** The unexpected end of a process. Its `text` is the error in its log, or says that there is none. */
+export interface NodeCrash extends ThreadError {
+  /** The way in which it ended, such as "exited with code 2". */
+  how: string;
+}
+
 /** The part of a result with the errors of its nodes. */
-export type NodeErrors = Pick<TestResult, "pipeEvents" | "threadError">;
+export type NodeErrors = Pick<
+  TestResult,
+  "pipeEvents" | "threadError" | "crash"
+>;

@@ -414,7 +414,8 @@ export class TestRun {
     const { history } = this.#load;
     const outcome = failure === undefined ? outcomeOf(findings) : "failed";
     this.#countFrom(this.#startUs);
-    const threadError = this.#processes.threadError();
+    const { threadError, crash } = this.#processes.errors();
+    const startMs = this.#startUs / 1000;
     const lack = outcome !== "valid" && this.#processes.refusal();
     return {
       ...lack
@@ -426,7 +427,8 @@ export class TestRun {
       causedFaults: this.#nemesis.faults,
       warnings: this.#processes.warnings(),
       threadError: threadError &&
-        { ...threadError, atMs: threadError.atMs - this.#startUs / 1000 },
+        { ...threadError, atMs: threadError.atMs - startMs },
+      crash: crash && { ...crash, atMs: crash.atMs - startMs },
       pipeEvents: this.#processes.pipeEvents(this.#loadMs),
       races: this.#processes.threads.races,
       stacks: this.#processes.threads.stacks,

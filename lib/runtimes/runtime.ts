@@ -255,8 +255,10 @@ export interface Crash {
   /** The position of its first line in the log. */
   at: number;
   text: string;
-  /** Its places, innermost first, such as "main.py:3". */
-  places: readonly { text: string; isOwn: boolean }[];
+  /** Its places, innermost first. A `text` such as "main.py:3" is missing if the error's own text has it. */
+  places: readonly (Place & { text?: string; isOwn: boolean })[];
+  /** The number of places that belong to the failed thread, if others follow. */
+  depth?: number;
 }
 
 /** A thread that is blocked. */

@@ -119,8 +119,26 @@ const CASES: Readonly<Record<string, readonly [log: string, error: string]>> = {
 
 for (const [name, [log, error]] of Object.entries(CASES)) {
   test(`the error of a crash is found in a log: ${name}`, () =>
-    assertEquals(errorsIn(log).ofCrash(), error));
+    assertEquals(errorsIn(log).ofCrash()?.text, error));
 }
+
+test("a crash has the user's calls, but only those of the failed thread", () => {
+  const stackOf = (log: string) =>
+    errorsIn(log).ofCrash()!.stack!.map(({ file, line }) => `${file}:${line}`);
+  const stacks = {
+    Python: ["a.py:3", "a.py:4"],
+    "Python, in a thread and a library": ["a.py:7"],
+    Deno: ["file:///app/node.ts:15"],
+    Rust: ["src/main.rs:2"],
+    "Go, with many goroutines": ["/app/main.go:7"],
+    "Java, with a long stack and a cause": ["A.java:9999"],
+  };
+  for (const [name, stack] of Object.entries(stacks)) {
+    assertEquals(stackOf(CASES[name]![0]), stack, name);
+  }
+  const inCrate = "/u/.cargo/registry/src/index/serde-1.0.1/src/de.rs";
+  assertEquals(stackOf(`thread 'main' panicked at ${inCrate}:2:5:\nno`), []);
+});
 
 test("Python's standard library is found in any folder, and only there", () => {
   const dir = Deno.makeTempDirSync();
@@ -135,7 +153,7 @@ test("Python's standard library is found in any folder, and only there", () => {
     `  File "${dir}/${path}", line 6, in f`
   );
   assertEquals(
-    errorsIn([...frames, "ValueError: no"].join("\n")).ofCrash(),
+    errorsIn([...frames, "ValueError: no"].join("\n")).ofCrash()?.text,
     `ValueError: no (${dir}/${own}:6)`,
   );
   Deno.removeSync(dir, { recursive: true });
@@ -179,7 +197,7 @@ const THREADS: Readonly<Record<string, readonly [string, string | undefined]>> =
 for (const [name, [log, error]] of Object.entries(THREADS)) {
   test(`the uncaught error of a thread outlasts any later lines: ${name}`, () =>
     assertEquals(
-      errorsIn(`${log}\n${many(1000, (i) => `line ${i}`)}`).ofThread(),
+      errorsIn(`${log}\n${many(1000, (i) => `line ${i}`)}`).ofThread()?.text,
       error,
     ));
 }
@@ -187,11 +205,11 @@ for (const [name, [log, error]] of Object.entries(THREADS)) {
 test("an error that the node has survived is not the reason for its crash", () => {
   const errors = errorsIn(TRACEBACK);
   errors.sentMs = 20;
-  assertEquals(errors.ofCrash(), "KeyError: 1 (a.py:7)");
+  assertEquals(errors.ofCrash()?.text, "KeyError: 1 (a.py:7)");
   errors.sentMs = 5000;
-  assertEquals(errors.ofCrash(), undefined);
+  assertEquals(errors.ofCrash()?.text, undefined);
   errors.add("giving up", 5001);
-  assertEquals(errors.ofCrash(), "giving up");
+  assertEquals(errors.ofCrash()?.text, "giving up");
 });
 
 test("a panic is the reason for a crash, although other threads send while it prints its stack", () => {
@@ -200,5 +218,8 @@ test("a panic is the reason for a crash, although other threads send while it pr
   );
   errors.add("note: Some details are omitted", 900);
   errors.sentMs = 890;
-  assertEquals(errors.ofCrash(), "thread 'main' panicked at a.rs:2:5: no");
+  assertEquals(
+    errors.ofCrash()?.text,
+    "thread 'main' panicked at a.rs:2:5: no",
+  );
 });

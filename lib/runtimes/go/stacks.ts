@@ -51,7 +51,11 @@ export const errors: ErrorFormat = {
     const at = log.findIndex((line) => /^(panic|fatal error): /.test(line));
     if (at === -1) return [];
     const places = placesOf(framesOf(log.slice(at + 1)));
-    return [{ at, text: log[at]!.trim(), places }];
+    const [, second] = log.flatMap((line, i) =>
+      i > at && GOROUTINE.test(line) ? i : []
+    );
+    const depth = framesOf(log.slice(at + 1, second)).length;
+    return [{ at, text: log[at]!.trim(), places, depth }];
   },
   stackLine: /^(goroutine \d+ |created by |\.\.\.|\S+\(.*\)$)/,
 };

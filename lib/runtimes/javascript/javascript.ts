@@ -66,7 +66,10 @@ function errorsIn(log: readonly string[]): Crash[] {
 
 function placesIn(lines: readonly string[], pattern: RegExp): Crash["places"] {
   return lines.flatMap((line) => pattern.exec(line)?.[1] ?? [])
-    .map((text) => ({ text, isOwn: !LIBRARY.test(text) }));
+    .map((text) => {
+      const [, file, line] = /^(.*?):(\d+)(:\d+)?$/.exec(text)!;
+      return { file, line: Number(line), text, isOwn: !LIBRARY.test(text) };
+    });
 }
 
 /** Each start of Deno changes the databases in its cache, so a run gets one with only the downloads. */

@@ -2,9 +2,11 @@
 import type { Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
 import { mutexSites } from "../shared/machine_code.ts";
+import { LIBRARY } from "../shared/native_frames.ts";
 import { compiler } from "./build.ts";
 import { leakyLibrary } from "./leaky_library.ts";
 import { observer } from "./observer.ts";
+import { FOREIGN } from "./stacks.ts";
 import { pathsOf } from "./symbols.ts";
 
 /** The locks of the standard library and of `parking_lot`, and the semaphore in those of Tokio. */
@@ -15,6 +17,7 @@ const LIBRARY_CRATE = /^(std|core|alloc|tokio|parking_lot(_core)?)(::|$)/;
 const OWN_LOCKS =
   /^(std|core|alloc)(::\w+)*?::(sync|stdio|panic)|^parking_lot(_core)?::|^tokio::(?!(.*::)?task)/;
 const PANIC = /^thread '.*panicked at/;
+const PANIC_PLACE = /panicked at (.+\.rs):(\d+):\d+:$/;
 /** The id differs in each run, so equal errors would look different. */
 const THREAD_ID = / \(\d+\)(?= panicked at)/;
 
@@ -40,7 +43,10 @@ export const rust: Runtime = {
       // The first line has the place, and the next one the message.
       const lines = log.slice(at, at + (log[at]!.endsWith(":") ? 2 : 1));
       const text = lines.join(" ").trim().replace(THREAD_ID, "");
-      return [{ at, text, places: [] }];
+      const [, file, line] = PANIC_PLACE.exec(log[at]!) ?? [];
+      const isOwn = !LIBRARY.test(file!) && !FOREIGN.test(`/${file}`);
+      const places = file ? [{ file, line: Number(line), isOwn }] : [];
+      return [{ at, text, places }];
     },
     stackLine: /^(\d+: |stack backtrace:|note: )/,
     inThread: PANIC,

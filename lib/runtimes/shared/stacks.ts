@@ -15,7 +15,7 @@ export function borderOf<T extends Frame>(
 
 export function placesOf(frames: readonly Frame[]): Crash["places"] {
   return frames.filter(({ line }) => line !== undefined)
-    .map(({ file, line, isOwn }) => ({ text: `${file}:${line}`, isOwn }));
+    .map((frame) => ({ ...frame, text: `${frame.file}:${frame.line}` }));
 }
 
 /**
@@ -38,10 +38,12 @@ export function findExceptions(
     // A wrapper such as ExecutionException says less than its first cause.
     const root = below.findLastIndex((line) => line.startsWith("Caused by: "));
     if (root === -1) return { at, text: log[at]!.trim(), places };
+    const ofRoot = placesAround([], below.slice(root + 1));
     return {
       at,
       text: `${log[at]!.trim()}. ${below[root]}`,
-      places: [...placesAround([], below.slice(root + 1)), ...places],
+      places: [...ofRoot, ...places],
+      depth: ofRoot.length,
     };
   }).filter(({ places }) => places.length > 0);
 }
