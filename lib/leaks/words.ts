@@ -1,28 +1,55 @@
 /** The text of a verdict of `gyre leaks`. */
 import { join } from "node:path";
-import { threadErrorLines } from "../report/analysis/node_error.ts";
+import { threadErrorNotes } from "../report/analysis/node_error.ts";
+import { NOT_CHECKED } from "../report/terminal/command_result.ts";
+import { noteText } from "../report/text/note.ts";
 import { loopLines, stackLines } from "../report/text/thread_lines.ts";
 import { amount, counted, duration } from "./amounts.ts";
 import type { LineSample } from "./by_line/samples.ts";
+import { siteTable } from "./by_line/site_words.ts";
 import { lineWords, TOPICS } from "./by_line/words.ts";
 import { sizeWords } from "./by_size/words.ts";
 import { reasonText } from "./reasons.ts";
 import type { LeakOptions, Sample } from "./sample.ts";
+import type { Statement } from "./statement.ts";
 import type { LeakResult } from "./verdict.ts";
 
 /** The file in a stored run that explains how to fix a leaky library. */
 export const FIX_FILE = "fix.md";
 
 /**
- * Returns the verdict, and then the evidence.
+ * Lays a verdict out for the terminal.
  *
  * @param store The folder of the stored run.
  */
 export function verdictLines(
   result: LeakResult,
-  { nodeIds: [node], load }: Pick<LeakOptions, "nodeIds" | "load">,
+  options: Pick<LeakOptions, "nodeIds" | "load">,
   store: string,
 ): string[] {
+  return statementsOf(result, options, join(store, FIX_FILE)).flatMap((one) => {
+    if (typeof one === "string") return one;
+    if ("unchecked" in one) {
+      return `${NOT_CHECKED} ${one.unchecked.join("; ")}.`;
+    }
+    if ("text" in one) return noteText(one);
+    return [
+      ...one.intro ? [one.intro] : [],
+      ...siteTable(one.sites, one.after),
+    ];
+  });
+}
+
+/**
+ * Returns the verdict, and then the evidence.
+ *
+ * @param fixFile The place that has the fix for a leaky library.
+ */
+export function statementsOf(
+  result: LeakResult,
+  { nodeIds: [node], load }: Pick<LeakOptions, "nodeIds" | "load">,
+  fixFile: string,
+): Statement[] {
   const { verdict, byLine, library, stacks } = result;
   const lines = [
     ...byLine ? lineWords(result, byLine, load) : sizeWords(result, node!),
@@ -37,29 +64,29 @@ export function verdictLines(
     return [`No verdict: ${reasonText(verdict)}.`, ...lines, ...step];
   }
   if (library === undefined) return lines;
-  const fixFile = join(store, FIX_FILE);
   if (byLine === undefined) {
-    return [
-      ...lines,
-      `Seen: the program contains code that can leak, but its size doesn't show whether that code ran: ${library.cause()}. ${fixFile} has the details.`,
-    ];
+    return [...lines, {
+      label: "Seen",
+      text:
+        `the program contains code that can leak, but its size doesn't show whether that code ran: ${library.cause()}. ${fixFile} has the details.`,
+    }];
   }
   const [call] = byLine.sites.flatMap(({ calls = "" }) =>
     library.calls.exec(calls)?.[1] ?? []
   );
   return [
     ...lines,
-    `Cause: ${library.cause(call)}.`,
-    `Fix: ${library.fix}. The code is in ${fixFile}.`,
+    { label: "Cause", text: `${library.cause(call)}.` },
+    { label: "Fix", text: `${library.fix}. The code is in ${fixFile}.` },
   ];
 }
 
 function errorLines(
   { verdict, errors }: LeakResult,
   load: LeakOptions["load"],
-): string[] {
+): Statement[] {
   if (!errors) return [];
-  const lines = threadErrorLines(errors, false);
+  const lines = threadErrorNotes(errors, false);
   const hasReaper = load.leakLoad.goneMs !== undefined &&
     verdict.verdict === "leak";
   return lines.length > 0 && hasReaper

@@ -1,6 +1,6 @@
 /** The text of the verdicts of `gyre sim`. */
 import { WORKLOADS } from "../maelstrom/workloads.ts";
-import { blindSpotLine } from "../report/text/blind_spots.ts";
+import { blindSpotLine, blindSpotsOf } from "../report/text/blind_spots.ts";
 import { NOTHING_CUT, replicationHints } from "../report/analysis/hints.ts";
 import {
   changeLines,
@@ -52,13 +52,12 @@ export function passLines(
   plan: SearchPlan,
   elapsedMs: number,
 ): string[] {
-  const { passed, tallies, hints, coverage, exercised } = seeds;
+  const { passed, tallies, hints, exercised } = seeds;
   const sum = (field: "ok" | "sent") =>
     [...tallies.values()].reduce((sum, tally) => sum + tally[field], 0);
   const seconds = (elapsedMs / 1000).toFixed(1);
   const { waitMs = 0 } = seeds.warmUp ?? {};
-  const { workload } = last.options;
-  const { unchecked } = WORKLOADS[workload]?.create(last.options) ?? {};
+  const unchecked = uncheckedOf(last, seeds, plan);
   const who = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
   return [
     `${who} passed in ${seconds} s. ${sum("ok")} of ${
@@ -80,8 +79,18 @@ export function passLines(
     ),
     ...replicationHints(exercised).map((hint) => `Hint: ${hint}.`),
     ...exercised.cutsNothing ? [NOTHING_CUT] : [],
-    ...coverage ? [blindSpotLine(coverage, plan.forNative, unchecked)] : [],
+    ...unchecked ? [blindSpotLine(unchecked)] : [],
   ];
+}
+
+/** Lists the kinds of bugs that a search of a program could not find. */
+export function uncheckedOf(
+  { options }: Played,
+  { coverage }: Seeds,
+  { forNative }: SearchPlan,
+): string[] | undefined {
+  const { unchecked } = WORKLOADS[options.workload]?.create(options) ?? {};
+  return coverage && blindSpotsOf(coverage, forNative, unchecked);
 }
 
 /** Warns if time has ended the search after few seeds. */
@@ -108,14 +117,35 @@ export function noVerdictLines(run: Played, steps: number): string[] {
 
 /** Describes a failure, with a timeline of at most `steps` lines. */
 export function failureLines(
-  { found, small, shown, isCutShort, again, beyond }: Failure,
+  failure: Failure,
   seeds: Seeds,
   plan: SearchPlan,
   steps: number,
 ): string[] {
+  const { found, small, shown } = failure;
+  const total = plan.firstSeed === 1 && !small.demands.onlyRaces
+    ? ofTotal(plan)
+    : "";
+  return [
+    `Seed ${small.seed}${total} fails: ${problemText(shown.result)}.`,
+    ...small.hangs ? [] : [
+      `${small.cut === found.cut ? "The run" : "Smallest failing run"}: ${
+        sizeOfRun(shown)
+      }`,
+      ...runLines(withAllRaces(shown, seeds), steps),
+    ],
+    ...failureRemarks(failure, seeds),
+  ];
+}
+
+/** Returns the facts about a failure that come from the search's other runs. */
+export function failureRemarks(
+  { found, small, isCutShort, again, beyond }: Failure,
+  seeds: Seeds,
+): string[] {
   const { passed, onlyRaced } = seeds;
   const { repeats } = small;
-  const notes = [
+  return [
     ...hasOnlyRaces(small.result) && passed + onlyRaced > 1
       ? [`No other check failed in ${passed + onlyRaced} seeds.`]
       : [],
@@ -131,19 +161,6 @@ export function failureLines(
         `This run failed again in ${repeats.failed} of ${repeats.of} attempts.`,
       ]
       : [],
-  ];
-  const total = plan.firstSeed === 1 && !small.demands.onlyRaces
-    ? ofTotal(plan)
-    : "";
-  return [
-    `Seed ${small.seed}${total} fails: ${problemText(shown.result)}.`,
-    ...small.hangs ? [] : [
-      `${small.cut === found.cut ? "The run" : "Smallest failing run"}: ${
-        sizeOfRun(shown)
-      }`,
-      ...runLines(withAllRaces(shown, seeds), steps),
-    ],
-    ...notes,
   ];
 }
 

@@ -1,7 +1,7 @@
 /** The text of a run with probes that has found no leak. */
-import { NOT_CHECKED } from "../../report/terminal/command_result.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import { reasonText } from "../reasons.ts";
+import type { Statement } from "../statement.ts";
 import type { ByLine, Lingering, NoLeak } from "../verdict.ts";
 import { spanOf } from "./conclusion.ts";
 import { floorOf } from "./rule.ts";
@@ -11,7 +11,6 @@ import {
   QUESTIONS,
   requestsOf,
 } from "./samples.ts";
-import { siteTable } from "./site_words.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
 /** The largest number of sites that are shown as data. */
@@ -26,7 +25,7 @@ export function passLines(
   run: ByLine,
   withLoss: readonly LineSample[],
   unchecked: readonly string[],
-): string[] {
+): Statement[] {
   const { nodes, leakedWith, lingering } = run;
   const loses = hasLostMessages(withLoss);
   const cluster = counted(nodes, "node");
@@ -35,7 +34,7 @@ export function passLines(
       `No leak: memory stops growing, but that of a lost message stays for ${
         stayText(lingering)
       }.`,
-      ...siteTable(lingering.sites),
+      { sites: lingering.sites },
     ]
     : loses
     ? [
@@ -54,7 +53,7 @@ export function passLines(
     ...claim,
     ...serviceLines(run),
     ...dataLines(run, withLoss),
-    `${NOT_CHECKED} ${[...blindSpotsOf(run, loses), ...unchecked].join("; ")}.`,
+    { unchecked: [...blindSpotsOf(run, loses), ...unchecked] },
     ...leakedWith
       ? [
         `With only ${leakedWith} nodes, memory did keep growing: --node-count ${leakedWith} shows where.`,
@@ -75,16 +74,17 @@ export function stayText({ stayMs, sites: [first] }: Lingering): string {
  * Describes the extra run in which services didn't answer, if it lost some
  * requests and found no leak.
  */
-function serviceLines({ withSilentServices }: ByLine): string[] {
+function serviceLines({ withSilentServices }: ByLine): Statement[] {
   const { verdict, lost = 0, lingering } = withSilentServices ?? {};
   if (verdict?.verdict !== "no-leak" || lost === 0) return [];
   return lingering
-    ? [
-      `If a service doesn't answer, the memory of that request stays for ${
-        stayText(lingering)
-      }:`,
-      ...siteTable(lingering.sites),
-    ]
+    ? [{
+      intro:
+        `If a service doesn't answer, the memory of that request stays for ${
+          stayText(lingering)
+        }:`,
+      sites: lingering.sites,
+    }]
     : [
       `${
         counted(lost, "request")
@@ -95,16 +95,18 @@ function serviceLines({ withSilentServices }: ByLine): string[] {
 function dataLines(
   { data = [] }: ByLine,
   samples: readonly LineSample[],
-): string[] {
+): Statement[] {
   if (data.length === 0) return [];
   const [from, to] = spanOf(samples);
   const bytes = data.reduce((sum, site) => sum + site.bytes, 0);
-  return [
-    `With and without loss, the nodes kept ${amount("bytes", bytes)} for ${
+  return [{
+    intro: `With and without loss, the nodes kept ${
+      amount("bytes", bytes)
+    } for ${
       counted(requestsOf(to, from), "request")
     } with new data. Gyre takes that for data, so make sure that you need it:`,
-    ...siteTable(data.slice(0, MAX_DATA_SITES)),
-  ];
+    sites: data.slice(0, MAX_DATA_SITES),
+  }];
 }
 
 function blindSpotsOf(run: ByLine, loses: boolean): string[] {

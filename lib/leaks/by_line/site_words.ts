@@ -23,6 +23,23 @@ export function siteTable(
   sites: readonly GrownSite[],
   after?: string,
 ): string[] {
+  const rows = siteRows(sites, after);
+  const rest = rows.length - MAX_SITES;
+  return [
+    ...indentedTable(
+      rows.slice(0, MAX_SITES).map((
+        { site, growth },
+      ) => [siteLocation(site), codeOf(site), growth]),
+    ),
+    ...rest > 0 ? [`  and ${rounded(rest)} more`] : [],
+  ];
+}
+
+/** Adds up the sites that look the same, and describes their growth. */
+export function siteRows(
+  sites: readonly GrownSite[],
+  after?: string,
+): { site: GrownSite; growth: string }[] {
   const lines = new Map<string, GrownSite>();
   for (const site of withoutRepeats(sites)) {
     const key = JSON.stringify([
@@ -40,23 +57,16 @@ export function siteTable(
       bytes: bytes + site.bytes,
     });
   }
-  const rest = lines.size - MAX_SITES;
-  return [
-    ...indentedTable(
-      [...lines.values()].slice(0, MAX_SITES).map((site, i) => [
-        siteLocation(site),
-        codeOf(site),
-        growthOf(site) +
-        (i === 0 && after ? ` after ${after}` : "") +
-        // The verdict's "Cause" line already names a leaky library, so repeat
-        // it only for a site in one of the library's own functions.
-        (site.dependency && (site.name || !leakyLibraryOf(site))
-          ? `, inside ${dependencyOf(site)}`
-          : ""),
-      ]),
-    ),
-    ...rest > 0 ? [`  and ${rounded(rest)} more`] : [],
-  ];
+  return [...lines.values()].map((site, i) => ({
+    site,
+    growth: growthOf(site) +
+      (i === 0 && after ? ` after ${after}` : "") +
+      // The verdict's "Cause" line already names a leaky library, so repeat
+      // it only for a site in one of the library's own functions.
+      (site.dependency && (site.name || !leakyLibraryOf(site))
+        ? `, inside ${dependencyOf(site)}`
+        : ""),
+  }));
 }
 
 /**

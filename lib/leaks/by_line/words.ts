@@ -4,6 +4,7 @@ import { listed } from "../../util/listed.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import { effortLines, reasonText, stormLines } from "../reasons.ts";
 import type { LeakOptions } from "../sample.ts";
+import type { SiteList, Statement } from "../statement.ts";
 import type {
   ByLine,
   GrownSite,
@@ -21,7 +22,7 @@ import {
   type Question,
   requestsOf,
 } from "./samples.ts";
-import { nextStep, siteTable, withoutRepeats } from "./site_words.ts";
+import { nextStep, withoutRepeats } from "./site_words.ts";
 
 export const TOPICS: Readonly<Record<Question, string>> = {
   lost: "lost messages",
@@ -39,7 +40,7 @@ export function lineWords(
   result: LeakResult,
   byLine: ByLine,
   workload: LeakOptions["load"],
-): string[] {
+): Statement[] {
   const { verdict, library, effort } = result;
   const samples = result.samples as LineSample[];
   const run: Run = {
@@ -81,7 +82,7 @@ export function lineWords(
       }, but in this workload it must be gone after ${
         workload.leakLoad.goneMs! / 1000
       } s.`,
-      ...siteTable(run.sites),
+      { sites: run.sites },
     ];
   }
   return [
@@ -101,13 +102,14 @@ function uncheckedIn(
 }
 
 /** Describes the partial findings of a run without a verdict. */
-function openLines({ reason }: NoVerdict, run: Run): string[] {
+function openLines({ reason }: NoVerdict, run: Run): Statement[] {
   const { question, sites, cleared, samplesOf } = run;
   if (reason === "like-data") {
-    return [
-      "With loss, this memory grew more than without, and other memory less. It is a leak, or data that has arrived in another way:",
-      ...siteLines(run, "message"),
-    ];
+    return [{
+      intro:
+        "With loss, this memory grew more than without, and other memory less. It is a leak, or data that has arrived in another way:",
+      ...sitesOf(run, "message"),
+    }];
   }
   if (reason === "too-few" && question === undefined) {
     const { replies, requests } = samplesOf("healthy").at(-1)!;
@@ -117,7 +119,7 @@ function openLines({ reason }: NoVerdict, run: Run): string[] {
       }.`,
     ];
   }
-  const lines: string[] = [];
+  const lines: Statement[] = [];
   const samples = question ? samplesOf(question) : [];
   const isWaiting = reason === "too-few" || reason === "out-of-time";
   const lack = isWaiting && sites.length === 0 && samples.length > 1 &&
@@ -139,17 +141,17 @@ function openLines({ reason }: NoVerdict, run: Run): string[] {
     lines.push(`Nothing kept growing with ${topics}.`);
   }
   if (sites.length > 0) {
-    lines.push(
-      `With ${
+    lines.push({
+      intro: `With ${
         TOPICS[question!]
       }, memory was growing, but that is no proof yet:`,
-      ...siteLines(run, undefined),
-    );
+      ...sitesOf(run, undefined),
+    });
   }
   return lines;
 }
 
-function leakLines(leak: Leak, run: Run): string[] {
+function leakLines(leak: Leak, run: Run): Statement[] {
   const { question, entries, stuck = [] } = run;
   const limit = entries === undefined ? [] : [
     `A table with a limit above ${
@@ -160,15 +162,16 @@ function leakLines(leak: Leak, run: Run): string[] {
     `Leak${
       leak.needsSilentService ? ", but only if a service doesn't answer" : ""
     }: ${claimOf(leak, run)}.`,
-    ...siteLines(run, leak.per),
+    sitesOf(run, leak.per),
     question === "lost"
       ? withoutLossText(withoutRepeats(run.sites))
       : followsText(leak, run),
     ...stuck.length > 0
-      ? [
-        "Since the loss, the nodes also wait here. A call without a timeout may hold up the others:",
-        ...siteTable(stuck),
-      ]
+      ? [{
+        intro:
+          "Since the loss, the nodes also wait here. A call without a timeout may hold up the others:",
+        sites: stuck,
+      }]
       : [],
     ...leak.needsSilentService
       ? [
@@ -257,10 +260,10 @@ function followsText({ per }: Leak, { question, samplesOf }: Run): string {
   }.`;
 }
 
-function siteLines(
+function sitesOf(
   { sites, question, samplesOf }: Run,
   per: Leak["per"],
-): string[] {
+): SiteList {
   const [from, to] = spanOf(samplesOf(question!));
   const lost = lostOf(to, from);
   const after = per === "request"
@@ -268,5 +271,5 @@ function siteLines(
     : per !== "message"
     ? counted(Math.round((to.ms - from.ms) / 1000), "second")
     : counted(lost.count, lost.areRpcs ? "lost RPC" : "lost message");
-  return siteTable(sites, after);
+  return { sites, after };
 }

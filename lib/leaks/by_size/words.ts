@@ -2,10 +2,10 @@
  * The text of the verdict for a program without a probe, which is judged by the
  * size of one node.
  */
-import { NOT_CHECKED } from "../../report/terminal/command_result.ts";
 import { probeAdvice } from "../../runtimes/runtimes.ts";
 import { amount, counted, duration, NOUNS, rounded } from "../amounts.ts";
 import type { Sample } from "../sample.ts";
+import type { Statement } from "../statement.ts";
 import type { Leak, LeakResult } from "../verdict.ts";
 
 /** Memory counts as growing if the second half of the run has added this share. */
@@ -15,7 +15,7 @@ const GROWING = 0.1;
 export function sizeWords(
   { verdict, samples, source, probeFailure }: LeakResult,
   node: string,
-): string[] {
+): Statement[] {
   const last = samples.at(-1);
   const forLines = probeFailure
     ? `Gyre measured only the node's size, as its own probe failed. That is no fault of the node: ${probeFailure}`
@@ -49,9 +49,14 @@ export function sizeWords(
       amount("bytes", bytes)
     } over the last ${span} (less than ${smallestLeak} bytes each).`,
     ...hasPeers ? [] : [`It sent nothing to peers in ${duration(last.ms)}.`],
-    `${NOT_CHECKED} the other nodes, RPCs that are answered, and code that needs messages of peers, as only ${node} ran${
-      last.serviceCalls > 0 ? "; requests to services that get no reply" : ""
-    }.`,
+    {
+      unchecked: [
+        `the other nodes, RPCs that are answered, and code that needs messages of peers, as only ${node} ran`,
+        ...last.serviceCalls > 0
+          ? ["requests to services that get no reply"]
+          : [],
+      ],
+    },
     forLines,
   ];
 }

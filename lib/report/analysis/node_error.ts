@@ -2,6 +2,7 @@
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { seconds } from "../text/cause_lines.ts";
+import type { Note } from "../text/note.ts";
 import type { NodeError } from "../terminal/command_result.ts";
 
 /** The number of characters to keep at each end of a long error. */
@@ -23,12 +24,12 @@ export function nodeErrorOf(
  * @param hasClock Whether to include the error's time, which helps only if the
  * verdict shows other times.
  */
-export function threadErrorLines(
+export function threadErrorNotes(
   { threadError: error, pipeEvents }: NodeErrors,
   hasClock = true,
-): string[] {
+): Note[] {
   if (!error || pipeEvents.some(({ text }) => text === error.text)) return [];
-  return [`Seen: ${threadErrorText(error, hasClock)}`];
+  return [{ label: "Seen", text: threadErrorText(error, hasClock) }];
 }
 
 export function threadErrorText(
@@ -45,7 +46,7 @@ export function threadErrorText(
  * Cuts out the middle of a long error, because its source location may be at
  * either end.
  */
-function shortened(text: string): string {
+export function shortened(text: string): string {
   return text.length > 2 * KEPT
     ? `${text.slice(0, KEPT)}…${text.slice(-KEPT)}`
     : text;

@@ -60,29 +60,36 @@ export interface Lead {
 }
 
 /**
- * Returns the lines with the commands that look into a failed run.
+ * Returns the commands that look into a failed run, for a shell.
  *
- * @param gyre The command that starts Gyre, for a shell.
+ * @param gyre The command that starts Gyre.
  */
+export function leadCommands(
+  lead: Lead,
+  directory: string,
+  gyre: string,
+): { sim: string | undefined; show: string; replay: string | undefined } {
+  const { sim, show, replay, run: path = directory } = lead;
+  const run = basename(path) === "latest" ? [] : [path];
+  const command = (...words: string[]) =>
+    [gyre, ...words.map(quoted)].join(" ");
+  return {
+    sim: sim && command("sim", ...sim),
+    show: command("show", ...run, ...show),
+    replay: replay && command("replay", replay, ...run),
+  };
+}
+
+/** Returns the lines with those commands. */
 export function leadLines(
   { lead, directory }: Pick<CommandResult, "lead" | "directory">,
   gyre: string | undefined,
 ): string[] {
   if (!lead || !directory || !gyre) return [];
-  const { sim, show, replay, run: path = directory } = lead;
-  const run = basename(path) === "latest" ? [] : [path];
-  const command = (...words: string[]) =>
-    [gyre, ...words.map(quoted)].join(" ");
-  const debug = replay ? `    Debug: ${command("replay", replay, ...run)}` : "";
+  const { sim, show, replay } = leadCommands(lead, directory, gyre);
   return [
-    ...sim
-      ? [
-        `Look for a short run, which is easier to debug: ${
-          command("sim", ...sim)
-        }`,
-      ]
-      : [],
-    `Messages and logs: ${command("show", ...run, ...show)}${debug}`,
+    ...sim ? [`Look for a short run, which is easier to debug: ${sim}`] : [],
+    `Messages and logs: ${show}${replay ? `    Debug: ${replay}` : ""}`,
   ];
 }
 

@@ -11,17 +11,20 @@ import { eventsOf } from "../../runner/trace.ts";
 import { allAdvice } from "../../runtimes/runtimes.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { problemsOf } from "../analysis/test_causes.ts";
-import { fixLines } from "./fix_words.ts";
+import { fixNotes } from "./fix_words.ts";
+import type { Note } from "./note.ts";
 
 /** The line for a program that has printed its usage. */
 export const HOW_TO_PASS =
   "To pass arguments or variables, test one challenge at a time: gyre test 1 --bin PROGRAM --env NAME=VALUE -- ARGUMENTS";
 
-/** Returns the lines with the fix, if the run shows one of these mistakes. */
-export function beginnerMistakeLines(result: TestResult): string[] {
+/** Returns the notes with the fix, if the run shows one of these mistakes. */
+export function beginnerMistakeNotes(result: TestResult): Note[] {
   const { node, text: crash = "" } =
     result.pipeEvents.find(({ e }) => e === "exit") ?? {};
-  if (result.history.length === 0 && USAGE.test(crash)) return [HOW_TO_PASS];
+  if (result.history.length === 0 && USAGE.test(crash)) {
+    return [{ text: HOW_TO_PASS }];
+  }
   const last = result.messages.findLast((one) =>
     one.dest === node && isInternal(one) && one.arrivedUs !== undefined
   );
@@ -30,8 +33,11 @@ export function beginnerMistakeLines(result: TestResult): string[] {
     !/"type":\s*"\w/.test(crash);
   if (last && isComplaint && !/"type"\s*:/.test(last.line)) {
     return [
-      `Cause: ${last.src} sent ${node} a message without 'type'.`,
-      ...fixLines({ kind: "add-type" }),
+      {
+        label: "Cause",
+        text: `${last.src} sent ${node} a message without 'type'.`,
+      },
+      ...fixNotes({ kind: "add-type" }),
     ];
   }
   // If a node never answered "init", look in its log: its main loop may have
@@ -40,11 +46,11 @@ export function beginnerMistakeLines(result: TestResult): string[] {
   const [silent] = setUp?.nodes ?? [];
   const error = silent ? result.warnings[silent] ?? "" : crash;
   const [fix] = allAdvice("fixFor").flatMap((fixFor) => fixFor(error) ?? []);
-  if (fix !== undefined) return [`  Fix: ${fix}.`];
+  if (fix !== undefined) return [{ label: "Fix", text: `${fix}.` }];
   if (/key ?does ?not ?exist/i.test(crash)) {
-    return fixLines(remedyForMissingKey(result, node!));
+    return fixNotes(remedyForMissingKey(result, node!));
   }
-  return fixLines(remedyForOverdue(result) ?? remedyForErrorReply(result));
+  return fixNotes(remedyForOverdue(result) ?? remedyForErrorReply(result));
 }
 
 /** Only an addition can be answered early. Other requests need their result first. */

@@ -21,6 +21,11 @@ export function joinCoverage(
   };
 }
 
+/** Returns the line for the results of {@linkcode blindSpotsOf}. */
+export function blindSpotLine(spots: readonly string[]): string {
+  return `${NOT_CHECKED} ${listed(spots)}.`;
+}
+
 /**
  * Lists each kind of bug that the search couldn't find, and how to check for
  * it. Leaks are always listed, because short runs can't reveal them.
@@ -29,11 +34,11 @@ export function joinCoverage(
  * if they can't on this machine.
  * @param unchecked The bugs that this workload can't reveal.
  */
-export function blindSpotLine(
+export function blindSpotsOf(
   search: Coverage,
   forNative?: string,
   unchecked: readonly string[] = [],
-): string {
+): string[] {
   const runtime = RUNTIMES.find(({ name }) => name === search.runtime);
   const how = forNative ? `: ${forNative}` : "";
   const native = `search with a native build${how}`;
@@ -55,10 +60,5 @@ export function blindSpotLine(
     ...runtime?.blindSpots(search) ?? [],
     { bugs: "leaks", step: "use gyre leaks" },
   ];
-  return `${NOT_CHECKED} ${
-    listed([
-      ...unchecked,
-      ...spots.map(({ bugs, step }) => `${bugs} (${step})`),
-    ])
-  }.`;
+  return [...unchecked, ...spots.map(({ bugs, step }) => `${bugs} (${step})`)];
 }

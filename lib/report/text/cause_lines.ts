@@ -10,7 +10,8 @@ import {
 } from "../../explain/traffic.ts";
 import { listed } from "../../util/listed.ts";
 import { phrasesOf, shown, textOf } from "./cause_words.ts";
-import { fixLines, fixText } from "./fix_words.ts";
+import { fixNotes, fixText } from "./fix_words.ts";
+import { type Note, noteLines } from "./note.ts";
 
 /** A result of `explain` or `explainPrograms`. It `isUnrelated` if its messages don't concern the failed operations. */
 export type AnyCause = (Cause | ProgramCause) & { isUnrelated?: boolean };
@@ -59,18 +60,31 @@ export function causeLines(
   // directly below the problem that it illustrates.
   const rank = ({ kind }: AnyCause) => kind === "operations" ? 0 : 1;
   return causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) => {
-    const { kind } = cause;
-    if (isRisk(cause)) return `Hint: ${hintOf(cause, timeOf)}`;
-    const sentence = sentenceOf(cause, timeOf);
-    const isFact = FACTS.includes(kind) || cause.isUnrelated;
+    const notes = causeNotes(cause, timeOf, usesLibrary);
     return [
-      ...kind === "operations"
-        ? []
-        : [`${isFact ? "Seen" : "Cause"}: ${sentence}.`],
-      ...hasTimeline ? [] : evidenceLines(cause, timeOf),
-      ...fixLines(cause.remedy, usesLibrary),
+      ...noteLines(notes.filter(({ label }) => label !== "Fix")),
+      ...hasTimeline || isRisk(cause) ? [] : evidenceLines(cause, timeOf),
+      ...noteLines(notes.filter(({ label }) => label === "Fix")),
     ];
   });
+}
+
+/** Returns the statement of a cause and its fix, without the evidence. */
+export function causeNotes(
+  cause: AnyCause,
+  timeOf: TimeFormat,
+  usesLibrary: boolean,
+): Note[] {
+  const { kind, isUnrelated, remedy } = cause;
+  if (isRisk(cause)) return [{ label: "Hint", text: hintOf(cause, timeOf) }];
+  const statement: Note = {
+    label: FACTS.includes(kind) || isUnrelated ? "Seen" : "Cause",
+    text: `${sentenceOf(cause, timeOf)}.`,
+  };
+  return [
+    ...kind === "operations" ? [] : [statement],
+    ...fixNotes(remedy, usesLibrary),
+  ];
 }
 
 /** Describes a cause and its fix in one line. */

@@ -1,5 +1,6 @@
 /** Puts remedies into words. */
 import type { Remedy } from "../../explain/remedy.ts";
+import type { Note } from "./note.ts";
 
 /** Formats a duration, with a fraction only if it is very short. */
 function duration(ms: number): string {
@@ -88,10 +89,12 @@ export function fixText(remedy: Remedy, usesLibrary = false): string {
   }
 }
 
-/** Returns the line "Fix:", if there is a remedy. */
-export function fixLines(
+/** Returns the note "Fix", if there is a remedy. */
+export function fixNotes(
   remedy: Remedy | undefined,
   usesLibrary = false,
-): string[] {
-  return remedy ? [`  Fix: ${fixText(remedy, usesLibrary)}.`] : [];
+): Note[] {
+  return remedy
+    ? [{ label: "Fix", text: `${fixText(remedy, usesLibrary)}.` }]
+    : [];
 }

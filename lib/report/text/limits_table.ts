@@ -60,7 +60,10 @@ export function limitLines(
       const reasons = traffic && !one.met
         ? figureLines(one.figure, traffic)
         : [];
-      return [rows[i] + remarkOn(one), ...reasons.map((line) => `    ${line}`)];
+      return [
+        rows[i] + (one.met ? "" : `   ${missText(one)}`),
+        ...reasons.map((line) => `    ${line}`),
+      ];
     }),
     ...traffic && missed.length > 0
       ? [...differenceLines(missed, traffic), ...lackLines(traffic)]
@@ -68,9 +71,9 @@ export function limitLines(
   ];
 }
 
-function remarkOn({ figure, value, met, doubtful }: CheckedLimit): string {
-  if (met) return "";
-  if (doubtful) return "   not judged";
-  if (value === undefined) return "   not measured";
-  return figure === "messagesPerOperation" ? "   too many" : "   too slow";
+/** Describes a limit that was not met, in two words. */
+export function missText({ figure, value, doubtful }: CheckedLimit): string {
+  if (doubtful) return "not judged";
+  if (value === undefined) return "not measured";
+  return figure === "messagesPerOperation" ? "too many" : "too slow";
 }

@@ -17,30 +17,55 @@ const MAX_PLACES = 5;
 /** The largest number of calls of one stack that are shown. */
 const MAX_CALLS = 3;
 
+const LABELS: Readonly<Record<Item["kind"], string>> = {
+  sent: "Sent by",
+  waits: "Waits at",
+  runs: "Runs at",
+};
+
 /** A heading, and the places below it. */
-interface Item {
+export interface Item {
+  kind: "sent" | "waits" | "runs";
   heading: string;
-  label: string;
   stack: Stack;
 }
 
-export function placeLines(lines: SourceLines): string[] {
+/** Returns the items that fit beside the blocks that never ran. */
+export function shownItems(lines: SourceLines): Item[] {
+  return fitted(itemsOf(lines), MAX_PLACES - lines.neverRan.length);
+}
+
+/** Says why there are no lines, or which limits they have. */
+export function lineCaveats(lines: SourceLines): string[] {
   const { neverRan, fromOtherRun, lack } = lines;
-  const items = [
-    ...fitted(itemsOf(lines), MAX_PLACES - neverRan.length),
-    ...neverRan.map((block) => ({
-      heading: blockText(block),
-      label: "Never ran",
-      stack: [block],
-    })),
-  ];
-  if (items.length === 0) {
+  if (shownItems(lines).length + neverRan.length === 0) {
     return [
       lack
         ? `No lines of your code: ${lackText(lack)}.`
         : "Gyre repeated the run to watch your code, but found no line to add.",
     ];
   }
+  return [
+    ...fromOtherRun
+      ? [
+        `${
+          fromOtherRun === "all" ? "These lines" : "The lines that never ran"
+        } come from another run, which failed in the same way.`,
+      ]
+      : [],
+    ...lack ? [`Not checked for code that never ran: ${lackText(lack)}.`] : [],
+  ];
+}
+
+export function placeLines(lines: SourceLines): string[] {
+  const items = [
+    ...shownItems(lines).map((one) => ({ ...one, label: LABELS[one.kind] })),
+    ...lines.neverRan.map((block) => ({
+      heading: blockText(block),
+      label: "Never ran",
+      stack: [block],
+    })),
+  ];
   const nameOf = placeNamer(items.flatMap(({ stack }) => stack));
   const rows = indentedTable(
     items.flatMap(({ label, stack }) =>
@@ -56,17 +81,10 @@ export function placeLines(lines: SourceLines): string[] {
   );
   return [
     ...items.flatMap(({ heading, stack }, i) => [
-      ...heading === items[i - 1]?.heading ? [] : [heading],
+      ...heading === items[i - 1]?.heading ? [] : [`${heading}:`],
       ...rows.splice(0, stack.length),
     ]),
-    ...fromOtherRun
-      ? [
-        `${
-          fromOtherRun === "all" ? "These lines" : "The lines that never ran"
-        } come from another run, which failed in the same way.`,
-      ]
-      : [],
-    ...lack ? [`Not checked for code that never ran: ${lackText(lack)}.`] : [],
+    ...lineCaveats(lines),
   ].map(plainText);
 }
 
@@ -92,21 +110,21 @@ export function placeNamer(places: readonly Place[]): (place: Place) => string {
 
 function itemsOf({ stuck, sent, frequent }: SourceLines): Item[] {
   return [
-    ...stuck.map(({ node, isRunning, stack }) => ({
-      heading: `${node} at the end of the run:`,
-      label: isRunning ? "Runs at" : "Waits at",
+    ...stuck.map(({ node, isRunning, stack }): Item => ({
+      kind: isRunning ? "runs" : "waits",
+      heading: `${node} at the end of the run`,
       stack,
     })),
-    ...sent.map((one) => ({
-      heading: `${messageText(one)}:`,
-      label: "Sent by",
+    ...sent.map((one): Item => ({
+      kind: "sent",
+      heading: messageText(one),
       stack: one.stack,
     })),
-    ...frequent.map(({ type, count, share, stack }) => ({
+    ...frequent.map(({ type, count, share, stack }): Item => ({
+      kind: "sent",
       heading: `${count.toLocaleString("en")} messages ${shown(type)}, ${
         Math.round(100 * share)
-      } % of the nodes' traffic:`,
-      label: "Sent by",
+      } % of the nodes' traffic`,
       stack,
     })),
   ];
@@ -158,8 +176,8 @@ function messageText(
 
 function blockText({ opener }: Block): string {
   return opener?.code
-    ? `Inside \`${opener.code.replace(/^\} | ?[{:]$/g, "")}\`:`
-    : "Code that no node reached:";
+    ? `Inside \`${opener.code.replace(/^\} | ?[{:]$/g, "")}\``
+    : "Code that no node reached";
 }
 
 function lackText(lack: Lack): string {

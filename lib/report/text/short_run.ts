@@ -6,7 +6,8 @@ import type { TestResult } from "../../runner/result.ts";
 import { plural } from "../../util/plural.ts";
 import { causeLines } from "./cause_lines.ts";
 import { preciseSeconds } from "./event_words.ts";
-import { beginnerMistakeLines } from "./beginner_mistakes.ts";
+import { beginnerMistakeNotes } from "./beginner_mistakes.ts";
+import { noteLines } from "./note.ts";
 import { MAX_LINE } from "../analysis/hints.ts";
 import { switchLines } from "./switch_lines.ts";
 import {
@@ -17,7 +18,7 @@ import {
 import { threadLines } from "./thread_lines.ts";
 import { type LogLine, timelineOf } from "./timeline.ts";
 import { problemLines } from "./verdict.ts";
-import { threadErrorLines } from "../analysis/node_error.ts";
+import { threadErrorNotes } from "../analysis/node_error.ts";
 
 /** A run of `gyre sim`. */
 export interface ShortRun {
@@ -89,8 +90,10 @@ export function runLines(
       usesLibrary: result.causes !== undefined,
     }),
     ...result.threadSwitch ? switchLines(result.threadSwitch) : [],
-    ...threadErrorLines(result),
-    ...beginnerMistakeLines(result),
+    ...noteLines([
+      ...threadErrorNotes(result),
+      ...beginnerMistakeNotes(result),
+    ]),
     ...threadLines(result),
     ...notes,
   ];

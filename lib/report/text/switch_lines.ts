@@ -1,6 +1,7 @@
 /** Describes the thread switch that triggers a failure. */
 import type { ThreadSwitch } from "../../runner/threads/switch.ts";
 import type { Place } from "../../runtimes/shared/place.ts";
+import { type Note, noteText } from "./note.ts";
 import { fileAndLine } from "./thread_lines.ts";
 import { indentedTable } from "../../util/columns.ts";
 
@@ -11,25 +12,40 @@ import { indentedTable } from "../../util/columns.ts";
  */
 const LOCK = /(?<![bc])lock|\.(read|write)\(\)|…$/i;
 
-export function switchLines({ unit, place }: ThreadSwitch): string[] {
+/** The experiment that shows that the place of a switch matters. */
+export const SWITCH_PROOF =
+  "The run fails if it waits only there, and passes if it doesn't.";
+/** The advice for a place without a line. */
+export const FOR_SWITCH_LINE =
+  "For the line, Gyre needs both addr2line, from binutils, and debug information, which comes with -g or with the source as --bin.";
+
+export function switchNote({ unit, place }: ThreadSwitch): Note {
   if (place === undefined) {
-    return [`Seen: the failure depends on the order of ${unit}s.`];
+    const text = `the failure depends on the order of ${unit}s.`;
+    return { label: "Seen", text };
   }
-  const { node, frames } = place;
-  const code = frames[0]?.code;
+  const code = place.frames[0]?.code;
   const step = !code || LOCK.test(code) ? "took a lock" : "used shared state";
+  return {
+    label: "Cause",
+    text: `a ${unit} of ${place.node} was overtaken just before it ${step}.`,
+  };
+}
+
+export function switchLines(threadSwitch: ThreadSwitch): string[] {
+  const statement = noteText(switchNote(threadSwitch));
+  if (threadSwitch.place === undefined) return [statement];
+  const { frames } = threadSwitch.place;
   return [
-    `Cause: a ${unit} of ${node} was overtaken just before it ${step}.`,
+    statement,
     ...indentedTable(
       frames.toReversed().map((frame) => [
         labelOf(frame),
         frame.line ? frame.code ?? frame.name ?? "" : "",
       ]),
     ),
-    "  The run fails if it waits only there, and passes if it doesn't.",
-    ...frames[0]?.line ? [] : [
-      "  For the line, Gyre needs both addr2line, from binutils, and debug information, which comes with -g or with the source as --bin.",
-    ],
+    `  ${SWITCH_PROOF}`,
+    ...frames[0]?.line ? [] : [`  ${FOR_SWITCH_LINE}`],
   ];
 }
 

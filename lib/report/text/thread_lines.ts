@@ -17,14 +17,18 @@ const NUMBERS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
 
 /** Describes the data races and the blocked threads of a run that did not pass. */
 export function threadLines(result: TestResult): string[] {
-  const stuck = stuckNodes(result);
-  const blocked = stuck.find(({ waits }) => waits.length > 0);
-  const looping = stuck.find(({ node }) => node === result.looping);
-  const first = looping ?? blocked ?? stuck[0];
+  const first = firstStuck(result);
   return [
     ...first ? stacksLines(first, result.looping) : [],
     ...raceLines(result),
   ];
+}
+
+/** Returns the stacks that say most about a run that did not pass. */
+export function firstStuck(result: TestResult): Stacks | undefined {
+  const stuck = stuckNodes(result);
+  return stuck.find(({ node }) => node === result.looping) ??
+    stuck.find(({ waits }) => waits.length > 0) ?? stuck[0];
 }
 
 /**

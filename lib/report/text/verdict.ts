@@ -11,7 +11,8 @@ import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../util/listed.ts";
 import { causeLines, seconds } from "./cause_lines.ts";
 import type { Figures } from "../analysis/figures.ts";
-import { beginnerMistakeLines } from "./beginner_mistakes.ts";
+import { beginnerMistakeNotes } from "./beginner_mistakes.ts";
+import { noteLines } from "./note.ts";
 import { gapText, shownText } from "./gap_words.ts";
 import {
   cautionsOf,
@@ -21,7 +22,7 @@ import {
 } from "../analysis/hints.ts";
 import { lagText } from "../analysis/lag.ts";
 import { limitLines } from "./limits_table.ts";
-import { threadErrorLines } from "../analysis/node_error.ts";
+import { threadErrorNotes } from "../analysis/node_error.ts";
 import type { Stuck } from "../analysis/stuck.ts";
 import { gradeOf, type Summary } from "../analysis/summary.ts";
 import { causesOfTest, problemsOf } from "../analysis/test_causes.ts";
@@ -62,8 +63,10 @@ export function verdictLines(
       `${headline(first!)}.`,
       ...others.map((line) => `  ${line}`),
       ...causeLines(causesOfTest(result), seconds),
-      ...threadErrorLines(result),
-      ...beginnerMistakeLines(result),
+      ...noteLines([
+        ...threadErrorNotes(result),
+        ...beginnerMistakeNotes(result),
+      ]),
       ...threadLines(result),
       ...result.failure === undefined ? [cost, ...lateLines(summary)] : [],
       ...challengeNotes(summary),
