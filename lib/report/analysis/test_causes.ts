@@ -115,7 +115,10 @@ function overdueCauses(result: TestResult): AnyCause[] {
     cause
       ? {
         ...cause,
-        messages: cause.messages.filter(({ m }) => m < before.length),
+        messages: cause.messages.filter(({ m }) => m < before.length).map(
+          ({ reply, ...one }) =>
+            reply! < before.length ? { ...one, reply: reply! } : one,
+        ),
       }
       : []
   );
