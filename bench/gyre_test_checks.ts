@@ -237,17 +237,20 @@ async function run(
   steps["report"] = () =>
     reportPage(result(), {
       summary,
-      nodeIds: options.nodeIds,
-      verdict,
+      options,
+      invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
+      commands: {},
+      text: verdict,
       logs: {},
     });
   const rss = () => Math.round(process.resourceUsage().maxRSS / 1024);
   const before = rss();
-  const times = Object.entries(steps).map(([name, run]) => {
+  const times: string[] = [];
+  for (const [name, run] of Object.entries(steps)) {
     const start = cpuSeconds();
-    run();
-    return `${name} ${(cpuSeconds() - start).toFixed(2)} s`;
-  });
+    await run();
+    times.push(`${name} ${(cpuSeconds() - start).toFixed(2)} s`);
+  }
   console.log(
     `${workloadName}, ${history.length} operations: ${
       times.join(", ")

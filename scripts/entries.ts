@@ -7,6 +7,7 @@ export const ENTRIES: readonly string[] = [
   ...Object.keys(COMMANDS).map((name) => `commands/${name}`),
   "commands/challenges/worker",
   "commands/challenges/stated/shell_words",
+  "report/pages/formatter",
   "search/programs/worker",
   "search/nodes/translate",
   "search/nodes/worker",

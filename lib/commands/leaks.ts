@@ -1,4 +1,5 @@
 /** `gyre leaks`: finds leaked callbacks in any program. */
+import process from "node:process";
 import { THRESHOLDS } from "../leaks/by_line/thresholds.ts";
 import type { LeakOptions } from "../leaks/sample.ts";
 import { findLeaks } from "../leaks/find_leaks.ts";
@@ -10,6 +11,7 @@ import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
+import type { Invocation } from "../report/pages/first_screen.ts";
 import { withStore } from "../report/terminal/command_result.ts";
 import { nodeErrorOf } from "../report/analysis/node_error.ts";
 import { createStore, LEAK_GRADES } from "../report/store/store.ts";
@@ -34,10 +36,12 @@ import type {
   TaskResult,
   Workshop,
 } from "./challenges/command.ts";
-import { COMMANDS } from "./commands.ts";
+import { withSeed } from "./challenges/arguments.ts";
+import { COMMANDS, type Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
 import { NO_WORDS, randomSeed, testCommandOf } from "./test_options.ts";
 import { TEST } from "./test_flags.ts";
+import { typedCommand } from "./typed_command.ts";
 
 /**
  * The time between progress lines of a real-time run, when stderr is not a
@@ -121,6 +125,7 @@ interface Experiment {
   strict: boolean;
   challenge: ChosenChallenge | undefined;
   args: readonly string[];
+  invocation: Invocation;
 }
 
 export const LEAKS_COMMAND: ChallengeCommand<Flags, Experiment> = {
@@ -140,16 +145,22 @@ export const LEAKS_COMMAND: ChallengeCommand<Flags, Experiment> = {
 };
 
 /** Runs `gyre leaks`, and returns its exit code. */
-export function main(args: readonly string[]): Promise<number> {
-  return eachChallenge(LEAKS_COMMAND, args);
+export function main(args: readonly string[], self: Self): Promise<number> {
+  const gyre = typedCommand(self.typed, process);
+  return eachChallenge({ ...LEAKS_COMMAND, gyre }, args);
 }
 
 /** Reads the flags as `gyre test --virtual-time` does, and builds a source. */
 async function prepare(
   request: Request<typeof FLAGS>,
-  { warn, build }: Workshop,
+  { warn, build, gyre }: Workshop,
 ): Promise<Task<Experiment>> {
   const { parsed, args } = request;
+  const invocation = {
+    gyre,
+    program: parsed.values.bin,
+    startedMs: Date.now(),
+  };
   const flags = { ...givenValues(parsed), "virtual-time": true };
   const { source, challenge, hasDefaultWorkload, options, warnings } =
     testCommandOf(flags, request);
@@ -183,6 +194,7 @@ async function prepare(
       strict: parsed.values.strict,
       challenge,
       args,
+      invocation,
     },
     test: { ...options, bin },
     needs: pace ? "core" : "machine",
@@ -195,8 +207,8 @@ async function run(
   experiment: Experiment,
   context: RunContext,
 ): Promise<TaskResult<Experiment>> {
-  const { test, challenge, args, strict } = experiment;
-  const { workload, seed, date, pace, nodeIds: [node] } = test;
+  const { test, challenge, args, strict, invocation } = experiment;
+  const { workload, seed, date, pace } = test;
   const load = createWorkload(workload, test) as LeakOptions["load"];
   const result = await watch(experiment, load, context);
   const store = createStore(workload);
@@ -206,6 +218,7 @@ async function run(
   const grade = isExcused ? "valid" : LEAK_GRADES[verdict.verdict];
   const stored = {
     kind: "leaks" as const,
+    program: invocation.program,
     ...verdict,
     ...byLine,
     passed: grade === "valid",
@@ -219,7 +232,7 @@ async function run(
       { ...samples.at(-1), live: undefined, control: undefined },
   };
   const reason = "reason" in verdict && verdict.reason;
-  const outcome = withStore({
+  const outcome = await withStore({
     // A leak that was found before the interruption is still reported.
     grade: context.signal.aborted && verdict.verdict !== "leak"
       ? "interrupted"
@@ -229,8 +242,12 @@ async function run(
     lines: stored.text,
     json: stored,
     repeat: `add --seed ${seed}${pace ? ` --date ${date}` : ""}`,
-  }, () => {
-    saveLeaks(store.directory, stored, result, node!);
+  }, async () => {
+    const again = withSeed(args, { seed, date: pace && date });
+    const repeat = `${invocation.gyre} leaks ${again}`;
+    const options = { ...test, load };
+    const run = { stored, result, options, invocation, repeat };
+    await saveLeaks(store.directory, run);
     return shown;
   });
   return { ...outcome, ...reason === "out-of-time" && { retry: experiment } };

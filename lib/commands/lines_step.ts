@@ -3,7 +3,6 @@ import {
   type FailedRun,
   findLines,
   lackOfObserver,
-  needsLines,
 } from "../lines/find_lines.ts";
 import type { Machine } from "../process/machine.ts";
 import type { SourceLines } from "../report/analysis/source_lines.ts";
@@ -42,8 +41,8 @@ export async function linesStep(
   repeater: Repeater,
   { isRow, signal }: RunContext,
 ): Promise<Pick<TaskResult<never>, "addLines" | "forLines">> {
-  const { options: { bin, named }, result, stored } = test;
-  if (!named || signal.aborted || !needsLines(result, stored)) return {};
+  const { options: { bin, named }, needsRepeat } = test;
+  if (!named || signal.aborted || !needsRepeat) return {};
   if (!isRow) {
     return {
       addLines: (context) => addLines(directory, test, repeater, context),
@@ -85,7 +84,7 @@ async function addLines(
   clearInterval(timer);
   const text = placeLines(found.lines);
   try {
-    if (!signal.aborted) saveLines(directory, test, found, text);
+    if (!signal.aborted) await saveLines(directory, test, found, text);
   } catch (error) {
     note(`The lines can't be stored: ${(error as Error).message}`);
   }

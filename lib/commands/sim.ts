@@ -1,6 +1,7 @@
 /** `gyre sim`: searches many short runs for a failure. */
 import process from "node:process";
 import { summaryOf } from "../report/analysis/summary.ts";
+import type { Invocation } from "../report/pages/first_screen.ts";
 import type { Grade } from "../report/terminal/command_result.ts";
 import { NodeEngine } from "../search/nodes/engine.ts";
 import { prepareNode } from "../search/nodes/prepare.ts";
@@ -42,6 +43,7 @@ const NOT_REPEATED = Object.fromEntries(
 /** A search, and the command line that asked for it. */
 interface SimOptions extends Prepared {
   args: readonly string[];
+  invocation: Invocation;
 }
 
 /** Runs `gyre sim`, and returns its exit code. */
@@ -66,11 +68,17 @@ export function sim(
     gyre,
     exitCodes: EXIT_CODES,
     async prepare(request, workshop) {
+      const { bin, node } = request.parsed.values;
+      const invocation = {
+        gyre: workshop.gyre,
+        program: bin ?? node,
+        startedMs: Date.now(),
+      };
       const prepared = request.parsed.given.includes("bin")
         ? await forProgram(request, workshop)
         : await forNodes(request);
       return {
-        options: { ...prepared, args: request.args },
+        options: { ...prepared, args: request.args, invocation },
         test: prepared.test,
         needs: "machine",
         errorGrade: prepared.plan.noVerdictGrade,
@@ -98,7 +106,7 @@ async function forNodes(request: SimRequest): Promise<Prepared> {
 }
 
 async function search(
-  { plan, workers, start, forRaces, args }: SimOptions,
+  { plan, workers, start, forRaces, args, invocation }: SimOptions,
   program: string,
   context: RunContext,
 ): Promise<TaskResult<SimOptions>> {
@@ -124,6 +132,7 @@ async function search(
       width: workers.size,
       forRaces: forRaces && (() => forRaces(context)),
       commandWith,
+      invocation,
       signal,
       progress,
       isRow,

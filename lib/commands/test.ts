@@ -2,6 +2,7 @@
 import { join, parse } from "node:path";
 import process from "node:process";
 import { leadOf } from "../inspect/lead.ts";
+import { needsLines } from "../lines/find_lines.ts";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { staysFree } from "../process/capacity.ts";
 import type { Machine } from "../process/machine.ts";
@@ -11,6 +12,7 @@ import { system } from "../process/system/system.ts";
 import { withStore } from "../report/terminal/command_result.ts";
 import { maelstromLines } from "../report/terminal/maelstrom_lines.ts";
 import { progressText } from "../report/terminal/progress.ts";
+import type { Invocation } from "../report/pages/first_screen.ts";
 import { saveTest } from "../report/store/save.ts";
 import { createStore, isDiskFull, lastRun } from "../report/store/store.ts";
 import {
@@ -30,6 +32,7 @@ import { onAbort } from "../util/on_abort.ts";
 import { quoted } from "../util/shell.ts";
 import { nodeErrorOf } from "../report/analysis/node_error.ts";
 import { mayBeDelay } from "../search/delays.ts";
+import { withSeed } from "./challenges/arguments.ts";
 import type {
   ChallengeCommand,
   Request,
@@ -60,6 +63,7 @@ interface GradedTest {
   grading: Grading;
   /** The arguments of `gyre sim` for the same test. */
   sim: readonly string[];
+  invocation: Invocation;
 }
 
 export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
@@ -97,9 +101,14 @@ function isNamedMaelstrom(): boolean {
 
 async function prepare(
   request: Request<typeof TEST.flags>,
-  { warn, build }: Workshop,
+  { warn, build, gyre }: Workshop,
 ): Promise<Task<GradedTest>> {
   const { parsed, args } = request;
+  const invocation = {
+    gyre,
+    program: parsed.values.bin,
+    startedMs: Date.now(),
+  };
   if (parsed.values.date !== undefined && !parsed.values["virtual-time"]) {
     throw new UsageError("--date needs --virtual-time");
   }
@@ -121,6 +130,7 @@ async function prepare(
       test,
       grading: { args, challenge, strict },
       sim: simArguments(request, test),
+      invocation,
     },
     test,
     needs: test.pace ? "core" : hasLimits ? "machine" : "cpu-time",
@@ -161,7 +171,7 @@ function defaultWorkloadText(
 }
 
 async function run(
-  { test, grading, sim }: GradedTest,
+  { test, grading, sim, invocation }: GradedTest,
   context: RunContext,
 ): Promise<TaskResult<GradedTest>> {
   const start = performance.now();
@@ -179,11 +189,23 @@ async function run(
   const wasFree = wasFreeBefore && await isFree();
   const summary = summaryOf(result, options, { ...grading, wasFree }, ms);
   const lines = verdictLines(result, options, summary, lastRun(summary));
-  const stored = { ...summary, text: lines };
-  const ended = { stored, result, options, logs };
+  const { program, gyre } = invocation;
+  const stored = { kind: "test" as const, program, ...summary, text: lines };
   const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
   const grade = context.signal.aborted ? "interrupted" : gradeOf(summary);
-  const verdict = withStore({
+  const lead = summary.passed || grade === "interrupted" ? undefined : {
+    ...leadOf(result, options, summary, logs),
+    // Name the run's own directory, because running the suggested search
+    // would replace store/latest.
+    ...canShrink(result, options) && { sim, run: directory },
+  };
+  const repeat = `${gyre} test ${withSeed(grading.args, summary)}`;
+  const needsRepeat = needsLines(result, summary);
+  const ended = {
+    ...{ stored, result, options, logs },
+    ...{ invocation, repeat, lead, needsRepeat },
+  };
+  const verdict = await withStore({
     grade,
     shade: shadeOf(summary),
     summary: shortVerdict(result, summary),
@@ -191,14 +213,9 @@ async function run(
     json: stored,
     repeat: `add --seed ${options.seed}${date}`,
     nodeError: summary.passed ? undefined : nodeErrorOf(result),
-    lead: summary.passed || grade === "interrupted" ? undefined : {
-      ...leadOf(result, options, summary, logs),
-      // Name the run's own directory, because running the suggested search
-      // would replace store/latest.
-      ...canShrink(result, options) && { sim, run: directory },
-    },
-  }, () => {
-    saveTest(directory, ended);
+    lead,
+  }, async () => {
+    await saveTest(directory, ended);
     return context.isRow ? directory : shown();
   });
   const isDoubtful = !options.pace && grade !== "interrupted" &&
@@ -206,9 +223,7 @@ async function run(
       ? result.history.some(({ unanswered }) => unanswered)
       : mayBeDelay(result, options));
   const step = await linesStep(directory, ended, {
-    args: ["test", ...withSeed(grading.args, options.seed)].map(quoted).join(
-      " ",
-    ),
+    args: `test ${withSeed(grading.args, { seed: options.seed })}`,
     play(options, machine, watch) {
       const repeat = new TestRun(options, machine, { print() {} });
       watch(repeat);
@@ -224,15 +239,8 @@ async function run(
   return {
     ...verdict,
     ...step,
-    ...isDoubtful && { retry: { test: options, grading, sim } },
+    ...isDoubtful && { retry: { test: options, grading, sim, invocation } },
   };
-}
-
-/** Adds a seed to a command line that has none, before the program's arguments. */
-function withSeed(args: readonly string[], seed: number): readonly string[] {
-  const end = [...args, "--"].indexOf("--");
-  const hasSeed = args.slice(0, end).some((word) => /^--seed(=|$)/.test(word));
-  return hasSeed ? args : args.toSpliced(end, 0, "--seed", String(seed));
 }
 
 /** Runs a test and shows its progress, until it ends or the user interrupts. */

@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { leadOf } from "../inspect/lead.ts";
+import { needsLines } from "../lines/find_lines.ts";
 import type { CommandResult } from "../report/terminal/command_result.ts";
 import { type EndedTest, saveTest } from "../report/store/save.ts";
 import {
@@ -27,7 +28,8 @@ export const SHORT_GRADING: Grading = {
 };
 
 /** The facts about a search that are stored with its run. */
-interface SearchFacts {
+export interface SearchFacts
+  extends Pick<EndedTest, "invocation" | "remarks" | "unchecked"> {
   /** The command that repeats the run. */
   command: string;
   challenge: SearchedChallenge | undefined;
@@ -42,20 +44,32 @@ export interface RunRecord extends Pick<CommandResult, "lead" | "nodeError"> {
   test: EndedTest;
   demands: Played["demands"];
   /** @param parent The directory that contains `store`. */
-  save(parent: string): StoredResults & Store;
+  save(parent: string): Promise<StoredResults & Store>;
 }
 
 export function recordOf(
   run: Played,
-  { command, challenge: chosen, elapsedMs, linesOf }: SearchFacts,
+  { command, challenge: chosen, elapsedMs, linesOf, ...facts }: SearchFacts,
 ): RunRecord {
   const { seed, options, result } = run;
   const text = linesOf(TERMINAL_STEPS);
   const summary = summaryOf(result, options, SHORT_GRADING, elapsedMs);
   const challenge = chosen && { id: chosen.id, changed: chosen.changed };
-  const results = { ...summary, command, seed, challenge, text };
+  const results: StoredResults = {
+    kind: "sim",
+    program: facts.invocation.program,
+    ...summary,
+    ...{ command, seed, challenge, text },
+  };
   const logs = new TimedLogs(run.logs);
+  const lead = summary.passed
+    ? undefined
+    : leadOf(result, options, summary, logs);
   const test = {
+    ...facts,
+    lead,
+    repeat: command,
+    needsRepeat: !!options.named && needsLines(result, results),
     stored: results,
     result,
     options,
@@ -66,12 +80,12 @@ export function recordOf(
     results,
     test,
     demands: run.demands,
-    lead: summary.passed ? undefined : leadOf(result, options, summary, logs),
+    lead,
     nodeError: summary.passed ? undefined : nodeErrorOf(result),
-    save(parent) {
+    async save(parent) {
       const store = createStore(options.workload, parent);
       writeLogs(store.directory, run);
-      saveTest(store.directory, test);
+      await saveTest(store.directory, test);
       return { ...results, ...store };
     },
   };

@@ -16,14 +16,16 @@ import { CROWDED } from "./programs/draw_run.ts";
 import { MAX_RUNS } from "./real_time/engine.ts";
 import { Seeds } from "./seeds.ts";
 import type { SearchPlan } from "./plan.ts";
-import { recordOf, type RunRecord } from "./record.ts";
+import { recordOf, type RunRecord, type SearchFacts } from "./record.ts";
 import {
   failureLines,
+  failureRemarks,
   noVerdictLine,
   noVerdictLines,
   passLines,
   progressText,
   realTimeLine,
+  uncheckedOf,
 } from "./words.ts";
 
 /** The time in which runs with a race detector start, after a search without one. */
@@ -38,6 +40,7 @@ export interface SearchContext {
   width: number;
   /** Returns the user's command with other values for some flags. */
   commandWith(flags: Record<string, string | undefined>): string;
+  invocation: SearchFacts["invocation"];
   /** Aborts when the user interrupts. The engine's runs then reject. */
   signal: AbortSignal;
   /** Describes the present step. */
@@ -84,7 +87,10 @@ export class Search {
   async run(): Promise<SearchResult> {
     const verdict = await this.#search();
     try {
-      return this.#result(verdict, this.#record?.save(this.#context.directory));
+      return this.#result(
+        verdict,
+        await this.#record?.save(this.#context.directory),
+      );
     } catch (error) {
       throw new LateError(this.#result(verdict), error);
     }
@@ -180,13 +186,17 @@ export class Search {
 
   #passed(last: Played): void {
     const lines = passLines(last, this.#seeds, this.#plan, this.#elapsedMs());
-    if (this.#plan.seeds === 1) this.#show(last, () => lines);
-    else this.#conclude(lines);
+    if (this.#plan.seeds !== 1) return this.#conclude(lines);
+    const unchecked = [
+      "other seeds (use --seeds)",
+      ...uncheckedOf(last, this.#seeds, this.#plan) ?? [],
+    ];
+    this.#show(last, { linesOf: () => lines, unchecked });
   }
 
   #noVerdict(run: Played): void {
     if (!isWorthShowing(run.result)) this.#conclude([noVerdictLine(run)]);
-    else this.#show(run, (steps) => noVerdictLines(run, steps));
+    else this.#show(run, { linesOf: (steps) => noVerdictLines(run, steps) });
   }
 
   async #failed(found: Played): Promise<void> {
@@ -202,10 +212,10 @@ export class Search {
     const shown = isRepeatable && await this.#findSwitch(small) || small;
     const beyond = shrinks ? await this.#beyondChallenge(small) : [];
     const failure = { found, small, shown, isCutShort, again, beyond };
-    this.#show(
-      shown,
-      (steps) => failureLines(failure, this.#seeds, this.#plan, steps),
-    );
+    this.#show(shown, {
+      linesOf: (steps) => failureLines(failure, this.#seeds, this.#plan, steps),
+      remarks: failureRemarks(failure, this.#seeds),
+    });
   }
 
   /** Plays a run a second time, unless it hangs, differs anyway, or the user has interrupted. */
@@ -248,13 +258,12 @@ export class Search {
       .catch(() => []);
   }
 
-  /**
-   * Makes a run the result, which will be stored with the command that repeats it.
-   *
-   * @param linesOf Returns its text, with a timeline of at most so many lines.
-   */
-  #show(run: Played, linesOf: (steps: number) => string[]): void {
-    const { engine, commandWith } = this.#context;
+  /** Makes a run the result, which will be stored with the command that repeats it. */
+  #show(
+    run: Played,
+    words: Pick<SearchFacts, "linesOf" | "remarks" | "unchecked">,
+  ): void {
+    const { engine, commandWith, invocation } = this.#context;
     const command = commandWith({
       seed: String(run.seed),
       ...engine.flagsOf(run),
@@ -262,7 +271,13 @@ export class Search {
     });
     const { challenge } = this.#plan;
     const elapsedMs = this.#elapsedMs();
-    this.#record = recordOf(run, { command, challenge, elapsedMs, linesOf });
+    this.#record = recordOf(run, {
+      command,
+      challenge,
+      elapsedMs,
+      invocation,
+      ...words,
+    });
     this.#conclude(this.#record.results.text);
   }
 

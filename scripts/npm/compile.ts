@@ -17,11 +17,15 @@ const built = join(root, "dist/npm");
 const INLINE_MAP =
   /\/\/# sourceMappingURL=data:application\/json;base64,([\w+/=]+)\s*$/;
 
-/** The modules that import a package which is not optional, with its name. All have the MIT licence. */
-const BUNDLED: Readonly<Record<string, string>> = {
-  "lib/commands/challenges/stated/shell_words": "shell-quote",
-  "lib/search/nodes/strip_types": "sucrase",
-  "lib/process/wasi/shim": "@bjorn3/browser_wasi_shim",
+/** The modules that import a package which is not optional, with the licences by package. */
+const BUNDLED: Readonly<Record<string, Record<string, string>>> = {
+  "lib/commands/challenges/stated/shell_words": { "shell-quote": "MIT" },
+  "lib/report/pages/formatter": {
+    "highlight.js": "BSD-3-Clause",
+    marked: "MIT",
+  },
+  "lib/search/nodes/strip_types": { sucrase: "MIT" },
+  "lib/process/wasi/shim": { "@bjorn3/browser_wasi_shim": "MIT" },
 };
 
 /** All files below a folder. */
@@ -112,10 +116,11 @@ function moveMap(file: string): void {
 
 /** Replaces the modules that import packages with bundles, so that the package has no dependencies. */
 async function bundlePackages(compiled: string): Promise<void> {
-  for (const [module, name] of Object.entries(BUNDLED)) {
+  for (const [module, licences] of Object.entries(BUNDLED)) {
     const code = await runBundler(["--minify", `${module}.ts`], root);
-    const notice =
-      `// Contains ${name} and its dependencies: https://www.npmjs.com/package/${name} (MIT licence)`;
+    const notice = Object.entries(licences).map(([name, licence]) =>
+      `// Contains ${name} and its dependencies: https://www.npmjs.com/package/${name} (${licence} licence)`
+    ).join("\n");
     const file = join(compiled, `${module}.js`);
     Deno.writeTextFileSync(file, `${notice}\n${code}\n`);
     Deno.removeSync(`${file}.map`);

@@ -85,6 +85,7 @@ export async function sim(
       ...{ engine, width: 2, signal, directory },
       commandWith: (flags) =>
         `sim ${argumentsWith(args, { seeds: undefined, ...flags })}`,
+      invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
       progress() {},
       isRow: false,
     }).run();

@@ -33,10 +33,11 @@ async function checkPages(port: string): Promise<void> {
       .test(list),
     list,
   );
-  const [own, , other] = [...list.matchAll(/href="(.*?)"/g)]
+  const [own, , other] = [...list.matchAll(/<td><a href="(.*?)"/g)]
     .map(([, href]) => href!);
   const report = await request(port, own!);
-  assertStringIncludes(report.body, "Challenge 1, echo: passed.");
+  assertStringIncludes(report.body, "Challenge 1, echo ·");
+  assertStringIncludes(report.body, '<span class="word">passed<');
   assertStringIncludes(report.type!, "text/html");
   assertStringIncludes((await request(port, other!)).body, "&lt;b>.txt");
   const files = await request(port, `${own}?files`);

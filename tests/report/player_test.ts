@@ -1,13 +1,10 @@
 /** The player of reports, without a browser. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { COLOURS } from "../../lib/report/diagram/message_colours.ts";
-import { reportPage } from "../../lib/report/pages/report_page.ts";
 import type { CausedFault } from "../../lib/runner/nemesis.ts";
 import type { SentMessage } from "../../lib/runner/network.ts";
 import { traceOf } from "../../lib/runner/trace.ts";
 import { homeOf } from "../../playground/views/layout.ts";
 import { RecordedSession } from "../../playground/replay/session.ts";
-import { testOn } from "./test_on.ts";
 
 function message(
   sentMs: number,
@@ -140,52 +137,6 @@ Deno.test("player: the diagram of a large cluster has only the nodes involved", 
   };
   assertEquals(await lanesWith(false), ["n0", "n2"]);
   assertEquals(await lanesWith(true), ["c1", "n0", "n2"]);
-});
-
-Deno.test("player: the report's diagram gives a message the same colour", async () => {
-  const sent = [
-    ["c2", "n1", { type: "read", msg_id: 1 }],
-    ["n1", "n2", { type: "ping" }],
-    ["c1", "n1", { type: "broadcast", message: 7, msg_id: 1 }],
-    ["n1", "c1", { type: "broadcast_ok", in_reply_to: 1 }],
-    ["n1", "n2", { type: "gossip", message: 7 }],
-  ] as const;
-  const messages = sent.map(([src, dest, body], i): SentMessage => ({
-    ...{
-      src,
-      dest,
-      sentUs: 1e6 + i,
-      line: JSON.stringify({ src, dest, body }),
-    },
-    ...body.type === "gossip" ? { lost: "partition" } : { arrivedUs: 1e6 + i },
-  }));
-  const { result, options: { nodeIds }, summary, lines } = testOn(
-    ["-w", "broadcast", "--nodes", "n1,n2"],
-    [
-      { f: "add", value: 7, node: "n1", invokedAt: 1000, completedAt: 1001 },
-      {
-        f: "read",
-        result: [],
-        node: "n2",
-        final: true,
-        invokedAt: 9000,
-        completedAt: 9001,
-      },
-    ],
-    { messages, messageCount: messages.length },
-  );
-  const html = reportPage(result, {
-    summary,
-    nodeIds,
-    verdict: lines,
-    logs: {},
-  });
-  const trace = traceOf(messages, []);
-  const player = new RecordedSession({ nodes: nodeIds, trace, startMs: 0 });
-  await player.load();
-  const { types } = await player.panels({});
-  const legend = /stroke="(#\w+)"[^>]*\/><text[^>]*>gossip</.exec(html);
-  assertEquals(legend?.[1], COLOURS[types.indexOf("gossip")]);
 });
 
 Deno.test("the player shows the log lines up to its current moment", async () => {

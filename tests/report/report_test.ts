@@ -1,9 +1,13 @@
-/** The report page, without its player. */
+/** The report page, without its player and without source files. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { doesNotMatch, match } from "node:assert/strict";
 import { focusOf } from "../../lib/report/pages/focus.ts";
-import { reportPage } from "../../lib/report/pages/report_page.ts";
+import { briefFields } from "../../lib/report/text/brief_body.ts";
 import type { CausedFault } from "../../lib/runner/nemesis.ts";
 import type { SentMessage } from "../../lib/runner/network.ts";
+import type { FakeProgram } from "../runner/fake_machine.ts";
+import { testProgram } from "../runner/test_program.ts";
+import { reportOf, rowsOf, textsOf } from "./reports.ts";
 import { testOn } from "./test_on.ts";
 
 /** A stale read. The second write ends before it begins. */
@@ -14,18 +18,31 @@ const STALE = [
   { f: "read", key: 0, result: 4, node: "n2" },
 ] as const;
 
-Deno.test("the report has the seed, and a bar for each conflicting operation", () => {
-  const { result, summary, lines } = testOn(["-w", "lin-kv"], STALE);
-  const context = { summary, nodeIds: [], verdict: lines, logs: {} };
-  const html = reportPage(result, context);
-  assertStringIncludes(html, "<code>--seed 4711</code>");
+function sent(
+  ms: number,
+  src: string,
+  dest: string,
+  body: object,
+): SentMessage {
+  const line = JSON.stringify({ src, dest, body });
+  return { src, dest, sentUs: ms * 1000, arrivedUs: ms * 1000, line };
+}
+
+async function reportOn(line: string, program: FakeProgram): Promise<string> {
+  const { result, options, ...summary } = await testProgram(line, program);
+  return reportOf({ result, options, summary });
+}
+
+Deno.test("the report has the seed, and a bar for each conflicting operation", async () => {
+  const html = await reportOf(testOn(["-w", "lin-kv"], STALE));
+  assertStringIncludes(html, "seed 4711");
   const bars = html.matchAll(
     /data-operation="(\d)" x="(\d+)" y="\d+" width="(\d+)".*? fill="(.*?)"/g,
   );
   assertEquals([...bars].map(([, ...fields]) => fields.join(" ")), [
-    "1 130 146 #1f6fb4",
-    "2 422 146 #1f6fb4",
-    "3 714 146 #d93025",
+    "1 130 146 var(--accent)",
+    "2 422 146 var(--accent)",
+    "3 714 146 var(--bad)",
   ]);
   assertStringIncludes(html, "operation 2: the write of &quot;&lt;b>&quot;");
 });
@@ -35,55 +52,274 @@ Deno.test("the player opens at the first of the conflicting operations", () => {
   assertEquals([startMs, lanes], [2, ["n2", "n0"]]);
 });
 
-Deno.test("of 25 nodes, the diagram has the one that lacks a value, and a few senders", () => {
+Deno.test("of 25 nodes, the diagram has the one that lacks a value, a few senders, and their partition", async () => {
   const ids = Array.from({ length: 25 }, (_, i) => `n${i}`);
-  const sent = (src: string, dest: string, ms: number): SentMessage => ({
-    ...{ src, dest, sentUs: ms * 1000 },
-    line: JSON.stringify({ src, dest, body: { type: "tell", message: 7 } }),
-    ...dest === "n24" ? { lost: "partition" } : { arrivedUs: ms * 1000 },
-  });
-  const body = { type: "broadcast", message: 7, msg_id: 1 };
+  const tell = { type: "tell", message: 7 };
   const messages = [
-    { ...sent("c1", "n0", 100), line: JSON.stringify({ body }) },
-    ...ids.slice(1, 24).map((id) => sent("n0", id, 101)),
-    ...ids.slice(0, 24).map((id) => sent(id, "n24", 102)),
+    sent(100, "c1", "n0", { type: "broadcast", message: 7, msg_id: 1 }),
+    ...ids.slice(1, 24).map((id) => sent(101, "n0", id, tell)),
+    ...ids.slice(0, 24).map((id) => {
+      const { arrivedUs: _, ...message } = sent(102, id, "n24", tell);
+      return { ...message, lost: "partition" };
+    }),
   ];
   const partition: CausedFault = {
     ...{ kind: "partition", fromUs: 0, untilUs: 800_000, nodes: [] },
     drops: { n24: ids.slice(0, 24), n20: ["n24"] },
   };
-  const { result } = testOn(["3d"], [
+  const tested = testOn(["3d"], [
     { f: "add", value: 7, invokedAt: 100, completedAt: 101 },
     ...ids.map((node) => ({
       ...{ f: "read", node, final: true, invokedAt: 900, completedAt: 901 },
       result: node === "n24" ? [] : [7],
     })),
   ], { messages, messageCount: messages.length, causedFaults: [partition] });
-  const focus = focusOf(result);
-  assertEquals(focus.lanes, ["n24", "n0", "n1", "n2", "n3", "n4"]);
+  const focus = focusOf(tested.result);
+  assertEquals(focus.lanes.toSorted(), ["c1", "n0", "n1", "n2", "n24", "n3"]);
   assertEquals(focus.startMs, 100);
-  assert(focus.messages.some(({ dest }) => dest === "n24"));
-  assert(focus.leftOut > 0);
-  assertEquals(focus.faults.map(({ drops }) => drops), [{
-    n24: ids.slice(0, 5),
-  }]);
+  const html = await reportOf(tested);
+  assertEquals(rowsOf(html), [
+    "partition: n24 hears nothing from n0, n1, n2, n3",
+    "broadcast message: 7 operation 0",
+    ...Array(4).fill("tell message: 7 lost"),
+  ]);
+  assertStringIncludes(html, "Messages: 5 of 48.");
+  // The wall is between n3 and n24, the last of six lanes.
+  assertStringIncludes(html, '<i class="wall" style="left:83.3%">');
 });
 
-Deno.test("the report leaves out charts that would show nothing", () => {
-  const charts = (length: number, loadMs: number) => {
+Deno.test("a lost value is drawn on its way from the client to the node that lost it", async () => {
+  const tell = { type: "tell", message: 7 };
+  const { arrivedUs: _, ...last } = sent(4, "n2", "n3", tell);
+  const messages = [
+    sent(0, "c1", "n0", { type: "broadcast", message: 7, msg_id: 1 }),
+    sent(1, "n0", "n1", { type: "tell", message: 8 }),
+    sent(2, "n0", "n1", tell),
+    sent(3, "n1", "n2", tell),
+    { ...last, lost: "partition" },
+  ];
+  const { result } = testOn(["3c"], [
+    { f: "add", value: 7 },
+    { f: "read", node: "n3", final: true, result: [], invokedAt: 9000 },
+  ], { messages, messageCount: messages.length });
+  assertEquals(focusOf(result).messages.map(({ m }) => m), [0, 2, 3, 4]);
+});
+
+Deno.test("an overdue reply is drawn as rejected output, because it is not among the messages", async () => {
+  const [echo, ok] = [{ type: "echo", msg_id: 1 }, {
+    type: "echo_ok",
+    in_reply_to: 1,
+  }];
+  const messages = [
+    sent(0, "c1", "n0", echo),
+    sent(1, "c3", "n0", echo),
+    sent(2, "n0", "c3", ok),
+    sent(9000, "c2", "n0", echo),
+  ];
+  const { line, sentUs: atUs } = sent(9020, "n0", "c1", ok);
+  const fault = {
+    kind: "invalid-output" as const,
+    nodes: ["n0"],
+    goneClient: "c1",
+  };
+  const tested = testOn(["1"], [{
+    f: "echo",
+    status: "info",
+    unanswered: "timeout",
+  }], {
+    ...{ messages, messageCount: messages.length },
+    faults: [{ ...fault, text: "gone", line, atUs }],
+  });
+  const html = await reportOf(tested);
+  assertStringIncludes(html, "only when the next one came");
+  match(
+    rowsOf(html).at(-1)!,
+    /^n0 printed .*echo_ok.*, and is ignored from now on$/,
+  );
+});
+
+Deno.test("a race shows both requests, the wait and its line", async () => {
+  const reply = (id: number) => ({ type: "generate_ok", id, in_reply_to: 1 });
+  const messages = [
+    sent(0, "c3", "n0", { type: "generate", msg_id: 1 }),
+    sent(1, "n0", "c3", reply(1)),
+    sent(10, "c1", "n0", { type: "generate", msg_id: 1 }),
+    sent(12, "c2", "n0", { type: "generate", msg_id: 1 }),
+    sent(13, "n0", "c2", reply(2)),
+    sent(25, "n0", "c1", reply(2)),
+  ];
+  const generate = (
+    client: string,
+    result: number,
+    from: number,
+    to: number,
+  ) => ({
+    ...{ f: "generate", process: `${client}.0`, result },
+    ...{ invokedAt: from, completedAt: to },
+  });
+  const place = {
+    node: "n0",
+    frames: [{ name: "next" }],
+    // The clocks of a wait and of a message differ by a µs.
+    waits: [{ fromMs: 0.2, untilMs: 0.9 }, { fromMs: 11, untilMs: 25.001 }],
+  };
+  const html = await reportOf(testOn(["2"], [
+    generate("c3", 1, 0, 1),
+    generate("c1", 2, 10, 25),
+    generate("c2", 2, 12, 13),
+  ], {
+    ...{ messages, messageCount: messages.length, isShort: true },
+    threadSwitch: { unit: "thread", place },
+  }));
+  assertEquals(rowsOf(html), [
+    "generate operation 1",
+    "a thread waits 14 ms at next",
+    "generate operation 2",
+    "generate_ok id: 2 operation 2, the same id",
+    "the wait of 14 ms ends",
+    "generate_ok id: 2 operation 1, the same id",
+  ]);
+  match(html, /<b>Cause<\/b><div>a thread of n0 was overtaken/);
+  assertStringIncludes(html, "Gyre knows no line for this place.");
+});
+
+Deno.test("a stale read shows the old value beside the stored one", async () => {
+  const html = await reportOn("4 --time-limit 2", (node) => {
+    let own = 0;
+    return async ({ type, delta }) => {
+      if (type === "add") {
+        await node.call("seq-kv", {
+          type: "write",
+          key: node.id,
+          value: own += delta,
+        });
+        return {};
+      }
+      let value = 0;
+      for (const key of [node.id, ...node.peers]) {
+        value += (await node.call("seq-kv", { type: "read", key }))["value"] ??
+          0;
+      }
+      return { value };
+    };
+  });
+  const rows = rowsOf(html).join("\n");
+  const [, key, latest] = /^write key: ("n\d"), value: (\d+)$/m.exec(rows)!;
+  match(
+    rows,
+    RegExp(`^read key: ${key}\n.* stale: the value was ${latest}$`, "m"),
+  );
+  match(html, /<b>Fix<\/b><div>seq-kv may return old values/);
+});
+
+Deno.test("a crash shows the error, and the node's last input", async () => {
+  const html = await reportOn("1", (node) => {
+    let count = 0;
+    return ({ echo }) => {
+      if (++count < 3) return { echo };
+      node.crash("KeyError: 'echo'");
+      return new Promise(() => {});
+    };
+  });
+  match(html, /failed<\/span> n0 crashed: it exited with code 1\.<\/h1>/);
+  match(html, /<b>Error<\/b><div>KeyError: 'echo'</);
+  const rows = rowsOf(html);
+  match(rows.at(-2)!, /^echo echo: ".*" operation 2.*, its last input$/);
+  assertEquals(rows.at(-1), "n0 crashes");
+  assertStringIncludes(html, "Gyre knows no line of your code for this run.");
+});
+
+Deno.test("a flood shows the request, and the message that comes again and again", async () => {
+  const line = "3b --virtual-time --node-count 2 --latency 20 --time-limit 1";
+  const html = await reportOn(line, (node) => ({ type, message }) => {
+    if (type === "read") return { messages: [] };
+    node.send(node.peers[0]!, { type: "broadcast", message });
+    return new Promise(() => {});
+  });
+  const [request, first, ...copies] = rowsOf(html);
+  match(request!, /^broadcast message: 0 operation \d+/);
+  assertEquals(first, "broadcast message: 0");
+  assert(copies.length > 3);
+  assertEquals([...new Set(copies)], ["broadcast message: 0 the same again"]);
+});
+
+Deno.test("a pass has its figures beside the limits, and says what it did not check", async () => {
+  const tested = testOn(["3d"], [
+    { f: "add", value: 7 },
+    { f: "read", result: [7], final: true },
+  ], { messagesBetweenNodes: 24 });
+  const html = await reportOf(tested);
+  match(html, /class="card verdict valid"[^]*>passed</);
+  const [figures, unchecked] = textsOf(html, "section", "card pane");
+  assertStringIncludes(figures!, "messages per operation 12.0 30.0 met");
+  assertStringIncludes(figures!, "maximum latency 0 ms 600 ms met");
+  match(
+    unchecked!,
+    /^Not checked .*gyre sim.* partitions and restarts of nodes, .* leaks/,
+  );
+});
+
+Deno.test("a missed limit is named, and a run with a partition has checked that", async () => {
+  const steps = [{ f: "add", value: 7 }, {
+    f: "read",
+    result: [7],
+    final: true,
+  }];
+  const over = await reportOf(
+    testOn(["3d"], steps, { messagesBetweenNodes: 90 }),
+  );
+  match(over, /failed<\/span> .* misses the limit on messages per operation\./);
+  assertStringIncludes(
+    textsOf(over, "section", "card pane")[1]!,
+    "45.0 30.0 too many",
+  );
+  const causedFaults: CausedFault[] = [
+    { kind: "partition", fromUs: 0, untilUs: 1, nodes: [], drops: {} },
+  ];
+  const passed = await reportOf(testOn(["3c"], steps, { causedFaults }));
+  doesNotMatch(textsOf(passed, "section", "card pane")[1]!, /partition/);
+});
+
+Deno.test("a pass of an old build says so, and is not green", async () => {
+  const tested = testOn(["1"], [{ f: "echo", value: 1, result: 1 }]);
+  const staleBuild = { file: "a.jar", step: "Run mvn package" };
+  const html = await reportOf({
+    ...tested,
+    options: { ...tested.options, staleBuild },
+  });
+  match(
+    html,
+    /class="card verdict unknown"[^]*older than its source\. Run mvn/,
+  );
+});
+
+Deno.test("a long body keeps the values that matter", () => {
+  const messages = Array.from({ length: 100 }, (_, i) => i);
+  const body = { type: "tell", msg_id: 50, messages, from: "n1" };
+  assertEquals(
+    briefFields(body, [50]),
+    'messages: [50, and 99 more], from: "n1"',
+  );
+  assertEquals(
+    briefFields({ messages }, [500]),
+    "messages: [0, 1, 2, and 97 more]",
+  );
+  const msgs = Object.fromEntries(messages.map((key) => [key, [[0, -1]]]));
+  assertEquals(
+    briefFields({ msgs }, ["70"]),
+    "msgs: {70: [[0, -1]], and 99 more}",
+  );
+  const deep = JSON.parse(`${"[".repeat(500)}${"]".repeat(500)}`);
+  assertEquals(briefFields({ deep }, []), "deep: [[[[[…]]]]]");
+});
+
+Deno.test("the report leaves out charts that would show nothing", async () => {
+  const charts = async (length: number, loadMs: number) => {
     const steps = Array.from(
       { length },
       () => ({ f: "echo", value: 1, result: 1 }),
     );
-    const { result, summary, lines } = testOn(["-w", "echo"], steps, {
-      loadMs,
-    });
-    const html = reportPage(result, {
-      summary,
-      nodeIds: [],
-      verdict: lines,
-      logs: {},
-    });
+    const html = await reportOf(testOn(["-w", "echo"], steps, { loadMs }));
     return [
       ...html.matchAll(
         /<h2>(Latency|Throughput)|"end">([\d.]+ s)<\/text><\/svg>/g,
@@ -91,7 +327,7 @@ Deno.test("the report leaves out charts that would show nothing", () => {
     ]
       .map(([, title, end]) => title ?? end);
   };
-  assertEquals(charts(2, 3000), []);
-  assertEquals(charts(20, 40), ["Latency", "0.04 s"]);
-  assertEquals(charts(20, 3000), ["Latency", "3 s", "Throughput", "3 s"]);
+  assertEquals(await charts(2, 3000), []);
+  assertEquals(await charts(20, 40), ["Latency", "0.04 s"]);
+  assertEquals(await charts(20, 3000), ["Latency", "3 s", "Throughput", "3 s"]);
 });

@@ -3,11 +3,11 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import { leadLines } from "../../lib/report/terminal/command_result.ts";
 import { leadOf } from "../../lib/inspect/lead.ts";
-import { reportPage } from "../../lib/report/pages/report_page.ts";
 import { trafficOf } from "../../lib/report/analysis/traffic_figures.ts";
 import { serviceLines } from "../../lib/report/text/traffic_lines.ts";
 import type { FakeNode, FakeProgram, Fields } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
+import { reportOf } from "./reports.ts";
 
 const SMALL = "3d --node-count 3 --time-limit 2 --rate 40 --recovery-time 3";
 
@@ -273,8 +273,12 @@ Deno.test("the report of a passed run has the types, and draws the slowest value
   const { result, ...summary } = await testProgram(SMALL, star(PLAIN));
   assert(summary.passed);
   summary.traffic!.types[1]!.type = "<b>\x1b[31mok";
-  const context = { summary, nodeIds: [], verdict: [""], logs: {} };
-  const html = reportPage({ ...result, messages: [] }, context);
+  const { options } = summary;
+  const html = await reportOf({
+    result: { ...result, messages: [] },
+    options,
+    summary,
+  });
   assertStringIncludes(html, "with 1 value each; 0 % brought nothing new");
   assertStringIncludes(html, "\n&lt;b>ok ");
   const [, chart] = /hops of the slowest value">([^]*?)<\/svg>/.exec(html)!;

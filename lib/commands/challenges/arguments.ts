@@ -9,6 +9,7 @@ import {
   type Flags,
   UsageError,
 } from "../../util/command_line.ts";
+import { quoted } from "../../util/shell.ts";
 import type { Request } from "./command.ts";
 
 /** Matches anything that looks like a challenge id, such as "3c". */
@@ -134,6 +135,19 @@ export function withProgram<T extends Flags>(
       ...rest.length > 0 ? ["--", ...rest] : [],
     ],
   };
+}
+
+/** Returns arguments for a shell. It adds a seed and a date that they lack, before the program's arguments. */
+export function withSeed(
+  args: readonly string[],
+  { seed, date }: { seed: number; date?: string | undefined },
+): string {
+  const end = [...args, "--"].indexOf("--");
+  const given = args.slice(0, end).map((word) => word.split("=")[0]);
+  const added = Object.entries({ "--seed": seed, "--date": date })
+    .filter(([flag, value]) => value !== undefined && !given.includes(flag));
+  return args.toSpliced(end, 0, ...added.flat().map(String)).map(quoted)
+    .join(" ");
 }
 
 export function envFlags(env: NodeCommand["env"] = {}): string[] {

@@ -36,6 +36,8 @@ export interface Workshop {
    */
   warn(text: string): void;
   build: Build;
+  /** The words that start Gyre, for a shell. */
+  gyre: string;
 }
 
 /** Connects a running task to the terminal and to the other tasks. */

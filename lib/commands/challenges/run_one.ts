@@ -44,7 +44,7 @@ function prepare<T extends Flags, Options>(
   request: Request<T>,
 ): Promise<Task<Options>> {
   const warn = (text: string) => console.error(`${command.line.name}: ${text}`);
-  const workshop = { warn, build: builder() };
+  const workshop = { warn, build: builder(), gyre: command.gyre ?? "gyre" };
   return withProgramFor(
     request.challenge,
     String(request.parsed.values["bin"] ?? ""),

@@ -163,6 +163,7 @@ async function prepareRows<T extends Flags, Options>(
   const warnings = new Set<string>();
   const workshop: Workshop = {
     build: builder(),
+    gyre: command.gyre ?? "gyre",
     warn(text) {
       if (!warnings.has(text)) console.error(`${command.line.name}: ${text}`);
       warnings.add(text);

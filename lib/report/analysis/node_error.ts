@@ -1,6 +1,6 @@
 /** Finds and describes the crash or uncaught error of a node. */
 import type { ThreadError } from "../../runner/log_errors.ts";
-import type { NodeErrors } from "../../runner/result.ts";
+import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
 import { seconds } from "../text/cause_lines.ts";
 import type { Note } from "../text/note.ts";
 import type { NodeError } from "../terminal/command_result.ts";
@@ -15,6 +15,13 @@ export function nodeErrorOf(
   const crash = pipeEvents.find(({ e }) => e === "exit")?.text;
   if (crash) return { text: crash, isCrash: true };
   return threadError && { text: shortened(threadError.text), isCrash: false };
+}
+
+/** Returns a node's crash, unless Gyre has caused it: it ends a node that loops, and refuses some system calls. */
+export function crashOf(
+  { crash, looping, outcome }: TestResult,
+): NodeCrash | undefined {
+  return looping === undefined && outcome !== "unknown" ? crash : undefined;
 }
 
 /**

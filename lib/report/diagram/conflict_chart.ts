@@ -2,7 +2,6 @@
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { clientOf } from "../../explain/traffic.ts";
 import { registerOperationText } from "../text/cause_words.ts";
-import { FAILED } from "./message_colours.ts";
 import { escape } from "../pages/html.ts";
 
 /** Sizes, in px. */
@@ -25,15 +24,13 @@ export function conflictChart(operations: readonly HistoryEntry[]): string {
   const axis = times.map((ms, i) => {
     const text = ms === Infinity ? "unknown" : `${(ms / 1000).toFixed(4)} s`;
     const [x, y] = [xOf(ms), height + (gap < 70 && i % 2 === 1 ? 30 : 16)];
-    return `<line x1="${x}" x2="${x}" y1="0" y2="${height}" stroke="#e3e3e3"/><text x="${x}" y="${y}" text-anchor="middle" font-size="12">${text}</text>`;
+    return `<line x1="${x}" x2="${x}" y1="0" y2="${height}" stroke="var(--line)"/><text x="${x}" y="${y}" text-anchor="middle" font-size="12">${text}</text>`;
   });
   const bars = operations.toSorted((a, b) => a.invokedAt - b.invokedAt)
     .map((entry, row) =>
       barOf(entry, xOf, (row + 1) * ROW - 20, entry === operations[0])
     );
-  return `<svg viewBox="0 0 ${WIDTH} ${
-    height + 36
-  }" font-size="14" font-family="system-ui,sans-serif">${
+  return `<svg viewBox="0 0 ${WIDTH} ${height + 36}" font-size="14">${
     [...axis, ...bars].join("\n")
   }</svg>`;
 }
@@ -55,7 +52,7 @@ function barOf(
     end[status]
   }`;
   const [x, anchor] = from < WIDTH / 2 ? [from, "start"] : [to, "end"];
-  const colour = isWrong ? FAILED : "#1f6fb4";
+  const colour = isWrong ? "var(--bad)" : "var(--accent)";
   return `<text x="0" y="${y + 13}">${
     escape(`${clientOf(entry)} → ${node}`)
   }</text>

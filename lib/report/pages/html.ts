@@ -5,3 +5,35 @@ export function escape(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;")
     .replaceAll('"', "&quot;");
 }
+
+/** HTML that {@linkcode markup} inserts as it is. */
+export class Html {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+}
+
+/** A part of a page. Strings are text. `false` and `undefined` add nothing. */
+export type Content =
+  | Html
+  | string
+  | number
+  | false
+  | undefined
+  | readonly Content[];
+
+/** A template tag that builds HTML, and escapes all strings. */
+export function markup(
+  tags: TemplateStringsArray,
+  ...contents: readonly Content[]
+): Html {
+  return new Html(tags.map((tag, i) => tag + htmlOf(contents[i])).join(""));
+}
+
+function htmlOf(content: Content): string {
+  if (content instanceof Html) return content.text;
+  if (Array.isArray(content)) return content.map(htmlOf).join("");
+  return content === false || content === undefined ? "" : escape(`${content}`);
+}

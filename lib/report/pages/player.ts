@@ -1,13 +1,9 @@
 /** The player in a report: it shows the messages of a test in an animated picture of the network. */
 import { gzipSync } from "node:zlib";
-import { isSetUpClient } from "../../maelstrom/clients.ts";
 import { readAsset } from "../../process/assets.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { labelOf } from "../../explain/traffic.ts";
-import { eventsOf, traceOf } from "../../runner/trace.ts";
-import { EMBEDDED } from "../../util/embedded.ts";
-import { baseType, inColourOrder } from "../diagram/message_colours.ts";
+import { traceOf } from "../../runner/trace.ts";
 import { logText } from "../text/event_words.ts";
 import type { Focus } from "./focus.ts";
 import { MAX_LINE } from "../analysis/hints.ts";
@@ -54,17 +50,7 @@ export function playerPart(
   return `<p>Press Play to watch all messages. Without latency, a message is shown for 40 ms.${leftOut}</p>
 <iframe id="player" title="Player" data-start-ms="${startMs}"></iframe>
 <script type="text/plain" id="player-page">${page}</script>
-<script type="text/plain" id="recording">${data}</script>
-<script>${EMBEDDED["pages/player.js"]}</script>`;
-}
-
-/** Returns the types of the player's messages, in the order of their colours. */
-export function playerTypes({ messages }: TestResult, focus: Focus): string[] {
-  const part = partOf(messages, startMsOf(messages, focus) * 1000);
-  const types = eventsOf(part, []).flatMap(({ body, src, dest }) =>
-    !body || isSetUpClient(src!) || isSetUpClient(dest!) ? [] : labelOf(body)
-  );
-  return inColourOrder(types.map(baseType).filter((type) => type !== "error"));
+<script type="text/plain" id="recording">${data}</script>`;
 }
 
 /** A long test's last messages were not kept, so the focus may be after them. */

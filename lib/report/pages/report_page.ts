@@ -1,201 +1,193 @@
 /** Renders the report of a test as one self-contained HTML file. */
-import { diagram } from "../diagram/diagram.ts";
-import type { OperationStatus } from "../../checkers/history.ts";
+import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { playerPart, playerTypes } from "./player.ts";
-import { type Focus, focusOf } from "./focus.ts";
-import { escape } from "./html.ts";
-import { page } from "./page.ts";
-import { conflictChart } from "../diagram/conflict_chart.ts";
-import { shadeOf, type Summary } from "../analysis/summary.ts";
+import type { FoundLines } from "../analysis/source_lines.ts";
+import type { Summary } from "../analysis/summary.ts";
 import { causesOfTest } from "../analysis/test_causes.ts";
+import { conflictChart } from "../diagram/conflict_chart.ts";
+import { sequence } from "../diagram/sequence.ts";
+import { plainText } from "../text/event_words.ts";
+import { lineCaveats } from "../text/place_lines.ts";
+import { requestCount, sizeText } from "../text/short_run.ts";
+import { FOR_SWITCH_LINE } from "../text/switch_lines.ts";
 import type { LogLine } from "../text/timeline.ts";
-import { trafficPart } from "./traffic_part.ts";
-import { traceOf } from "../../runner/trace.ts";
+import { chartsOf } from "./charts.ts";
+import { arrowsOf, periodsOf } from "./evidence.ts";
+import { Excerpts, type Mark } from "./excerpts.ts";
+import { figuresPane } from "./figures_pane.ts";
+import {
+  folded,
+  type Invocation,
+  namesOf,
+  pane,
+  type Report,
+  reportHtml,
+  roomBelow,
+  uncheckedPane,
+} from "./first_screen.ts";
+import { type Focus, focusOf } from "./focus.ts";
+import { type Content, Html, markup } from "./html.ts";
+import { marksOf } from "./marks.ts";
+import { playerPart } from "./player.ts";
+import { selectionOf } from "./selection.ts";
+import { uncheckedOf, verdictOf } from "./test_verdict.ts";
+import { trafficParts } from "./traffic_part.ts";
 
 /** A report's contents besides the result. */
 export interface ReportContext {
   summary: Summary;
-  /** The nodes' ids. */
-  nodeIds: readonly string[];
-  /** The verdict's lines. */
-  verdict: readonly string[];
+  options: TestOptions;
+  invocation: Invocation;
+  commands: Report["commands"];
+  /** The verdict as the terminal prints it. */
+  text: readonly string[];
+  /** The facts that come from other runs of a search. */
+  remarks?: readonly string[] | undefined;
+  /** The kinds of bugs that a search could not find. */
+  unchecked?: readonly string[] | undefined;
+  /** Whether a repeat could add lines of the user's code. */
+  needsRepeat?: boolean;
+  /** The result of a repeat, if there was one. */
+  found?: FoundLines | undefined;
   /** The end of each node's log, by node id. */
   logs: Readonly<Record<string, string>>;
   /** The log lines for the player. */
   logLines?: readonly LogLine[];
 }
 
-/** Size of the charts, in px. */
-const WIDTH = 900;
-const HEIGHT = 200;
-const LEFT = 60;
-/**
- * The maximum number of points in the latency chart. With more requests, it
- * shows every nth one.
- */
-const MAX_POINTS = 5000;
-/**
- * Charts are drawn only with at least `MIN_POINTS` requests. The throughput
- * chart also needs a test of at least `MIN_SECONDS`.
- */
-const MIN_POINTS = 10;
-const MIN_SECONDS = 2;
-/** The colour of an operation. */
-const COLOURS: Readonly<Record<OperationStatus, string>> = {
-  ok: "#2b8a3e",
-  fail: "#b06000",
-  info: "#d93025",
-};
+const NO_REPEAT =
+  "Gyre has not looked for lines: it skips that in a table, and after Ctrl-C. The command “Repeat this run” looks for them.";
 
 /** Returns the report as HTML. */
-export function reportPage(result: TestResult, context: ReportContext): string {
-  const { summary, nodeIds, verdict, logs } = context;
-  const focus = focusOf(result);
-  const [headline = "", ...details] = verdict;
-  const logParts = nodeIds.filter((node) => node in logs).map((node) =>
-    `<details><summary>${escape(node)}</summary><pre>${
-      escape(logs[node]!) || "empty"
-    }</pre></details>`
-  );
-  return page(
-    headline,
-    `<h1 class="${shadeOf(summary)}">${escape(headline)}</h1>
-${details.length > 0 ? `<pre>${escape(details.join("\n"))}</pre>` : ""}
-<p><code>${escape(summary.command)}</code>${seedPart(summary)}</p>
-${conflictPart(result)}
-${evidencePart(focus, result)}
-${trafficPart(summary.traffic)}
-<h2>All messages</h2>
-${playerPart(result, nodeIds, focus, context.logLines)}
-${chartsPart(result)}
-<h2>Node logs</h2>
-${logParts.join("\n")}`,
+export async function reportPage(
+  result: TestResult,
+  context: ReportContext,
+): Promise<string> {
+  const { summary, options, invocation, commands, found, logs } = context;
+  const focus = focusOf(result, summary.stuck, found?.lines);
+  const excerpts = new Excerpts({ ...options, ...invocation });
+  const marks = marksOf(result, summary, found?.lines);
+  const isPass = summary.passed && !summary.stuck;
+  const { unchecked = isPass ? uncheckedOf(result, options) : [] } = context;
+  // A missed limit is shown by its figures.
+  const isOverLimit = summary.limits.some(({ met }) => !met);
+  const messages = isPass || isOverLimit ? [] : focus.messages;
+  const verdict = verdictOf(result, options, summary, context.remarks);
+  const room = roomBelow(verdict);
+  const { views, style } = await selectionOf(messages, found, excerpts, room);
+  const caveats = caveatsOf(result, marks, context);
+  const code = await excerpts.show(marks, room - caveats.length);
+  return reportHtml({
+    ...verdict,
+    facts: factsOf(result, context),
+    panes: isPass ? [figuresPane(summary), uncheckedPane(unchecked)] : [
+      codePane(code, caveats, views, found),
+      messages.length > 0
+        ? messagesPane(result, focus, found)
+        : summary.verdict === "valid" && figuresPane(summary),
+    ],
+    style,
+    commands,
+    sections: {
+      "The lines of the hints": isPass && marks.length > 0 && code,
+      "The operations that conflict": conflictPart(result),
+      "All messages": new Html(
+        playerPart(result, options.nodeIds, focus, context.logLines),
+      ),
+      ...trafficParts(summary.traffic),
+      ...chartsOf(result),
+      "Text and logs": [
+        folded(
+          result.isShort ? "The verdict and the timeline" : "The verdict",
+          context.text.join("\n"),
+        ),
+        options.nodeIds.filter((node) => Object.hasOwn(logs, node))
+          .map((node) => folded(`The log of ${node}`, logs[node]!)),
+      ],
+    },
+  });
+}
+
+function factsOf(
+  { isShort, history, causedFaults }: TestResult,
+  { summary, options, invocation }: ReportContext,
+): Report["facts"] {
+  const { challenge, workload, seed, virtualMs, figures } = summary;
+  const requests = isShort ? requestCount(history) : figures.operations;
+  return [
+    ...namesOf(challenge, workload, invocation),
+    isShort ? "gyre sim" : "gyre test",
+    virtualMs === undefined ? undefined : "virtual time",
+    `seed ${seed}`,
+    sizeText(options.nodeIds.length, requests, causedFaults.length),
+  ];
+}
+
+/** @param views The views of the messages that the reader can select. */
+function codePane(
+  code: Html,
+  caveats: readonly string[],
+  views: readonly Html[],
+  found: FoundLines | undefined,
+): Html {
+  const { sent = [], frequent = [], neverRan = [] } = found?.lines ?? {};
+  const isObserved = sent.length + frequent.length + neverRan.length > 0;
+  return pane(
+    "code",
+    markup`<h2>Where</h2>${
+      isObserved &&
+      markup`<span class="soft failure">The mistake may be before these lines, or in a function that they call.</span>`
+    }${
+      views.length > 0 &&
+      markup`<label class="button small back" for="failure">Back to the failure</label>`
+    }`,
+    markup`<div class="view failure">${code}<p class="soft">${
+      plainText(caveats.join(" "))
+    }</p></div>${views}`,
   );
 }
 
-/** Draws latencies and throughput, if there are enough requests and seconds to show something. */
-function chartsPart(result: TestResult): string {
-  const requests = result.history.filter(({ final }) => !final).length;
-  if (requests < MIN_POINTS) return "";
-  const throughput = result.loadMs < MIN_SECONDS * 1000
-    ? ""
-    : `<h2>Throughput</h2>\n${throughputChart(result)}`;
-  return `<h2>Latency</h2>
-<p>Each point is a request: <b style="color:${COLOURS.ok}">successful</b>,
-<b style="color:${COLOURS.fail}">refused</b> or
-<b style="color:${COLOURS.info}">without a known result</b>.
-The time of faults is grey.</p>
-${latencyChart(result)}
-${throughput}`;
+/** Says why there are no lines, or what limits they have. */
+function caveatsOf(
+  { threadSwitch, races = [] }: TestResult,
+  marks: readonly Mark[],
+  { found, needsRepeat }: ReportContext,
+): string[] {
+  const forLines = races.find(({ forLines }) => forLines)?.forLines;
+  const caveats = [
+    ...found ? lineCaveats(found.lines) : needsRepeat ? [NO_REPEAT] : [],
+    ...threadSwitch?.place && !threadSwitch.place.frames[0]?.line
+      ? [FOR_SWITCH_LINE]
+      : [],
+    ...forLines ? [`For the files and lines of a data race, ${forLines}.`] : [],
+  ];
+  return marks.length + caveats.length > 0
+    ? caveats
+    : ["Gyre knows no line of your code for this run."];
 }
 
-/** Says how to repeat a test, unless its command already has the seed. */
-function seedPart({ command, seed, date }: Summary): string {
-  const flags = `--seed ${seed}${date ? ` --date ${date}` : ""}`;
-  return `${command} `.includes(` --seed ${seed} `) ? "" : `<br>
-Seed ${seed}: add <code>${flags}</code> to repeat the requests and faults.`;
+function messagesPane(
+  result: TestResult,
+  focus: Focus,
+  found: FoundLines | undefined,
+): Html {
+  const { messageCount, setUp = [] } = result;
+  const total = (messageCount + setUp.length).toLocaleString("en");
+  return pane(
+    "messages",
+    markup`<h2>Why</h2><span class="soft">Messages: ${focus.messages.length} of ${total}. Select one to see ${
+      found?.senders?.stacks.length ? "its code" : "all of it"
+    }.</span>
+<input type="radio" name="shown" id="failure" value="" aria-label="The lines of the failure" checked>`,
+    sequence(arrowsOf(result, focus), periodsOf(result, focus)),
+  );
 }
 
 /** Draws the operations that are not linearizable. */
-function conflictPart(result: TestResult): string {
+function conflictPart(result: TestResult): Content {
   const conflict = causesOfTest(result).find(({ kind }) => kind === "conflict");
-  if (conflict?.operations === undefined) return "";
-  return `<h2>The operations that conflict</h2>
-<p>Each operation must take effect at one moment between its request and its reply.
+  return conflict?.operations &&
+    markup`<p>Each operation must take effect at one moment between its request and its reply.
 No such moment explains the red one. Time is not to scale.</p>
-${conflictChart(conflict.operations)}`;
-}
-
-/** Draws the messages that show a cause. */
-function evidencePart(focus: Focus, result: TestResult): string {
-  const { messages, leftOut, faults } = focus;
-  if (messages.length === 0) return "";
-  const more = leftOut > 0
-    ? ` The diagram leaves out ${leftOut} more that show it.`
-    : "";
-  const types = playerTypes(result, focus);
-  return `<h2>The messages that show it</h2>
-<p>${messages.length} of ${result.messageCount} messages.${more}</p>
-<div class="wide">${diagram(traceOf(messages, faults), { types })}</div>`;
-}
-
-/** A chart whose horizontal axis is the time of the test. */
-function chart(
-  result: TestResult,
-  labels: readonly [y: number, text: string][],
-  content: string,
-): string {
-  const faults = result.causedFaults.map(({ kind, fromUs, untilUs }) => {
-    const x = timeX(result, fromUs / 1000);
-    const width = Math.max(1, timeX(result, untilUs / 1000) - x);
-    return `<rect x="${x}" y="0" width="${width}" height="${HEIGHT}" fill="#ddd"><title>${kind}</title></rect>`;
-  });
-  const lines = labels.map(([y, text]) =>
-    `<line x1="${LEFT}" x2="${WIDTH}" y1="${y}" y2="${y}" stroke="#ccc"/><text x="${
-      LEFT - 6
-    }" y="${y + 4}" text-anchor="end">${text}</text>`
-  );
-  const seconds = result.loadMs / 1000;
-  return `<svg viewBox="0 -10 ${WIDTH + 10} ${
-    HEIGHT + 40
-  }" font-size="12" font-family="system-ui,sans-serif">
-${faults.join("")}${lines.join("")}${content}
-<text x="${LEFT}" y="${HEIGHT + 20}">0 s</text>
-<text x="${WIDTH}" y="${HEIGHT + 20}" text-anchor="end">${
-    Number(seconds.toPrecision(3))
-  } s</text></svg>`;
-}
-
-function timeX({ loadMs }: TestResult, ms: number): number {
-  const part = Math.min(1, Math.max(0, ms / Math.max(1, loadMs)));
-  return Math.round((LEFT + part * (WIDTH - LEFT)) * 10) / 10;
-}
-
-/** Latencies on a logarithmic scale from 0.1 ms to 10 s. */
-function latencyChart(result: TestResult): string {
-  const all = result.history.filter(({ final }) => !final);
-  const step = Math.ceil(all.length / MAX_POINTS);
-  const y = (ms: number) => {
-    const part = (Math.log10(Math.min(10_000, Math.max(0.1, ms))) + 1) / 5;
-    return Math.round((1 - part) * HEIGHT * 10) / 10;
-  };
-  const points = all.filter((_, i) => i % step === 0).map((entry) => {
-    const { invokedAt, completedAt, status, index, node, request } = entry;
-    const ms = completedAt === Infinity ? 10_000 : completedAt - invokedAt;
-    const title = status === "info"
-      ? entry.error ?? "no reply"
-      : `${ms.toFixed(1)} ms`;
-    return `<circle cx="${timeX(result, invokedAt)}" cy="${
-      y(ms)
-    }" r="2" fill="${COLOURS[status]}"><title>${
-      escape(`operation ${index}, ${request!.type}, ${node}: ${title}`)
-    }</title></circle>`;
-  });
-  return chart(result, [
-    [y(1), "1 ms"],
-    [y(10), "10 ms"],
-    [y(100), "100 ms"],
-    [y(1000), "1 s"],
-  ], points.join(""));
-}
-
-/** Successful requests in each second. */
-function throughputChart(result: TestResult): string {
-  const seconds = Math.max(1, Math.ceil(result.loadMs / 1000));
-  const counts = new Array<number>(seconds).fill(0);
-  for (const { status, final, completedAt } of result.history) {
-    const second = Math.floor(completedAt / 1000);
-    if (status === "ok" && !final && second < seconds) counts[second]!++;
-  }
-  const most = counts.reduce((a, b) => Math.max(a, b), 1);
-  const bars = counts.map((count, second) => {
-    const x = timeX(result, second * 1000);
-    const width = Math.max(1, timeX(result, (second + 1) * 1000) - x - 1);
-    const height = Math.round(count / most * HEIGHT);
-    return `<rect x="${x}" y="${
-      HEIGHT - height
-    }" width="${width}" height="${height}" fill="${COLOURS.ok}"><title>${count}/s</title></rect>`;
-  });
-  return chart(result, [[0, `${most}/s`], [HEIGHT, "0"]], bars.join(""));
+<div class="wide">${new Html(conflictChart(conflict.operations))}</div>`;
 }

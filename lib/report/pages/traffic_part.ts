@@ -3,7 +3,7 @@
  * slowest value.
  */
 import type { Route } from "../../explain/spread.ts";
-import { escape } from "./html.ts";
+import { type Content, escape, Html, markup } from "./html.ts";
 import type { TrafficFigures } from "../analysis/traffic_figures.ts";
 import { figureLines, lackLines, msText } from "../text/traffic_lines.ts";
 
@@ -12,26 +12,31 @@ const WIDTH = 900;
 const LEFT = 110;
 const RIGHT = 170;
 const ROW = 24;
-const KEPT = "#b06000";
-const TRAVEL = "#1a73e8";
+const KEPT = "var(--mark)";
+const TRAVEL = "var(--accent)";
 
-export function trafficPart(traffic: TrafficFigures | undefined): string {
-  if (traffic === undefined || traffic.types.length === 0) return "";
+/** Returns the sections by their titles. */
+export function trafficParts(
+  traffic: TrafficFigures | undefined,
+): Record<string, Content> {
+  if (traffic === undefined || traffic.types.length === 0) return {};
   const { operations, slowest } = traffic;
   const text = (lines: string[]) =>
-    lines.length === 0 ? "" : `<pre>${escape(lines.join("\n"))}</pre>`;
+    lines.length > 0 && markup`<pre>${lines.join("\n")}</pre>`;
   const types = figureLines("messagesPerOperation", traffic);
-  const counts = `<h2>Messages ${operations ? "per operation" : "by type"}</h2>
-${text([...types, ...lackLines(traffic)])}`;
-  if (!slowest?.hops.length) return counts;
-  return `${counts}
-<h2>The paths of values</h2>
-${text(figureLines("medianLatencyMs", traffic))}
-${text(figureLines("maximumLatencyMs", traffic))}
+  return {
+    [`Messages ${operations ? "per operation" : "by type"}`]: text([
+      ...types,
+      ...lackLines(traffic),
+    ]),
+    "The paths of values": !!slowest?.hops.length &&
+      markup`<p>${figureLines("medianLatencyMs", traffic).join(" ")}</p>
+<p>${figureLines("maximumLatencyMs", traffic).join(" ")}</p>
 <p>Each row is a hop of the value ${slowest.value}: first it
 <b style="color:${KEPT}">waited in a node</b>, and then it was
 <b style="color:${TRAVEL}">on the network</b>. The time of lost attempts counts as waiting.</p>
-${routeChart(slowest)}`;
+<div class="wide">${new Html(routeChart(slowest))}</div>`,
+  };
 }
 
 function routeChart({ hops, totalMs }: Route): string {
@@ -56,6 +61,6 @@ function routeChart({ hops, totalMs }: Route): string {
   });
   return `<svg viewBox="0 0 ${WIDTH} ${
     hops.length * ROW
-  }" font-size="12" font-family="system-ui,sans-serif" role="img" aria-label="The hops of the slowest value">
+  }" font-size="12" role="img" aria-label="The hops of the slowest value">
 ${rows.join("\n")}</svg>`;
 }

@@ -6,26 +6,37 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { FoundLines } from "../analysis/source_lines.ts";
 import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
-import { reportPage } from "../pages/report_page.ts";
+import { type ReportContext, reportPage } from "../pages/report_page.ts";
+import { type Lead, leadCommands } from "../terminal/command_result.ts";
 import { logsOf, type StoredResults, writeResults } from "./store.ts";
 import { TimedLogs } from "./timed_logs.ts";
 
-export interface EndedTest {
+export interface EndedTest extends
+  Pick<
+    ReportContext,
+    "invocation" | "remarks" | "unchecked" | "needsRepeat"
+  > {
   stored: StoredResults;
   result: TestResult;
   options: TestOptions;
   logs: TimedLogs;
-  /** The lines at the top of the report. The default is the stored text. */
+  /** The verdict with a longer timeline. The default is the stored text. */
   verdict?: readonly string[];
+  /** The command that repeats the run. */
+  repeat: string;
+  lead: Lead | undefined;
 }
 
 /** Writes the results, the history, the messages and the report. The directory already has the nodes' logs. */
-export function saveTest(directory: string, test: EndedTest): void {
+export async function saveTest(
+  directory: string,
+  test: EndedTest,
+): Promise<void> {
   const { stored, result, options, logs } = test;
   writeResults(directory, stored, result.history);
   writeMessages(
@@ -36,7 +47,7 @@ export function saveTest(directory: string, test: EndedTest): void {
     stored.challenge?.id,
     stored.strict,
   );
-  writeFileSync(join(directory, "index.html"), pageOf(directory, test));
+  writeFileSync(join(directory, "index.html"), await pageOf(directory, test));
 }
 
 /**
@@ -44,12 +55,13 @@ export function saveTest(directory: string, test: EndedTest): void {
  *
  * @param text The lines in words.
  */
-export function saveLines(
+export async function saveLines(
   directory: string,
   test: EndedTest,
-  { lines, senders, other }: FoundLines,
+  found: FoundLines,
   text: readonly string[],
-): void {
+): Promise<void> {
+  const { lines, senders, other } = found;
   const { result, options, logs } = test;
   const stored = {
     ...test.stored,
@@ -57,6 +69,7 @@ export function saveLines(
     lines,
   };
   const verdict = [...test.verdict ?? test.stored.text, ...text];
+  const page = await pageOf(directory, { ...test, stored, verdict }, found);
   const draft = mkdtempSync(join(directory, "draft-"));
   try {
     writeResults(draft, stored, result.history);
@@ -72,10 +85,7 @@ export function saveLines(
         other && REPEAT_FILE,
       );
     }
-    writeFileSync(
-      join(draft, "index.html"),
-      pageOf(directory, { ...test, stored, verdict }),
-    );
+    writeFileSync(join(draft, "index.html"), page);
     for (const name of readdirSync(draft)) {
       renameSync(join(draft, name), join(directory, name));
     }
@@ -86,12 +96,27 @@ export function saveLines(
 
 function pageOf(
   directory: string,
-  { stored, result, options, logs, verdict = stored.text }: EndedTest,
-): string {
+  test: EndedTest,
+  found?: FoundLines,
+): Promise<string> {
+  const { stored, result, logs, lead, invocation } = test;
+  // A report outlives the link store/latest, so its commands name the directory.
+  const { sim, show, replay } = leadCommands(
+    { show: [], ...lead },
+    relative("", directory),
+    invocation.gyre,
+  );
   return reportPage(result, {
+    ...test,
     summary: stored,
-    nodeIds: options.nodeIds,
-    verdict,
+    text: test.verdict ?? stored.text,
+    found,
+    commands: {
+      "Repeat this run": test.repeat,
+      "Look for a short run": sim,
+      "List messages and logs": show,
+      [`Debug ${lead?.replay}`]: replay,
+    },
     logs: logsOf(directory),
     logLines: logs.lines,
   });

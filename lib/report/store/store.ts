@@ -40,6 +40,10 @@ const BATCH = 200;
 
 /** The contents of `results.json`. */
 export interface StoredResults extends Summary {
+  /** The command. Runs of earlier versions lack it, and `program`. */
+  kind?: "test" | "sim";
+  /** The value of `--bin` or `--node`. */
+  program?: string | undefined;
   /** The lines of the verdict, for people. */
   text: readonly string[];
   /** The lines of the user's code behind a failure, if Gyre has looked for them. */
@@ -56,11 +60,21 @@ export const LEAK_GRADES = {
   "unknown": "unknown",
 } as const;
 
+/** The terminal's words for those verdicts. */
+export const LEAK_WORDS = {
+  "leak": "leak",
+  "no-leak": "no leak",
+  "unknown": "no verdict",
+} as const;
+
 /** The fields in `results.json` of `gyre leaks` that pages show. */
 export interface StoredLeaks
-  extends Pick<StoredResults, "challenge" | "command" | "seed" | "text"> {
+  extends
+    Pick<StoredResults, "challenge" | "command" | "program" | "seed" | "text"> {
   kind: "leaks";
   verdict: keyof typeof LEAK_GRADES;
+  passed?: boolean;
+  needsSilentService?: true;
   date: string;
 }
 

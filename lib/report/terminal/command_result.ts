@@ -123,12 +123,12 @@ export class LateError extends Error {
  * @param save Writes the files, and returns their directory.
  * @throws {LateError}
  */
-export function withStore(
+export async function withStore(
   result: CommandResult,
-  save: () => string,
-): CommandResult {
+  save: () => Promise<string>,
+): Promise<CommandResult> {
   try {
-    return { ...result, directory: save() };
+    return { ...result, directory: await save() };
   } catch (error) {
     throw new LateError(result, error);
   }

@@ -111,24 +111,35 @@ export function verdictLines(
   return [...reasons, cost, ...challengeNotes(summary)];
 }
 
+/** Returns the verdict in a word or two. */
+export function gradeText(summary: Summary): string {
+  if (gradeOf(summary) === "unknown") return "no verdict";
+  return summary.passed ? "passed" : "failed";
+}
+
 /** Returns the verdict for a row of a table. */
 export function shortVerdict(result: TestResult, summary: Summary): string {
-  const { verdict, passed, hints, limits } = summary;
+  const { verdict, passed, stuck, gap } = summary;
+  const text = briefVerdict(summary);
+  if (stuck || gap) return text;
+  if (verdict !== "valid") return `${text}: ${problemLines(result)[0]}`;
+  return passed && cautionsOf(result).has("stuck")
+    ? `${text}: a request got no reply`
+    : text;
+}
+
+/** Returns the start of that verdict, which needs only the stored results. */
+export function briefVerdict(summary: Summary): string {
+  const { verdict, passed, hints, limits, stuck, gap } = summary;
   const count = plural(hints.length, "hint");
-  if (summary.stuck) return stuckText(summary.stuck, gradeOf(summary));
-  if (passed && summary.gap) return `passed, but ${gapText(summary.gap)}`;
-  if (passed && cautionsOf(result).has("stuck")) {
-    return `passed, with ${count}: a request got no reply`;
-  }
-  if (passed) return hints.length > 0 ? `passed, with ${count}` : "passed";
+  if (stuck) return stuckText(stuck, gradeOf(summary));
+  if (passed && gap) return `passed, but ${gapText(gap)}`;
+  if (passed && hints.length > 0) return `passed, with ${count}`;
   if (summary.undecided) {
     return "no verdict on the limits: Gyre lacked CPU time";
   }
-  if (verdict === "valid") {
-    return `failed: ${limits.every(({ met }) => met) ? count : "over a limit"}`;
-  }
-  const grade = verdict === "unknown" ? "no verdict" : "failed";
-  return `${grade}: ${problemLines(result)[0]}`;
+  if (passed || verdict !== "valid") return gradeText(summary);
+  return `failed: ${limits.every(({ met }) => met) ? count : "over a limit"}`;
 }
 
 /** Puts the verdict before a text that starts in lower case. */
@@ -147,16 +158,11 @@ function headlineOf(
     const isStrict = verdict === "valid" && !passed;
     return `${isStrict ? "Invalid" : HEADINGS[verdict]}: ${text}`;
   }
-  const grade = gradeOf(summary) === "unknown"
-    ? "no verdict"
-    : passed
-    ? "passed"
-    : "failed";
-  return `${name}${grade}. ${sentence}`;
+  return `${name}${gradeText(summary)}. ${sentence}`;
 }
 
 /** Returns the verdict of a run with stuck nodes. */
-function stuckText(
+export function stuckText(
   { nodes, waitsForLock }: Stuck,
   grade: TestResult["outcome"],
 ): string {
@@ -175,14 +181,14 @@ function stuckText(
 }
 
 /** Capitalizes a text, unless its first word is one of the case-sensitive `ids`. */
-function capitalized(text: string, ids: readonly string[]): string {
+export function capitalized(text: string, ids: readonly string[]): string {
   return ids.includes(text.split(/[ ':,]/, 1)[0]!)
     ? text
     : text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** Says that Gyre's own delays have changed the figures. */
-function lateLines({ late }: Summary): string[] {
+export function lateLines({ late }: Summary): string[] {
   return late
     ? [
       `${lagText(late)}. That changes the figures.`,
@@ -207,7 +213,9 @@ function uncheckedLines(
 }
 
 /** Says how a run differs from the official challenge. */
-function challengeNotes({ challenge, verdict, limits }: Summary): string[] {
+export function challengeNotes(
+  { challenge, verdict, limits }: Summary,
+): string[] {
   if (challenge === undefined || challenge.changed.length === 0) return [];
   const flags = listed(challenge.changed.map((name) => `--${name}`));
   const isExempt = verdict === "valid" && limits.length === 0 &&

@@ -37,7 +37,11 @@ Deno.test("leaks: a leak has its evidence, a chart, and a row among the stored r
   const report = project.read("store/latest/index.html");
   match(report, /Growing memory in kB[^]*<polyline.*>main\.py:\d+/);
   assert(!project.read("store/latest/node-logs/n0.log").includes("probe"));
-  assert(report.includes("&lt;b>") && !/<b>|NaN/.test(report), report);
+  match(
+    report,
+    /line blamed.*callbacks[^]*?Assigned here<\/b> callbacks: [\d,]+ callbacks after/,
+  );
+  assert(report.includes("'&lt;b>'") && !/'<b>'|NaN/.test(report), report);
   const store = `${project.dir}/store`;
   const runs = storedRuns(store).map((run) => ({
     ...run,

@@ -10,6 +10,17 @@ const FILES = { "echo.py": SOURCE };
 const OPTIONS = "--virtual-time --time-limit 1 --seed 1 --bin echo.py";
 const [REPLY] = marked(SOURCE, "reply");
 
+Deno.test("a crash needs no repeat for its source in the report", async () => {
+  using project = new Project({
+    "echo.py": "def f():\n    return {}['id']\n\n\nf()\n",
+  });
+  await project.gyre(`test 1 ${OPTIONS}`);
+  match(
+    project.read("store/latest/index.html"),
+    /KeyError[^]*line blamed" data-line="2".*hljs-keyword">return.*n0 crashed here[^]*line caller" data-line="5"/,
+  );
+});
+
 Deno.test("repeat: a wrong reply and its write get their lines, in the JSON, the report and gyre show", async () => {
   using project = new Project(FILES);
   const { stdout } = await project.gyre(`test 1 ${OPTIONS} --json`);
@@ -27,7 +38,16 @@ Deno.test("repeat: a wrong reply and its write get their lines, in the JSON, the
     ["read", ...marked(SOURCE, "read")],
   ]);
   assertEquals([fromOtherRun, project.read("starts")], [undefined, "xx"]);
-  match(project.read("store/latest/index.html"), /Sent by +echo\.py:/);
+  const report = project.read("store/latest/index.html");
+  match(report, /Sent by +echo\.py:/);
+  // The failure marks the reply's line, and so does the view of that message.
+  const parts = report.split(`<div class="line blamed" data-line="${REPLY}">`);
+  assertEquals(parts.length - 1, 2);
+  match(
+    report,
+    / test 1 .*--seed 1 --bin echo\.py --json --date [\d-]+<\/code>/,
+  );
+  match(report, / show store\/echo\/\d{8}T/);
   match(
     (await project.gyre("show")).stdout,
     RegExp(`echo_ok .*\\[echo\\.py:${REPLY}\\]\n`),

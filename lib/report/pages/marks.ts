@@ -1,0 +1,119 @@
+/** Collects the lines of the user's code that a test's verdict names. */
+import type { ThreadError } from "../../runner/log_errors.ts";
+import type { TestResult } from "../../runner/result.ts";
+import type { Stacks } from "../../runner/threads/stacks.ts";
+import type { Stack } from "../../runtimes/shared/observer.ts";
+import { groupBy } from "../../util/group_by.ts";
+import { plural } from "../../util/plural.ts";
+import { crashOf } from "../analysis/node_error.ts";
+import type { SourceLines } from "../analysis/source_lines.ts";
+import type { Summary } from "../analysis/summary.ts";
+import { type Item, shownItems } from "../text/place_lines.ts";
+import { firstStuck } from "../text/thread_lines.ts";
+import { type Mark, stackMarks } from "./excerpts.ts";
+import { firstUnanswered } from "./focus.ts";
+
+/** The largest number of places at which threads wait or run, and of data races. */
+const MAX_PLACES = 4;
+
+const LABELS: Readonly<Record<Item["kind"], string>> = {
+  sent: "Sent here",
+  waits: "Waits here",
+  runs: "Still runs here",
+};
+
+/** Returns them by importance. */
+export function marksOf(
+  result: TestResult,
+  { stuck }: Summary,
+  lines: SourceLines | undefined,
+): Mark[] {
+  const { outcome, threadError, threadSwitch, looping, races = [] } = result;
+  const silent = firstUnanswered(result, stuck)?.node;
+  const stacks = outcome === "valid"
+    ? result.stacks?.find(({ node }) => node === silent)
+    : firstStuck(result);
+  const { unit, place } = threadSwitch ?? {};
+  return [
+    ...stackMarks(
+      place?.frames ?? [],
+      "Overtaken here",
+      `A ${unit} of ${place?.node} waited before this line, while others went on`,
+    ),
+    ...errorMarks(crashOf(result), threadError),
+    ...stacks ? threadMarks(stacks, looping) : [],
+    ...lines ? observedMarks(lines) : [],
+    ...races.slice(0, MAX_PLACES).flatMap(({ node, accesses }, i) =>
+      accesses.flatMap(({ frame, isWrite }, side) =>
+        stackMarks(
+          frame ? [frame] : [],
+          races.length > 1 ? `Data race ${i + 1}` : "Data race",
+          `The ${side === 0 ? "earlier" : "later"} access in ${node}: a ${
+            isWrite ? "write" : "read"
+          }`,
+        )
+      )
+    ),
+  ];
+}
+
+export function errorMarks(
+  crash: ThreadError | undefined,
+  inThread: ThreadError | undefined,
+): Mark[] {
+  const other = inThread?.text === crash?.text ? undefined : inThread;
+  return [
+    ...stackMarks(crash?.stack ?? [], `${crash?.node} crashed here`),
+    ...stackMarks(
+      other?.stack ?? [],
+      `${other?.node} had an uncaught error here`,
+    ),
+  ];
+}
+
+/** Marks a stack of a repeat. That has the `code` of each line, unless the file is newer than the program. */
+export function repeatMarks(
+  stack: Stack,
+  label: string,
+  text?: string,
+): Mark[] {
+  return stackMarks(stack, label, text).map(withAge);
+}
+
+function withAge(mark: Mark): Mark {
+  return mark.code === undefined ? { ...mark, lack: "changed" } : mark;
+}
+
+function observedMarks(lines: SourceLines): Mark[] {
+  return [
+    ...shownItems(lines).flatMap(({ kind, heading, stack }) =>
+      repeatMarks(stack, LABELS[kind], heading)
+    ),
+    ...lines.neverRan.map((block) =>
+      withAge({ ...block, tone: "unused", label: "Never ran" })
+    ),
+  ];
+}
+
+/** @param looping The node that was seen to keep running. */
+function threadMarks(stacks: Stacks, looping: string | undefined): Mark[] {
+  const { node, unit, waits, threads, running } = stacks;
+  const loops = node === looping ? running ?? threads : [];
+  const byLine = groupBy(waits, ({ frame }) => `${frame.file}:${frame.line}`);
+  return [
+    ...loops.slice(0, MAX_PLACES).flatMap((stack) =>
+      stackMarks(
+        stack,
+        running ? LABELS.runs : "Was here",
+        `A ${unit} of ${node}`,
+      )
+    ),
+    ...[...byLine.values()].slice(0, MAX_PLACES).flatMap((group) =>
+      stackMarks(
+        [group[0]!.frame],
+        LABELS.waits,
+        `${plural(group.length, unit)} of ${node}, in ${group[0]!.call}`,
+      )
+    ),
+  ];
+}

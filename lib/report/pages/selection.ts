@@ -1,0 +1,99 @@
+/** The views that replace the failure's lines while a message is selected: its body, and the code that sent it. */
+import { isClient, labelOf } from "../../explain/traffic.ts";
+import { SERVICES } from "../../node/reply_limits.ts";
+import type { SentMessage } from "../../runner/network.ts";
+import type { Stack } from "../../runtimes/shared/observer.ts";
+import type { FoundLines } from "../analysis/source_lines.ts";
+import { shown } from "../text/cause_words.ts";
+import { fateOf, plainText, preciseSeconds } from "../text/event_words.ts";
+import type { Excerpts } from "./excerpts.ts";
+import { type Html, markup } from "./html.ts";
+import { repeatMarks } from "./marks.ts";
+import { bodyOf, type NumberedMessage } from "./message_index.ts";
+
+/** The largest length of a body, in characters. */
+const MAX_BODY = 1000;
+/** The rows that a short body and its heading take from the code. */
+const BODY_ROWS = 7;
+/** With more lines for one type of message, a repeat says too little about a single message. */
+const MAX_SENDERS = 3;
+
+/** Returns the views, and the rules that show each while its radio button is checked. */
+export async function selectionOf(
+  messages: readonly NumberedMessage[],
+  found: FoundLines | undefined,
+  excerpts: Excerpts,
+  room: number,
+): Promise<{ views: Html[]; style: string }> {
+  const views: Html[] = [];
+  for (const message of messages) {
+    const { m, src, dest } = message;
+    const marks = sendersOf(message, found).flatMap((stack) =>
+      repeatMarks(stack, "Sent here")
+    );
+    views.push(
+      markup`<div class="view" data-message="${m}"><p><b>${
+        plainText(`${src} → ${dest}`)
+      }</b> <span class="soft">${timesOf(message)}</span></p>
+<pre>${plainText(shown(bodyOf(message), MAX_BODY))}</pre>
+<p class="soft">${originOf(src, marks.length > 0, found)}</p>
+${await excerpts.show(marks, room - BODY_ROWS)}</div>`,
+    );
+  }
+  const style = messages.map(({ m }) =>
+    `.panes:has([value="${m}"]:checked) [data-message="${m}"]{display:grid}`
+  ).join("");
+  return { views, style };
+}
+
+function timesOf({ sentUs, arrivedUs, againUs, lost }: SentMessage): string {
+  if (sentUs < 0) return "sent during the set-up";
+  const arrivals = [arrivedUs, againUs].filter((us) => us !== undefined).length;
+  return [
+    `sent at ${preciseSeconds(sentUs / 1000)}`,
+    arrivals > 0 && `arrived at ${preciseSeconds(arrivedUs! / 1000)}`,
+    fateOf({ lost, arrivals }),
+  ].filter(Boolean).join(", ");
+}
+
+function originOf(
+  src: string,
+  isKnown: boolean,
+  found: FoundLines | undefined,
+): string {
+  if (isClient(src) || SERVICES.has(src)) {
+    return `${src} is a ${
+      isClient(src) ? "client" : "service"
+    } of the test, not your code.`;
+  }
+  if (!isKnown) return "Gyre doesn't know which line sent this message.";
+  return found?.other
+    ? "In another run, which failed in the same way, such messages were sent by:"
+    : "";
+}
+
+/**
+ * Returns the stack that sent a message. A repeat with other messages only has
+ * the stacks of those with the same type and the same kind of receiver.
+ */
+function sendersOf(
+  message: NumberedMessage,
+  { senders, other }: Partial<FoundLines> = {},
+): Stack[] {
+  if (!senders || isClient(message.src) || SERVICES.has(message.src)) return [];
+  const { stacks, byMessage } = senders;
+  const stackOf = (index: number | undefined) => stacks[index!] ?? [];
+  if (!other) return [stackOf(byMessage[message.m])];
+  const kindOf = (id: string) =>
+    isClient(id) ? "client" : SERVICES.has(id) ? id : "node";
+  const type = labelOf(bodyOf(message));
+  const indices = new Set<number | undefined>();
+  (other.setUp ?? []).concat(other.messages).forEach((one, m) => {
+    const isNew = !indices.has(byMessage[m]) && kindOf(one.src) === "node" &&
+      kindOf(one.dest) === kindOf(message.dest) &&
+      one.line.includes(JSON.stringify(type));
+    if (isNew && labelOf(bodyOf(one)) === type) indices.add(byMessage[m]);
+  });
+  const isComplete = !indices.has(undefined) && indices.size <= MAX_SENDERS;
+  return isComplete ? [...indices].map(stackOf) : [];
+}

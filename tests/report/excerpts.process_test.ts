@@ -1,0 +1,174 @@
+/** The source that a report quotes, and the files that it must not. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { doesNotMatch, match } from "node:assert/strict";
+import { dirname, join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { Excerpts, type Mark } from "../../lib/report/pages/excerpts.ts";
+import { formatted } from "../../lib/report/pages/formatter.ts";
+import {
+  readOwnSource,
+  type RunProgram,
+} from "../../lib/report/pages/own_source.ts";
+import { leakyLibrary } from "../../lib/runtimes/go/leaky_library.ts";
+import { temporaryFolder, test } from "../support/permissions.ts";
+import { root } from "../support/root.ts";
+import { lostValue, reportOf, SOURCE } from "./reports.ts";
+
+const folder = temporaryFolder();
+const HOUR_MS = 3_600_000;
+const SCRIPT: RunProgram = { bin: "python3", startedMs: Infinity };
+
+function write(name: string, text: string, ageMs = 0): string {
+  const path = join(folder, name);
+  Deno.mkdirSync(dirname(path), { recursive: true });
+  Deno.writeTextFileSync(path, text);
+  const time = new Date(Date.now() - ageMs);
+  Deno.utimeSync(path, time, time);
+  return path;
+}
+
+function kindOf(file: string, program: Partial<RunProgram> = {}): string {
+  const source = readOwnSource(file, { ...SCRIPT, ...program });
+  if (typeof source === "string") return source;
+  return source.mayDiffer ? "doubtful" : "quoted";
+}
+
+async function show(file: string, lines: number[], room = 30): Promise<string> {
+  const marks = lines.map((line): Mark => (
+    { file, line, tone: "blamed", label: "Here" }
+  ));
+  return (await new Excerpts(SCRIPT).show(marks, room)).text;
+}
+
+/** Returns the first and the last line of each excerpt. */
+function rangesOf(html: string): string[] {
+  return html.split("<figure").slice(1).map((figure) => {
+    const lines = [...figure.matchAll(/data-line="(\d+)"/g)];
+    return `${lines[0]?.[1]}-${lines.at(-1)?.[1]}`;
+  });
+}
+
+test("a report quotes only the user's own source files", () => {
+  const own = write("own/main.py", SOURCE);
+  assertEquals([own, pathToFileURL(own).href].map((file) => kindOf(file)), [
+    "quoted",
+    "quoted",
+  ]);
+  const foreign = [
+    write("own/.env", "TOKEN=1"),
+    write("own/node_modules/a/index.js", "1"),
+    write("venv/site-packages/a.py", "1"),
+    write("go/pkg/mod/a@v1.0.0/a.go", "1"),
+    write("own/huge.py", "#".repeat(1_000_001)),
+    dirname(write("own/folder.py/a", "")),
+    fileURLToPath(new URL("lib/mod.ts", root)),
+  ];
+  for (const file of foreign) assertEquals(kindOf(file), "foreign", file);
+  assertEquals(kindOf(join(folder, "own/gone.py")), "missing");
+});
+
+test({
+  name: "a link doesn't turn another file into source",
+  ignore: Deno.build.os === "windows",
+  fn() {
+    Deno.symlinkSync(write("key", "secret"), join(folder, "key.py"));
+    assertEquals(kindOf(join(folder, "key.py")), "foreign");
+  },
+});
+
+test("a file is not quoted if it is newer than the program that ran", () => {
+  const file = write("age/main.go", "package main\n", HOUR_MS);
+  const started = (bin: string) => ({ bin, named: { bin, args: [] } });
+  const kinds = {
+    older: kindOf(file, started(write("age/older", "\0", 2 * HOUR_MS))),
+    newer: kindOf(file, started(write("age/newer", "\0"))),
+    source: kindOf(file, {
+      ...started(dirname(file)),
+      bin: join(folder, "age/older"),
+    }),
+    wrapper: kindOf(
+      file,
+      started(write("age/run", "#!/bin/sh\n", 2 * HOUR_MS)),
+    ),
+    edited: kindOf(write("age/a.py", "1", 1000), {
+      startedMs: Date.now() - HOUR_MS,
+    }),
+    otherClock: kindOf(write("age/b.py", "1", -HOUR_MS), {
+      startedMs: Date.now(),
+    }),
+    bundle: kindOf(write("age/c.ts", "1"), {
+      staleBuild: { file: join(folder, "age/older"), step: "" },
+    }),
+  };
+  assertEquals(kinds, {
+    older: "changed",
+    newer: "quoted",
+    source: "quoted",
+    wrapper: "doubtful",
+    edited: "changed",
+    otherClock: "quoted",
+    bundle: "changed",
+  });
+});
+
+test("Rust's relative paths start at the workspace", () => {
+  write("rust/counter/src/main.rs", "fn main() {}\n");
+  const bin = write("rust/target/debug/counter", "\0", -HOUR_MS);
+  assertEquals(kindOf("counter/src/main.rs", { bin }), "quoted");
+  assertEquals(kindOf("other/src/main.rs", { bin }), "missing");
+});
+
+test("an excerpt stays inside its function, and close lines share one", async () => {
+  const file = write("windows.py", SOURCE);
+  assertEquals(rangesOf(await show(file, [16, 5])), ["15-16", "1-6"]);
+  assertEquals(rangesOf(await show(file, [5, 10])), ["1-11"]);
+  assertEquals(rangesOf(await show(file, [5], 4)), ["3-6"]);
+  match(await show(file, [17]), /lines may have moved/);
+});
+
+test("a string keeps its colour if it starts before the excerpt", async () => {
+  const html = await show(
+    write("colours.py", SOURCE.replaceAll("\n", "\r\n")),
+    [5],
+    4,
+  );
+  match(html, /data-line="3">.*<span class="hljs-string">but only once\./);
+  match(html, /data-line="4">.*<span class="hljs-keyword">for</);
+  doesNotMatch(html, /\r|\ufffd/);
+  assertEquals(html.split("<span").length, html.split("</span>").length);
+});
+
+test("long lines are cut, and invisible characters are shown", async () => {
+  const file = write("odd.py", `a = "\u202e\x1b[0m" + "${"x".repeat(5000)}"\n`);
+  const html = await show(file, [1]);
+  assertStringIncludes(html, "\ufffd\ufffd[0m");
+  match(html, /[^x]x{200,240}…/);
+});
+
+test("after a repeat with other messages, a message gets the lines that sent its type", async () => {
+  const { tested, found } = await lostValue(write("repeat.py", SOURCE));
+  const viewOf = async (byMessage: readonly (number | undefined)[]) => {
+    const senders = { ...found.senders!, byMessage };
+    const html = await reportOf(tested, {
+      found: { ...found, senders, other: tested.result },
+    });
+    const { m } = found.lines.sent[0]!;
+    return html.split(`<div class="view" data-message="${m}">`)[1]!
+      .split('<div class="view"')[0]!;
+  };
+  const { byMessage } = found.senders!;
+  const known = await viewOf(byMessage);
+  match(known, /In another run, .* such messages were sent by:/);
+  assertStringIncludes(known, '<div class="line blamed" data-line="5">');
+  const partly = byMessage.with(byMessage.lastIndexOf(0), undefined);
+  match(await viewOf(partly), /doesn't know which line/);
+});
+
+test("the fix of a leak is formatted", () => {
+  const html = formatted(leakyLibrary.details);
+  match(
+    html,
+    /<h3>A fix[^]*<li>Save the code as <code>call\.go<[^]*hljs-keyword/,
+  );
+  doesNotMatch(html, /```/);
+});
