@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { runsPage } from "../../lib/report/pages/runs_page.ts";
 import { testOn } from "./test_on.ts";
 
-Deno.test("the list names the program, the kind of run and the challenge", () => {
+Deno.test("for older runs, the list reads the program, the kind of run and the challenge from the command", () => {
   const { summary } = testOn(["-w", "echo"], [{
     f: "echo",
     value: 1,
@@ -37,4 +37,70 @@ Deno.test("the list names the program, the kind of run and the challenge", () =>
       ["Gyre's own nodes", "sim", "echo"],
     ],
   );
+});
+
+/** Returns the cells of a run, from the program to the verdict. */
+function cellsOf(fields: object): string[] {
+  const { summary } = testOn(["1"], [{ f: "echo", value: 1, result: 1 }]);
+  const results = {
+    ...summary,
+    command: "gyre leaks 3c --bin old",
+    text: [],
+    ...fields,
+  };
+  const html = runsPage([{
+    workload: "echo",
+    time: "20260101T000000Z",
+    results,
+  }]);
+  return [...html.matchAll(/<td[^>]*>(.*?)<\/td>/g)].slice(1, 5).map((
+    [, text],
+  ) => text!);
+}
+
+Deno.test("the list takes its columns from the fields of a run, and not from its command", () => {
+  assertEquals(
+    [
+      { kind: "test", program: "a" },
+      { kind: "test", program: "a", virtualMs: 1 },
+      { kind: "sim", virtualMs: 1 },
+      { kind: "leaks", program: "b", verdict: "no-leak" },
+      { kind: "leaks", verdict: "no-leak" },
+    ].map((fields) => cellsOf(fields).slice(0, 3).join(" | ")),
+    [
+      "a | test | 1 echo",
+      "a | test, virtual time | 1 echo",
+      "Gyre's own nodes | sim | 1 echo",
+      "b | leaks | 1 echo",
+      "old | leaks | 1 echo",
+    ],
+  );
+});
+
+Deno.test("the list has the terminal's words for verdicts", () => {
+  const failed = { passed: false };
+  const limits = [{
+    figure: "messagesPerOperation",
+    value: 40,
+    limit: 30,
+    met: false,
+  }];
+  const words = {
+    "passed": {},
+    "passed, with 1 hint": { hints: ["a"] },
+    "failed": { ...failed, verdict: "invalid" },
+    "failed: over a limit": { ...failed, limits },
+    "no verdict": { ...failed, verdict: "unknown" },
+    "n1 is stuck, although Maelstrom accepts the run": {
+      stuck: { nodes: ["n1"], waitsForLock: true },
+    },
+    "leak": { kind: "leaks", verdict: "leak" },
+    "no leak": { kind: "leaks", verdict: "no-leak" },
+    "no results.json": { stuck: "damaged" },
+  };
+  assertEquals(
+    Object.values(words).map((fields) => cellsOf(fields)[3]),
+    Object.keys(words),
+  );
+  assertEquals(cellsOf({ kind: "leaks", verdict: "unknown" })[3], "no verdict");
 });

@@ -1,17 +1,19 @@
 /** The pages of `gyre serve`: the list of stored runs, and the files of one. */
 import type { Limits } from "../../maelstrom/challenges.ts";
 import { limitedFigures } from "../analysis/figures.ts";
-import { escape } from "./html.ts";
-import { page } from "./page.ts";
-import { FIGURE_NAMES, figureText } from "../text/limits_table.ts";
+import { shadeOf } from "../analysis/summary.ts";
 import {
   isLeaks,
   LEAK_GRADES,
+  LEAK_WORDS,
   type StoredLeaks,
   type StoredResults,
   type StoredRun,
 } from "../store/store.ts";
-import { shadeOf } from "../analysis/summary.ts";
+import { FIGURE_NAMES, figureText } from "../text/limits_table.ts";
+import { briefVerdict } from "../text/verdict.ts";
+import { type Content, Html, markup } from "./html.ts";
+import { LOGO, page } from "./page.ts";
 
 /** A run in the list. Those of Maelstrom, and unfinished ones, have no results. */
 export interface ListedRun extends StoredRun {
@@ -20,45 +22,82 @@ export interface ListedRun extends StoredRun {
 
 const FIGURES = Object.keys(FIGURE_NAMES) as (keyof Limits)[];
 
+const HEADINGS = ["started", "program", "kind", "test", "verdict"];
+const NUMBERS = ["operations", ...Object.values(FIGURE_NAMES), "seed"];
+
+/** On a phone, each run is a block whose cells have their headings before them. */
+const STYLE = `main{margin:0 12px 12px}h1{font-size:17px;font-weight:450}
+table{width:100%}td{overflow-wrap:anywhere}td:first-child,td:last-child{white-space:nowrap}
+td:nth-child(5){font-weight:650}li{padding:3px 0}
+@media(max-width:900px){thead,td:empty{display:none}
+tr{display:flex;flex-wrap:wrap;gap:2px 14px;padding:8px 0}tr+tr{border-top:1px solid var(--line)}
+td{padding:0;border:0}td:nth-child(5){flex-basis:100%}td.number::before{content:attr(data-name) " ";color:var(--soft)}}`;
+
 /** Returns the table of runs. */
 export function runsPage(runs: readonly ListedRun[]): string {
-  const numbers = ["operations", ...Object.values(FIGURE_NAMES), "seed"]
-    .map((name) => `<th class="number">${name}</th>`);
-  return page(
+  return storePage(
     "Stored runs",
-    `<style>body{max-width:1400px}td:not(.number){white-space:normal}.program{overflow-wrap:anywhere;min-width:8em}</style>
-<h1>Stored runs</h1><div class="wide"><table>
-<tr><th>started</th><th>program</th><th>kind</th><th>test</th><th>verdict</th>${
-      numbers.join("")
-    }<th></th></tr>
-${runs.map(rowOf).join("\n")}
-</table></div>`,
+    markup`<table><thead><tr>${
+      HEADINGS.map((name) => markup`<th>${name}</th>`)
+    }${
+      NUMBERS.map((name) => markup`<th class="number">${name}</th>`)
+    }<th></th></tr></thead>\n${runs.map(safeRowOf)}</table>`,
   );
 }
 
-function rowOf({ workload, time, results }: ListedRun): string {
-  const url = `/${[workload, time].map(encodeURIComponent).join("/")}/`;
-  const { program, kind, challenge } = factsOf(String(results?.command ?? ""));
-  const name = `${results?.challenge?.id ?? challenge} ${workload}`.trim();
-  const cells = results === undefined
-    ? `<td colspan="${FIGURES.length + 3}">no results.json</td>`
-    : isLeaks(results)
-    ? leakCells(results)
-    : cellsOf(results);
-  return `<tr><td><a href="${url}">${escape(timeText(time))}</a></td>${
-    cell(program, "program")
-  }${cell(kind, "")}<td title="${escape(String(results?.command ?? ""))}">${
-    escape(name)
-  }</td>${cells}<td><a href="${url}?files">files</a></td></tr>`;
+function storePage(title: string, body: Html): string {
+  return page(
+    title,
+    markup`<header class="top"><a class="brand" href="/" title="All runs">${new Html(
+      LOGO,
+    )}Gyre</a><h1 class="soft">${title}</h1></header>
+<main class="card wide">${body}</main>`.text,
+    STYLE,
+  );
 }
 
-/**
- * Extracts the table's columns from a run's command line. `results.json` has no
- * separate fields for the program and the kind of run.
- */
-function factsOf(
-  command: string,
-): Record<"program" | "kind" | "challenge", string> {
+/** A damaged `results.json` must not hide the other runs. */
+function safeRowOf(run: ListedRun): Html {
+  try {
+    return rowOf(run);
+  } catch {
+    return rowOf({ ...run, results: undefined });
+  }
+}
+
+function rowOf({ workload, time, results }: ListedRun): Html {
+  const url = `/${[workload, time].map(encodeURIComponent).join("/")}/`;
+  const { program, kind, challenge } = results ? factsOf(results) : NO_FACTS;
+  const [word, shade] = results ? verdictOf(results) : ["no results.json"];
+  const { command, text: [headline] = [] } = results ?? {};
+  return markup`<tr>${[
+    markup`<td><a href="${url}">${timeText(time)}</a></td>`,
+    markup`<td>${program}</td><td>${kind}</td>`,
+    markup`<td title="${command}">${`${challenge} ${workload}`.trim()}</td>`,
+    markup`<td class="${shade}" title="${headline}">${word}</td>`,
+    numberCells(results),
+    markup`<td><a href="${url}?files">files</a></td>`,
+  ]}</tr>\n`;
+}
+
+type Facts = Record<"program" | "kind" | "challenge", string>;
+const NO_FACTS: Facts = { program: "", kind: "", challenge: "" };
+const OWN_NODES = "Gyre's own nodes";
+
+function factsOf(results: StoredResults | StoredLeaks): Facts {
+  const { kind, program, challenge, command } = results;
+  const isOld = kind === undefined || kind === "leaks" && program === undefined;
+  const isVirtual = results.kind === "test" && results.virtualMs !== undefined;
+  const facts = isOld ? factsInCommand(String(command ?? "")) : {
+    ...NO_FACTS,
+    program: program ?? OWN_NODES,
+    kind: isVirtual ? "test, virtual time" : kind,
+  };
+  return { ...facts, challenge: challenge?.id ?? facts.challenge };
+}
+
+/** Extracts the columns from the command line of a run that has no fields for them. */
+function factsInCommand(command: string): Facts {
   const words = [...command.matchAll(/(?:'[^']*'|"'"|\S)+/g)]
     .map(([word]) => word.replace(/'([^']*)'|"(')"/g, "$1$2"));
   const own = words.slice(
@@ -73,56 +112,43 @@ function factsOf(
   const flag = own.lastIndexOf(own.includes("--bin") ? "--bin" : "--node");
   const isVirtual = name === "test" && own.includes("--virtual-time");
   return {
-    program: flag >= 0 ? own[flag + 1] ?? "" : name && "Gyre's own nodes",
+    program: flag >= 0 ? own[flag + 1] ?? "" : name && OWN_NODES,
     kind: isVirtual ? "test, virtual time" : name,
     challenge: /^\d[a-z]?$/i.exec(own[at + 1] ?? "")?.[0] ?? "",
   };
 }
 
-function cellsOf(results: StoredResults): string {
-  const { figures, limits, seed, text, verdict, passed } = results;
-  const isMissed = (figure: keyof Limits) =>
-    limits.some((one) => one.figure === figure && !one.met && !one.doubtful);
-  const word = results.stuck
-    ? "has a stuck node"
-    : verdict !== "valid" || passed
-    ? verdict
-    : results.undecided
-    ? "no verdict on the limits"
-    : FIGURES.some(isMissed)
-    ? "over a limit"
-    : "has hints";
-  const values = limitedFigures(figures);
+/** Returns the terminal's words for a verdict, and its colour. */
+function verdictOf(
+  results: StoredResults | StoredLeaks,
+): [word: string, shade: string] {
+  if (!isLeaks(results)) return [briefVerdict(results), shadeOf(results)];
+  const { verdict, needsSilentService, passed } = results;
   return [
-    cell(word, shadeOf(results), text[0]),
-    cell(figures.operations, "number"),
+    needsSilentService
+      ? "leak, but only if a service doesn't answer"
+      : LEAK_WORDS[verdict],
+    passed ? "valid" : LEAK_GRADES[verdict],
+  ];
+}
+
+function numberCells(results: ListedRun["results"]): Content {
+  const test = results && !isLeaks(results) ? results : undefined;
+  const values = test && limitedFigures(test.figures);
+  const texts = [
+    test?.figures.operations,
     ...FIGURES.map((figure) =>
-      cell(
-        figureText(figure, values[figure]),
-        isMissed(figure) ? "number invalid" : "number",
-      )
+      values?.[figure] === undefined ? "" : figureText(figure, values[figure])
     ),
-    cell(seed, "number"),
-  ].join("");
-}
-
-function leakCells({ verdict, text, seed }: StoredLeaks): string {
-  return [
-    cell(String(verdict).replace("-", " "), LEAK_GRADES[verdict], text[0]),
-    `<td colspan="${FIGURES.length + 1}"></td>`,
-    cell(seed, "number"),
-  ].join("");
-}
-
-/**
- * Renders a table cell. The arguments are converted to strings, because they
- * come from a file and may have any type.
- */
-function cell(value: unknown, style: string, title = ""): string {
-  const [classes, tip, text] = [style, title, value].map((one) =>
-    escape(String(one))
+    results?.seed,
+  ];
+  const missed = (test?.limits ?? []).filter((one) => !one.met && !one.doubtful)
+    .map(({ figure }) => FIGURE_NAMES[figure]);
+  return NUMBERS.map((name, i) =>
+    markup`<td class="number ${
+      missed.includes(name) && "invalid"
+    }" data-name="${name}">${texts[i]}</td>`
   );
-  return `<td class="${classes}" title="${tip}">${text}</td>`;
 }
 
 /** Formats the name of a run's directory in local time. */
@@ -139,12 +165,7 @@ function timeText(time: string): string {
 export function filesPage(path: string, names: readonly string[]): string {
   const items = names.map((name) => {
     const parts = `${path}/${name}`.split(/\/+/).map(encodeURIComponent);
-    return `<li><a href="${parts.join("/")}">${escape(name)}</a></li>`;
+    return markup`<li><a href="${parts.join("/")}">${name}</a></li>\n`;
   });
-  return page(
-    path,
-    `<p><a href="/">All runs</a></p><h1>${escape(path)}</h1><ul>${
-      items.join("\n")
-    }</ul>`,
-  );
+  return storePage(path, markup`<ul>${items}</ul>`);
 }
