@@ -1,5 +1,6 @@
-/** Makes the README's picture: the top of the report that `gyre sim` stores for a faulty node. */
+/** Makes the README's picture: the report on the guide's first failure. */
 import { assertEquals } from "@std/assert";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
@@ -9,32 +10,28 @@ import { hasBrowser, launch } from "../support/browser.ts";
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { Project } from "../support/project.ts";
-import { BUGS, programOf } from "../virtual/bugs/bugs.ts";
 
 const PICTURE = "docs/report.png";
-/** This bug has a short timeline and a small diagram. The seed and the date make the run repeat. */
-const BUG = BUGS.find(({ name }) => name === "stale-read")!;
-const RUN = ["--seed", "1", "--seeds", "1", "--date", "2026-12-01"];
-/** The width of the report's text with its margins, in px. */
-const WIDTH = 992;
+/** The guide's first failure. The seed and the date make the run repeat. */
+const RUN = "test 3c --bin . --virtual-time --seed 1 --date 2026-12-01";
+const LAPTOP = { width: 1366, height: 768 };
 const COLOURS = 128;
 
 const inCheckout = (path: string) => fileURLToPath(new URL(path, root));
 
-/** Lets the bug fail in a directory. Returns the path of its report. */
+/** Lets the guide's node fail in a directory. Returns the path of its report. */
 async function storeReport(dir: string): Promise<string> {
-  const { bin, args } = programOf(BUG);
-  Deno.copyFileSync(bin, join(dir, "node"));
+  const cwd = join(dir, "broadcast");
+  cpSync(inCheckout("examples/broadcast"), cwd, { recursive: true });
   const { code, stdout, stderr } = await outcome([
     Deno.execPath(),
-    ...["run", "-A", inCheckout("main.ts"), "sim", ...BUG.options],
-    ...["--bin", "./node", ...RUN, "--", ...args],
+    ...["run", "-A", inCheckout("main.ts"), ...RUN.split(" ")],
   ], {
-    cwd: dir,
+    cwd,
     env: { GYRE_INSTALLED: "1" }, // the report then says `gyre`, not the path of this checkout
   });
   assertEquals(code, 1, `the seed must fail:\n${stdout}${stderr}`);
-  return join(dir, "store/latest/index.html");
+  return join(cwd, "store/latest/index.html");
 }
 
 /** Reduces a PNG to a few colours, which makes the file much smaller. */
@@ -46,17 +43,13 @@ function withPalette(png: Uint8Array): Uint8Array {
   );
 }
 
-/** Saves a picture of a report, down to the end of its diagram. */
+/** Saves a picture of a report's first screen. */
 async function photograph(report: string, path: string): Promise<void> {
   const browser = await launch();
   try {
-    const page = await browser.newPage({
-      viewport: { width: WIDTH, height: 1200 },
-    });
+    const page = await browser.newPage({ viewport: LAPTOP });
     await page.goto(pathToFileURL(report).href);
-    const { y, height } = (await page.locator(".wide").boundingBox())!;
-    const clip = { x: 0, y: 0, width: WIDTH, height: y + height };
-    Deno.writeFileSync(path, withPalette(await page.screenshot({ clip })));
+    Deno.writeFileSync(path, withPalette(await page.screenshot()));
   } finally {
     await browser.close();
   }
