@@ -1,4 +1,5 @@
 /** The table of messages, and the selected message. */
+import { plural } from "../../lib/util/plural.ts";
 import type { MessageRow } from "../panels.ts";
 import {
   details,
@@ -58,9 +59,8 @@ export function Messages() {
               </table>
             </div>
             <p class="soft">
-              {found.found === found.all
-                ? `${found.all} messages`
-                : `${found.found} of ${found.all} messages`}
+              {found.found < found.all && `${found.found} of `}
+              {plural(found.all, "message")}
               {found.rows.slice(0, 12).some(isHidden) &&
                 ". Clients that aren’t in the picture only start the nodes and test them at the end."}
             </p>

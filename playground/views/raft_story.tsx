@@ -107,30 +107,31 @@ export function RaftStory({ at }: { at: Opening }) {
       return (
         <p>
           {at.left === 0 ? "No node" : `Only ${plural(at.left, "node")}`}{" "}
-          can vote, and a leader needs {neededVotes()}{" "}
-          votes. The others have lost their memory, as they keep nothing on
-          disk. <Do act={undoLastCrash}>Undo the last crash</Do>
+          can vote, and a leader needs{" "}
+          {neededVotes()}. The others have lost their memory, as they keep
+          nothing on disk. <Do act={undoLastCrash}>Undo the last crash</Do>
         </p>
       );
     case "stopped":
       return (
         <p>
-          A leader needs {neededVotes()} votes, and too few nodes can vote.{" "}
+          A leader needs {neededVotes()}, and too few nodes can vote.{" "}
           <Mend lost={at.nodes} />
         </p>
       );
     case "split":
       return (
         <p>
-          A leader needs {neededVotes()}{" "}
-          votes, and no group has enough nodes that can vote. <Connect />
+          A leader needs{" "}
+          {neededVotes()}, and no group has enough nodes that can vote.{" "}
+          <Connect />
         </p>
       );
     case "cut":
       return (
         <p>
-          A leader needs {neededVotes()}{" "}
-          votes. With these lines cut, no node gets them. <Connect />
+          A leader needs{" "}
+          {neededVotes()}. With these lines cut, no node gets them. <Connect />
         </p>
       );
     case "healed": {
@@ -171,9 +172,8 @@ export function RaftStory({ at }: { at: Opening }) {
     case "elected":
       return (
         <p>
-          {at.leader} got {neededVotes()} of{" "}
-          {inWords(words.value!.nodes.length)} votes, enough to lead in term
-          {" "}
+          {at.leader} got {inWords(votesNeeded(words.value!))} of{" "}
+          {votesInWords(words.value!.nodes.length)}, enough to lead in term{" "}
           {at.term}. {at.lost === undefined
             ? <Next />
             : at.lost.how === "cut off"
@@ -248,9 +248,9 @@ function electionText(
   { candidates, preCandidates, lost }: Opening & { step: "election" },
 ): string {
   if (candidates.length > 0) {
-    return `${
-      ask(candidates)
-    } the others for their votes. A leader needs ${neededVotes()}.${
+    return `${ask(candidates)} the others for their votes. A leader needs ${
+      inWords(votesNeeded(words.value!))
+    }.${
       candidates.length > 1 ? " If the votes are split, they try again." : ""
     }`;
   }
@@ -281,7 +281,11 @@ const NUMBERS = ["no", "one", "two", "three", "four", "five", "six", "seven"];
 
 /** Returns the number of votes that a leader needs, as a word. */
 function neededVotes(): string {
-  return inWords(votesNeeded(words.value!));
+  return votesInWords(votesNeeded(words.value!));
+}
+
+function votesInWords(count: number): string {
+  return plural(count, "vote").replace(/\d+/, inWords(count));
 }
 
 function inWords(count: number): string {

@@ -25,7 +25,9 @@ export function Result({ at }: { at: Frame }) {
   const voters = votersIn(at);
   const haveStarted = nodes.every(({ state }) => state !== "starting");
   if (!hasRequests && haveStarted && voters <= nodes.length / 2) {
-    warned.unshift(`Only ${voters} of ${nodes.length} nodes can vote`);
+    warned.unshift(
+      `Only ${voters} of ${plural(nodes.length, "node")} can vote`,
+    );
   }
   if (warned.length > MOST_WARNINGS) {
     warned.splice(MOST_WARNINGS, Infinity, "…");
@@ -71,7 +73,7 @@ export function Result({ at }: { at: Frame }) {
         <summary>Checks</summary>
         {own.length > 0 && <Verdicts verdicts={own} />}
         <details>
-          <summary>{others.length} checks of Gyre itself</summary>
+          <summary>{plural(others.length, "check")} of Gyre itself</summary>
           <Verdicts verdicts={others} />
           <Hash />
         </details>

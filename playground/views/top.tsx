@@ -1,5 +1,6 @@
 /** The header of the page. */
 import { useSignal } from "@preact/signals";
+import { plural } from "../../lib/util/plural.ts";
 import { file, isOwn, runState, sourceNameOf } from "../page/files.ts";
 import { ownLesson, writeAddress } from "../page/links.ts";
 import {
@@ -82,7 +83,6 @@ function Running() {
   const { workload, source, options, hasPlainElections } = recipe.value;
   const { nodes = 3 } = options;
   const faults = kindsOf(options);
-  const count = nodes === 1 ? "1 node" : `${nodes} nodes`;
   const wrong = faults.length > MOST_FAULTS
     ? `, ${faults.length} kinds of faults`
     : faults.map((name) => `, ${name}`).join("");
@@ -93,7 +93,7 @@ function Running() {
     <p class="running" title="The node that is running">
       <span class="soft">
         {ownLesson.value === undefined && `${requests} requests, `}
-        {count}
+        {plural(nodes, "node")}
         {wrong}
         {hasPlainElections && ", the paper’s elections"}:
       </span>{" "}

@@ -5,6 +5,7 @@ import { describeCause } from "../../lib/report/text/cause_words.ts";
 import { fixText } from "../../lib/report/text/fix_words.ts";
 import type { HistoryEntry, SimulationCounts } from "../../lib/sim/mod.ts";
 import { listed } from "../../lib/util/listed.ts";
+import { plural } from "../../lib/util/plural.ts";
 import type { PastFault } from "../panels.ts";
 
 /** The number of trace lines that are searched for a storm. */
@@ -62,7 +63,7 @@ function lostIn(history: readonly HistoryEntry[]): string | undefined {
     const lost = added.filter((one) => !known.has(JSON.stringify(one))).length;
     return lost === 0
       ? undefined
-      : `${lost} of ${added.length} values that were confirmed`;
+      : `${lost} of ${plural(added.length, "confirmed value")}`;
   }
   const sum = added.reduce((sum: number, one) => sum + Number(one), 0);
   const onlyGrows = added.every((one) => Number(one) >= 0);

@@ -1198,7 +1198,9 @@ Deno.test("a run that passes has a remark on values that a crash has lost, and o
   // An unconfirmed subtraction may be the reason.
   assertEquals(remarkOn([add(3), add(-2), read(0)], few, []), undefined);
   assert(
-    remarkOn([add(1), add(2), read([2])], few, [])!.includes("1 of 2 values"),
+    remarkOn([add(1), add(2), read([2])], few, [])!.includes(
+      "1 of 2 confirmed values",
+    ),
   );
   assert(remarkOn([add(1), add(2), read(1)], few, [])!.includes("is 1, not 3"));
   const trace = Array.from(
