@@ -179,6 +179,15 @@ export interface Verdict {
   said: string;
 }
 
+/** The facts that only the player of recordings needs. */
+export interface Recorded {
+  hasLog: boolean;
+  /** Whether a node sends a message to a node or a service. */
+  hasPeers: boolean;
+  /** The clients of a node share one box, under the id of the first. This maps it to the latest sender. */
+  senders: Readonly<Record<string, string | undefined>>;
+}
+
 /** The state of the run at a moment. */
 export interface Frame {
   nowMs: number;
@@ -196,6 +205,8 @@ export interface Frame {
   clients: readonly string[];
   /** In a recording: the node that each client sends its first request to. */
   homes?: Readonly<Record<string, string>>;
+  /** Only a recording has this. */
+  recorded?: Recorded;
   waitingClients: readonly WaitingClient[];
   /** The clients that have given up their latest request. */
   unanswered: readonly string[];

@@ -56,6 +56,8 @@ export function changesUntil(nowMs: number): Intervention[] {
 export const frame = signal<Frame | undefined>(undefined);
 /** The frame that texts show. It is updated less often. */
 export const words = signal<Frame | undefined>(undefined);
+/** The facts about a recording, which the user can't change; `undefined` in the playground. */
+export const recorded = computed(() => words.value?.recorded);
 /** The simulated time that the picture shows, in ms. */
 export const shownMs = signal(0);
 /** The time that the user has chosen while the run goes there, in ms. */
@@ -107,7 +109,7 @@ export function noticeOf({ said, title, details, event }: Broken): Notice {
 /** Selects an object in all views. */
 export function select(what: Selected | undefined, opensMenu = false): void {
   selected.value = what;
-  menuOpen.value = opensMenu && what !== undefined;
+  menuOpen.value = opensMenu && what !== undefined && !recorded.value;
   if (what?.kind !== "message" || details.value?.m !== what.m) {
     details.value = undefined;
   }

@@ -5,7 +5,10 @@ import { store, stored } from "./storage.ts";
 type Theme = "light" | "dark";
 
 const system = matchMedia("(prefers-color-scheme: dark)");
-let chosen = stored<Theme>("theme");
+// The player in a report can read the playground's choice, but must match the report.
+let chosen = location.protocol === "about:"
+  ? undefined
+  : stored<Theme>("theme");
 
 export const theme = signal<Theme>(
   chosen ?? (system.matches ? "dark" : "light"),

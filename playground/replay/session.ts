@@ -15,10 +15,12 @@ import type { Recording } from "./recording.ts";
 
 /** The shortest time for which a message is shown on its way, in ms: without latency, it would not be seen. */
 const MIN_FLIGHT_MS = 40;
-/** The largest number of clients in the picture. */
+/** The largest number of clients in the diagram. */
 const MAX_CLIENTS = 20;
 /** The diagram of a cluster with more nodes has only the lanes involved in the problem. */
 const MAX_LANES = 8;
+/** The width of a letter in the name of a lane, in px. */
+const LETTER = 9;
 
 /** A message in the picture. */
 interface ShownMessage extends Flying {
@@ -42,7 +44,13 @@ export class RecordedSession implements Session {
   readonly #faults: PastFault[] = [];
   readonly #clients: readonly string[];
   readonly #services: readonly string[];
+  readonly #hasPeers: boolean;
+  /** The node of each box of clients, by the box's id: that of its first client. */
   readonly #homes: Record<string, string> = {};
+  /** The id of each client's box. */
+  readonly #boxes: Map<string, string> = new Map();
+  /** The requests from each box, in the order of time. */
+  readonly #requests: Map<string, ShownMessage[]> = new Map();
   #longestMs = MIN_FLIGHT_MS;
   #step = 0;
   #nowMs = 0;
@@ -60,13 +68,32 @@ export class RecordedSession implements Session {
       .sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)))
       .slice(0, MAX_CLIENTS);
     this.#services = others.filter((id) => !isClient(id)).sort();
+    this.#hasPeers = this.#messages
+      .some(({ src, dest }) => !isClient(src) && !isClient(dest));
+  }
+
+  /** Adds a client's request to its box. A test replaces a client after each timeout, so a box for each would crowd the picture. */
+  #addRequest(request: ShownMessage): void {
+    const { src, dest } = request;
+    const box = this.#boxes.get(src) ??
+      Object.keys(this.#homes).find((id) => this.#homes[id] === dest) ?? src;
+    this.#boxes.set(src, box);
+    this.#homes[box] ??= dest;
+    if (!this.#requests.has(box)) this.#requests.set(box, []);
+    this.#requests.get(box)!.push(request);
+  }
+
+  /** Returns a message that starts or ends at the box of its client. */
+  #boxed<T extends Pick<Flying, "src" | "dest">>(message: T): T {
+    const [src, dest] = [message.src, message.dest]
+      .map((id) => this.#boxes.get(id) ?? id);
+    return { ...message, src, dest };
   }
 
   /** Takes in an event, and returns its time. */
   #read(event: TraceEvent): number {
     const { t, e, m, src, dest, body, fault } = event;
     if (e === "send") {
-      if (isClient(src!)) this.#homes[src!] ??= dest!;
       this.#messages[m!] = {
         m: m!,
         src: src!,
@@ -79,6 +106,9 @@ export class RecordedSession implements Session {
         error: errorOf(body!),
         term: termOf(body!),
       };
+      if (isClient(src!) && !isSetUpClient(src!)) {
+        this.#addRequest(this.#messages[m!]!);
+      }
     } else if (e === "recv") {
       const message = this.#messages[m!]!;
       message.arrivesMs = message.untilMs = Math.max(t, message.arrivesMs);
@@ -207,13 +237,25 @@ export class RecordedSession implements Session {
       nextMs: this.#times[this.#step],
       ended: nowMs >= this.#endMs,
       nodes: this.#recording.nodes.map((id) => viewOf(id, active)),
-      clients: this.#clients,
+      clients: Object.keys(this.#homes),
       homes: this.#homes,
+      recorded: {
+        hasLog: (this.#recording.logs?.length ?? 0) > 0,
+        hasPeers: this.#hasPeers,
+        senders: Object.fromEntries(
+          Array.from(this.#requests, ([box, requests]) => [
+            box,
+            requests.findLast(({ sentMs }) => sentMs <= nowMs)?.src,
+          ]),
+        ),
+      },
       waitingClients: [],
       unanswered: [],
       services: this.#services,
       flying: this.#flying(),
-      lost: this.#recorder.lost(since, this.#step, this.#nowMs),
+      lost: this.#recorder.lost(since, this.#step, nowMs).map((one) =>
+        this.#boxed(one)
+      ),
       callbacksEnded: [],
       cuts: active.flatMap(({ drops = {} }) =>
         Object.entries(drops).flatMap(([dest, senders]) =>
@@ -233,7 +275,7 @@ export class RecordedSession implements Session {
     for (let m = last; m >= 0; m--) {
       const message = this.#messages[m]!;
       if (message.sentMs < nowMs - this.#longestMs) break;
-      if (nowMs < message.untilMs) flying.push(message);
+      if (nowMs < message.untilMs) flying.push(this.#boxed(message));
     }
     return flying;
   }
@@ -255,14 +297,18 @@ export class RecordedSession implements Session {
   ): string {
     const last = this.#recorder.last(this.#step, most);
     const seen = this.#recorder.ends(this.#step);
-    // Without messages between nodes, there would be nothing to see.
-    const showsClients = clients ||
-      this.#messages.every(({ src, dest }) => isClient(src) || isClient(dest));
     const lanes = this.#lanes()
-      .filter((id) => seen.has(id) && (showsClients || !isClient(id)));
+      .filter((id) => seen.has(id) && (clients || !isClient(id)));
     if (lanes.length === 0) return "";
     const types = this.#recorder.types(this.#times.length);
-    return draw(last, types, lanes, width);
+    // The diagram orders the nodes by number if their processes have a start.
+    const starts = this.#recording.nodes
+      .map((node) => JSON.stringify({ t: 0, e: "start", node }));
+    const lines = [...starts, ...last.lines];
+    // The name of the last lane has room beside it.
+    const letters = lanes.slice(0, -1).map(({ length }) => length);
+    const minGap = LETTER * (1 + Math.max(2, ...letters));
+    return draw({ ...last, lines }, types, lanes, width, minGap);
   }
 }
 

@@ -6,6 +6,7 @@ import {
   diagramClients,
   diagramWidth,
   panels,
+  recorded,
   select,
   selected,
   words,
@@ -27,6 +28,8 @@ export function Diagram() {
     words.value?.clients.some((id) =>
       id === message.src || id === message.dest
     );
+  const hasChoice = recorded.value === undefined ||
+    recorded.value.hasPeers && words.value!.clients.length > 0;
   useEffect(() => {
     const observer = new ResizeObserver(([entry]) => {
       const width = Math.round(entry!.contentRect.width) - SCROLLBAR;
@@ -79,17 +82,19 @@ export function Diagram() {
             ? `${message.type} ${message.src} → ${message.dest}, ${message.fate}`
             : "Time runs downwards, but not to scale."}
         </span>
-        <label class="end">
-          <input
-            type="checkbox"
-            checked={diagramClients}
-            onChange={(event) => {
-              diagramClients.value = event.currentTarget.checked;
-              refreshPanels();
-            }}
-          />
-          with clients
-        </label>
+        {hasChoice && (
+          <label class="end">
+            <input
+              type="checkbox"
+              checked={diagramClients}
+              onChange={(event) => {
+                diagramClients.value = event.currentTarget.checked;
+                refreshPanels();
+              }}
+            />
+            with clients
+          </label>
+        )}
       </p>
       <RaftMessages />
       <div

@@ -3,7 +3,7 @@ import { useRef } from "preact/hooks";
 import { listed } from "../../lib/util/listed.ts";
 import { busy, panels, recipe, types, words } from "../page/model.ts";
 import { theme } from "../page/theme.ts";
-import { colourOf, DARK, LIGHT, termColours } from "./colours.ts";
+import { colourOf, DARK, LIGHT, type Palette, termColours } from "./colours.ts";
 import { groupOf, groups } from "./groups.ts";
 import { waitsLong } from "./waiting_client.ts";
 
@@ -15,10 +15,34 @@ const MEANINGS: Readonly<Record<string, string>> = {
 const MOST_TYPES = 5;
 
 /** Whether a condition has held at some time in this run. Entries that come and go would be hard to read. */
-function useSeen(holds: boolean): boolean {
+export function useSeen(holds: boolean): boolean {
   const run = useRef<unknown>(undefined);
   if (holds && !busy.value) run.current = recipe.value;
   return run.current === recipe.value;
+}
+
+/** Returns the symbol of a message, or of a node. */
+export function dot(colour: string, kind: string = "") {
+  return <span class={`dot ${kind}`} style={{ "--of": colour }} />;
+}
+
+/** The entries for the messages that nodes send. */
+export function TypeEntries(
+  { palette, hasTerms }: { palette: Palette; hasTerms?: boolean },
+) {
+  const { nodeTypes = [] } = panels.value ?? {};
+  const colour = (type: string) =>
+    colourOf({ type, term: undefined }, types.value, palette);
+  return (
+    <>
+      {hasTerms || nodeTypes.length === 0
+        ? <li>{dot(palette.soft)} message</li>
+        : nodeTypes.slice(0, MOST_TYPES).map((type) => (
+          <li key={type}>{dot(colour(type))} {MEANINGS[type] ?? type}</li>
+        ))}
+      <li>{dot(palette.soft, "reply")} reply</li>
+    </>
+  );
 }
 
 export function Legend() {
@@ -26,7 +50,7 @@ export function Legend() {
   const at = words.value;
   const { nodes = [], cuts = [], clients = [], services = [], flying = [] } =
     at ?? {};
-  const { nodeTypes = [], hasLosses = false } = panels.value ?? {};
+  const { hasLosses = false } = panels.value ?? {};
   const hasTerms = nodes.some(({ term }) => term !== undefined);
   const hasTimers = nodes.some(({ timers }) => timers !== undefined);
   const hasLimits = useSeen(
@@ -43,22 +67,12 @@ export function Legend() {
   const isLineCut = cuts.some(({ src, dest }) =>
     groupOf(src) === groupOf(dest)
   );
-  const dot = (colour: string, kind = "") => (
-    <span class={`dot ${kind}`} style={{ "--of": colour }} />
-  );
   const ring = (colour: string) => (
     <span class="ring" style={{ "--of": colour }} />
   );
-  const colour = (type: string) =>
-    colourOf({ type, term: undefined }, types.value, palette);
   return (
     <ul class="legend" aria-label="Legend">
-      {hasTerms || nodeTypes.length === 0
-        ? <li>{dot(palette.soft)} message</li>
-        : nodeTypes.slice(0, MOST_TYPES).map((type) => (
-          <li key={type}>{dot(colour(type))} {MEANINGS[type] ?? type}</li>
-        ))}
-      <li>{dot(palette.soft, "reply")} reply</li>
+      <TypeEntries palette={palette} hasTerms={hasTerms} />
       {clients.length > 0 && (
         <li>
           {dot(palette.soft, "square")}

@@ -6,8 +6,10 @@ import {
   filter,
   ms,
   panels,
+  recorded,
   select,
   selected,
+  types,
   words,
 } from "../page/model.ts";
 import { goToMessage } from "../page/causes.ts";
@@ -24,7 +26,9 @@ export function Messages() {
         Filter
         <input
           type="search"
-          placeholder="Words to find, such as: n1 lost"
+          placeholder={`Words to find, such as: ${
+            recorded.value ? types.value[0] ?? "init" : "n1 lost"
+          }`}
           value={filter}
           onInput={(event) => {
             filter.value = event.currentTarget.value;
@@ -61,7 +65,7 @@ export function Messages() {
             <p class="soft">
               {found.found < found.all && `${found.found} of `}
               {plural(found.all, "message")}
-              {found.rows.slice(0, 12).some(isHidden) &&
+              {!recorded.value && found.rows.slice(0, 12).some(isHidden) &&
                 ". Clients that aren’t in the picture only start the nodes and test them at the end."}
             </p>
           </>

@@ -9,6 +9,7 @@ import {
   menuOpen,
   panels,
   playing,
+  recorded,
   select,
   selected,
   speed,
@@ -59,7 +60,7 @@ function StepText() {
   );
 }
 
-function Stage() {
+export function Stage() {
   const stage = useRef<HTMLDivElement>(null);
   const over = useSignal<"link" | "message" | undefined>(undefined);
   /** The object below the pointer when it was pressed. Until the click, a message moves on. */
@@ -144,7 +145,7 @@ function linkAt(
   place: Point,
 ): { src: string; dest: string } | undefined {
   const { nodes } = things.value;
-  if (nodes.length > MOST_LINKED) return undefined;
+  if (nodes.length > MOST_LINKED || recorded.value) return undefined;
   const { places } = layout.value;
   let nearest: { src: string; dest: string } | undefined;
   let least = LINE_REACH;
@@ -185,7 +186,7 @@ function Things() {
             }`}
             style={{ left: `${place.x}px`, top: `${place.y}px` }}
           >
-            {isOnly ? `client ${id}` : id}
+            {isOnly ? `client ${id}` : recorded.value?.senders[id] ?? id}
             {at?.stored?.store === id && (
               <small>
                 {at.stored.key} = <b>{at.stored.value}</b>

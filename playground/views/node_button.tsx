@@ -3,7 +3,7 @@ import { useComputed } from "@preact/signals";
 import { useRef } from "preact/hooks";
 import type { NodeView } from "../frame.ts";
 import { warnings } from "../page/lesson.ts";
-import { frame, menuOpen, select, selected } from "../page/model.ts";
+import { frame, menuOpen, recorded, select, selected } from "../page/model.ts";
 import { regroup } from "../page/regroup.ts";
 import { theme } from "../page/theme.ts";
 import { termColours } from "./colours.ts";
@@ -43,32 +43,35 @@ export function NodeButton({ node }: { node: NodeView }) {
         : Math.min(ringRoom, PITCH * callbacks)),
   );
   const diameter = `${2 * nodeRadius}px`;
+  const drag = useDrag(id);
+  const look = {
+    class: `thing node${nodeRadius < 14 ? " tiny" : ""}${
+      isLeader ? " leader" : ""
+    }`,
+    "aria-label": [...new Set([id, state, ...labels.map(({ text }) => text)])]
+      .join(", "),
+    style: {
+      left: `${place.x}px`,
+      top: `${place.y}px`,
+      width: diameter,
+      height: diameter,
+      "--reach": `${Math.max(0, Math.min(ringRoom, FINGER - nodeRadius))}px`,
+    },
+  };
   return (
     <>
-      <button
-        type="button"
-        class={`thing node${nodeRadius < 14 ? " tiny" : ""}${
-          isLeader ? " leader" : ""
-        }`}
-        aria-pressed={selected.value?.kind === "node" &&
-          selected.value.id === id}
-        aria-haspopup="menu"
-        aria-label={[
-          ...new Set([id, state, ...labels.map(({ text }) => text)]),
-        ].join(", ")}
-        style={{
-          left: `${place.x}px`,
-          top: `${place.y}px`,
-          width: diameter,
-          height: diameter,
-          "--reach": `${
-            Math.max(0, Math.min(ringRoom, FINGER - nodeRadius))
-          }px`,
-        }}
-        {...useDrag(id)}
-      >
-        {id}
-      </button>
+      {recorded.value ? <span role="img" {...look}>{id}</span> : (
+        <button
+          type="button"
+          aria-pressed={selected.value?.kind === "node" &&
+            selected.value.id === id}
+          aria-haspopup="menu"
+          {...look}
+          {...drag}
+        >
+          {id}
+        </button>
+      )}
       {labels.length > 0 && (
         <span
           class="labels"

@@ -7,6 +7,7 @@ import {
   ms,
   playing,
   recipe,
+  recorded,
   soughtMs,
   speed,
   SPEEDS,
@@ -133,7 +134,9 @@ function Clock() {
       <strong>{ms(at?.nowMs ?? 0)}</strong>{" "}
       <span
         class="soft"
-        title="One step skips those in which nothing can be seen"
+        title={recorded.value
+          ? undefined
+          : "One step skips those in which nothing can be seen"}
       >
         step {(at?.step ?? 0).toLocaleString("en")}
         {isBusy ? " …" : ""}

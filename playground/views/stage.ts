@@ -60,11 +60,13 @@ function homesOf({ nodes }: Frame): Record<string, string> {
   return homes;
 }
 
+/** The function that lays out the picture. The player has its own. */
+export const arrange = signal(layOut);
 const moving = signal<Layout>(layOut(600, 460, things.value));
 let movement = 0;
 effect(() => {
   const { width, height } = size.value;
-  const to = layOut(width, height, things.value);
+  const to = arrange.value(width, height, things.value);
   const from = moving.peek();
   const mine = ++movement;
   const isResized = from.width !== width || from.height !== height;

@@ -111,7 +111,7 @@ export function TimeLine() {
           endMs / 1000,
         ].map((s) => (
           <small key={s} style={{ left: `${part(s * 1000)}%` }}>
-            {Math.round(s)} s
+            {s < 1 ? ms(s * 1000) : `${Math.round(s)} s`}
           </small>
         ))}
       </div>

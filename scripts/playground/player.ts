@@ -14,7 +14,7 @@ const root = new URL("../../", import.meta.url);
 export async function buildPlayer(): Promise<string> {
   const [template, style, main, worker, painter] = await Promise.all([
     Deno.readTextFile(new URL("playground/replay/index.html", root)),
-    bundle("playground/style.css"),
+    bundle("playground/replay/style.css"),
     bundle("playground/replay/main.tsx"),
     bundle("playground/replay/worker.ts"),
     bundle("playground/painter.ts"),
