@@ -170,9 +170,14 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     full: tests(
       "playground/groups/*",
       "playground/firefox.system",
+      "report/player.system",
       "report/report_page.system",
     ),
-    short: tests("playground/page/start.system", "report/report_page.system"),
+    short: tests(
+      "playground/page/start.system",
+      "report/player.system",
+      "report/report_page.system",
+    ),
   },
   "virtual": {
     does: "programs in many languages in virtual time; needs their compilers",
