@@ -5,6 +5,8 @@ import { fileURLToPath } from "node:url";
 import { Marked } from "npm:marked@18.2.1";
 // deno-lint-ignore no-import-prefix
 import { gfmHeadingId } from "npm:marked-gfm-heading-id@4.1.4";
+import { coloured } from "../lib/report/pages/formatter.ts";
+import { LOGO, page } from "../lib/report/pages/page.ts";
 import { nonEmpty } from "../lib/util/command_line.ts";
 import { readTask } from "./options.ts";
 import { build } from "./playground/build.ts";
@@ -28,21 +30,33 @@ const CONTENTS = [
 ];
 /** Matches the documents that become the index of their folder. */
 const README = /(^|\/)README\.md$/;
+/** The names of the pages in the header. */
+const NAVIGATION = {
+  "playground.html": "Playground",
+  "docs/reaper.html": "The reaper",
+  "docs/guide.html": "Guide",
+  "docs/index.html": "Manual",
+};
+/** The rules for long texts, in addition to the shared ones. */
 const STYLE = `
-:root { color-scheme: light dark; }
-body { max-width: 60rem; margin: 0 auto; padding: 1rem 1.25rem 4rem;
-  font: 16px/1.6 system-ui, -apple-system, "Segoe UI", Roboto, sans-serif; }
-nav { display: flex; flex-wrap: wrap; gap: .25rem 1.25rem; padding-bottom: .5rem;
-  border-bottom: 1px solid color-mix(in srgb, currentColor 25%, transparent); }
-h1, h2, h3 { line-height: 1.25; margin: 2rem 0 .75rem; }
-img { max-width: 100%; height: auto; background: #fff; border-radius: 8px; }
-pre, .table { overflow: auto; }
-pre, code { background: color-mix(in srgb, currentColor 8%, transparent); border-radius: 4px; }
-code { padding: .1em .3em; font: .9em ui-monospace, Menlo, Consolas, monospace; }
-pre { padding: .75rem 1rem; } pre code { padding: 0; background: none; }
-table { border-collapse: collapse; } th, td { padding: .3rem .7rem; text-align: left;
-  border-bottom: 1px solid color-mix(in srgb, currentColor 20%, transparent); vertical-align: top; }
-a { color: light-dark(#2f4bc7, #91a7ff); }
+header.top, main { max-width: 60rem; margin: 0 auto; }
+header.top nav { display: flex; flex-wrap: wrap; gap: 0 14px; margin-left: auto; }
+nav a { padding: 4px 0; font-weight: 550; text-decoration: none; }
+nav a:hover, nav [aria-current] { text-decoration: underline; text-underline-offset: 4px; }
+main.card { margin-bottom: 24px; padding: 8px clamp(14px, 4vw, 40px) 24px; font-size: 16px; line-height: 1.6; }
+main :is(p, ul, ol, pre, .wide) { margin: 14px 0; }
+main li > :is(p, ul, ol) { margin: 4px 0; }
+main :is(ul, ol) { padding-left: 24px; }
+main :is(h1, h2, h3) { margin: 32px 0 12px; line-height: 1.25; }
+main h1 { margin-top: 20px; font-size: clamp(24px, 5vw, 30px); }
+main h2 { font-size: 21px; }
+main h3 { font-size: 17px; }
+main pre { font-size: 13.5px; }
+main table { font-size: 14.5px; }
+main img { max-width: 100%; background: #fff; border: 1px solid var(--edge); border-radius: 8px;
+  box-shadow: 0 4px 16px rgb(10 20 40 / 14%); }
+.hljs-addition, .hljs-deletion { display: inline-block; min-width: 100%;
+  background: color-mix(in srgb, currentColor 7%, var(--panel)); }
 `;
 
 const { values } = readTask({
@@ -91,9 +105,15 @@ function isSource(path: string, href: string): boolean {
 
 /** The page of a document. */
 function render(path: string, markdown: string): string {
-  const to = (page: string) => relative(dirname(path), page) || ".";
+  const to = (target: string) => relative(dirname(path), target) || ".";
   const marked = new Marked(gfmHeadingId(), {
     renderer: {
+      code({ text, lang = "" }) {
+        const [language] = lang.split(" "); // as in "ts ignore"
+        return `<pre tabindex="0"><code>${
+          coloured(text, language!)
+        }</code></pre>\n`;
+      },
       // Folders and source code are not on the site, so their links become text.
       link({ href, tokens }) {
         const text = this.parser.parseInline(tokens);
@@ -103,26 +123,22 @@ function render(path: string, markdown: string): string {
     },
   });
   const body = (marked.parse(markdown, { async: false }) as string)
-    .replaceAll("<table>", '<div class="table" tabindex="0"><table>')
+    .replaceAll("<table>", '<div class="wide" tabindex="0"><table>')
     .replaceAll("</table>", "</table></div>");
-  const title = /^# (.*)$/m.exec(markdown)?.[1] ?? path;
-  const links = [
-    ["index.html", "Gyre"],
-    ["playground.html", "Playground"],
-    ["docs/reaper.html", "The reaper"],
-    ["docs/guide.html", "Guide"],
-    ["docs/index.html", "Manual"],
-  ].map(([page, name]) => `<a href="${to(page!)}">${name}</a>`);
-  return `<!doctype html>
-<html lang="en">
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${title}</title>
-<style>${STYLE}</style>
-<nav aria-label="Site">${links.join("\n")}</nav>
-<main>${body}</main>
-</html>
-`;
+  const title = /^# (.*)$/m.exec(markdown)?.[1]?.replaceAll("`", "") ?? path;
+  const links = Object.entries(NAVIGATION).map(([target, name]) => {
+    const current = target === pageOf(path) ? ' aria-current="page"' : "";
+    return `<a href="${to(target)}"${current}>${name}</a>`;
+  });
+  return page(
+    title,
+    `<header class="top"><a class="brand" href="${
+      to("index.html")
+    }">${LOGO}Gyre</a>
+<nav aria-label="Site">${links.join("\n")}</nav></header>
+<main class="card">${body}</main>`,
+    STYLE,
+  );
 }
 
 function write(path: string, contents: string | Uint8Array): void {

@@ -332,9 +332,10 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     ),
   },
   "site": {
-    does: "the static site, without broken links",
+    does:
+      "the static site: its links, titles and colours, and its width on a phone",
     stage: "systems",
-    full: "task site",
+    full: tests("playground/site.system"),
   },
 
   "nats": {
