@@ -88,7 +88,7 @@ Deno.test("of 25 nodes, the diagram has the one that lacks a value, a few sender
   assertStringIncludes(html, '<i class="wall" style="left:83.3%">');
 });
 
-Deno.test("a lost value is drawn on its way from the client to the node that lost it", async () => {
+Deno.test("a lost value is drawn on its way from the client to the node that lost it", () => {
   const tell = { type: "tell", message: 7 };
   const { arrivedUs: _, ...last } = sent(4, "n2", "n3", tell);
   const messages = [
