@@ -79,7 +79,9 @@ function lineCharts(
   }
   const curves = sites.slice(0, MAX_SITES).map((site) =>
     curve(
-      `${siteLocation(site)} ${site.unit ?? site.variable ?? ""}`,
+      `${siteLocation(site)} ${
+        site.unit ?? site.variable ?? (site.dependency ? "in a library" : "")
+      }`,
       question,
       (one) => levelOf(idOf(site), one),
     )

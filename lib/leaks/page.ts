@@ -65,7 +65,7 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
   const growth = charts.length > 0 &&
     pane("growth", markup`<h2>Growth</h2>`, charts);
   const isPass = verdict.verdict === "no-leak";
-  const where = code && pane("code", markup`<h2>Where</h2>`, code);
+  const where = code && pane("code", markup`<h2>Your code</h2>`, code);
   return reportHtml({
     ...top,
     facts: [
@@ -102,9 +102,10 @@ async function codeOf(
   for (const { intro, sites, after } of lists) {
     const marks = siteRows(sites, after).slice(0, MAX_SITES).map((
       { site, growth },
+      i,
     ): Mark => ({
       ...site,
-      tone: isLeak ? "blamed" : "caller",
+      tone: isLeak && i === 0 ? "blamed" : "related",
       label: labelOf(site),
       text: site.variable ? `${site.variable}: ${growth}` : growth,
       // Without a call from the user's code, the line is the dependency's own.

@@ -73,7 +73,10 @@ Deno.test({
           /^failed n\d is missing[^]*^Cause[^]*lost in a partition/m,
         );
         match(text, /Sent here The lost "tell"[^]*Never ran lines 10 to 11/);
-        match(text, /^partition: [^]*tell message: \d+\s+lost[^]*lacks \d/m);
+        match(
+          text,
+          /^partition: [^]*tell message: \d+\s+lost[^]*lacks the value \d/m,
+        );
         doesNotMatch(text, /Copy/);
         assertEquals([await page.marked(), await page.marked("unused")], [[5], [
           10,

@@ -83,7 +83,7 @@ Deno.test("of 25 nodes, the diagram has the one that lacks a value, a few sender
     "broadcast message: 7 operation 0",
     ...Array(4).fill("tell message: 7 lost"),
   ]);
-  assertStringIncludes(html, "Messages: 5 of 48.");
+  assertStringIncludes(html, ">5 of 48.");
   // The wall is between n3 and n24, the last of six lanes.
   assertStringIncludes(html, '<i class="wall" style="left:83.3%">');
 });
@@ -212,7 +212,7 @@ Deno.test("a stale read shows the old value beside the stored one", async () => 
   match(html, /<b>Fix<\/b><div>seq-kv may return old values/);
 });
 
-Deno.test("a crash shows the error, and the node's last input", async () => {
+Deno.test("a crash shows the error, and the node's last messages", async () => {
   const html = await reportOn("1", (node) => {
     let count = 0;
     return ({ echo }) => {
@@ -224,7 +224,7 @@ Deno.test("a crash shows the error, and the node's last input", async () => {
   match(html, /failed<\/span> n0 crashed: it exited with code 1\.<\/h1>/);
   match(html, /<b>Error<\/b><div>KeyError: 'echo'</);
   const rows = rowsOf(html);
-  match(rows.at(-2)!, /^echo echo: ".*" operation 2.*, its last input$/);
+  match(rows.at(-2)!, /^echo echo: ".*" operation 2/);
   assertEquals(rows.at(-1), "n0 crashes");
   assertStringIncludes(html, "Gyre knows no line of your code for this run.");
 });

@@ -36,7 +36,7 @@ Deno.test("overtaken: a stripped Go program gets the last lock of its race, in e
   doesNotMatch(stdout, /Debug:/);
   match(
     project.read("store/latest/index.html"),
-    /was overtaken[^]*line blamed" data-line="19"[^]*line caller" data-line="29"[^]*a goroutine waits [\d.]+ ms at main\.go:19[^]*was held up/,
+    /was overtaken[^]*line blamed" data-line="19"[^]*line related" data-line="29"[^]*a goroutine waits [\d.]+ ms at main\.go:19[^]*was held up/,
   );
   const { place } =
     JSON.parse(project.read("store/latest/results.json")).threadSwitch;

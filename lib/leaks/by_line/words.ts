@@ -230,7 +230,7 @@ function withoutLossText([first, ...others]: readonly GrownSite[]): string {
   const kept = first!.unit
     ? counted(objects, first!.unit)
     : amount("bytes", bytes);
-  const where = others.length > 0 ? "for the first row" : "there";
+  const where = others.length > 0 ? "at the first of these lines" : "there";
   if (bytes <= 0) return `The same run without loss kept nothing ${where}.`;
   return `The same run without loss kept ${kept} ${where}${
     isNeverData(first!) ? "" : ", which may be data, and is subtracted"

@@ -39,7 +39,7 @@ export function arrowsOf(result: TestResult, { messages }: Focus): Arrow[] {
       ? failed.includes(operation.index) && operation !== add
       : operation?.unanswered !== undefined;
     const lack = isWrong && add && operation!.index === failed[0] &&
-      `lacks ${shown(add.value, MAX_WORD)}`;
+      `lacks the value ${shown(add.value, MAX_WORD)}`;
     const remarks = [
       lack || operationRemark(message, isWrong),
       roles.get(m),
@@ -51,8 +51,7 @@ export function arrowsOf(result: TestResult, { messages }: Focus): Arrow[] {
       fields: plainText(briefFields(body, wanted)),
       isReply: body.in_reply_to != null,
       remark: remarks.join(", ") || undefined,
-      // An earlier input may have caused a crash.
-      isBlamed: isLost || isWrong || roles.has(m) && !crashOf(result),
+      isBlamed: isLost || isWrong || roles.has(m),
     };
   });
 }
@@ -74,12 +73,6 @@ function rolesOf(
   result: TestResult,
   messages: readonly NumberedMessage[],
 ): Map<number, string> {
-  const crash = crashOf(result);
-  if (crash) {
-    const inputs = messages.filter(({ dest }) => dest === crash.node)
-      .sort((a, b) => (b.turn ?? -1) - (a.turn ?? -1));
-    return new Map(inputs.slice(0, 1).map(({ m }) => [m, "its last input"]));
-  }
   const cause = mainCauseOf(result);
   const first = result.setUp?.length ?? 0;
   if (cause?.kind === "circle" || cause?.kind === "storm") {

@@ -7,8 +7,10 @@ const COLUMNS = 78;
 const FRAME_ROWS = 2;
 /** The least and the most lines around a marked one. Two thirds come before it, because they lead to it. */
 const CONTEXT = { least: 3, most: 24 };
+/** This many marks get all of that context. The others get a third. */
+const MAIN_MARKS = 2;
 /** The largest number of lines of a block that must be shown. */
-const MAX_BLOCK = 5;
+const MAX_BLOCK = 4;
 /** Matches a line that starts or ends a top-level definition. */
 const TOP_LEVEL = /^\S/;
 const CLOSING = /^([})\]]|end\b)/;
@@ -16,6 +18,7 @@ const CLOSING = /^([})\]]|end\b)/;
 interface Span {
   line?: number | undefined;
   lastLine?: number;
+  looksAhead?: boolean;
 }
 
 /** Consecutive lines of a file with their marks, or one mark without source. */
@@ -49,9 +52,11 @@ export function windowsOf<Mark extends Span>(
       FRAME_ROWS + marks.length,
     );
   for (let context = CONTEXT.most;; context--) {
+    const contextOf = (mark: Mark) =>
+      marks.indexOf(mark) < MAIN_MARKS ? context : Math.max(2, context / 3);
     const windows = [...groupBy(marks, linesAt)].flatMap(([lines, group]) =>
       lines
-        ? inFile(group, lines, context)
+        ? inFile(group, lines, contextOf)
         : group.map((mark) => ({ marks: [mark], from: 0, to: 0 }))
     );
     const rows = windows.reduce((sum, window) => sum + rowsOf(window), 0);
@@ -64,11 +69,11 @@ export function windowsOf<Mark extends Span>(
 function inFile<Mark extends Span>(
   marks: readonly Mark[],
   lines: readonly string[],
-  context: number,
+  contextOf: (mark: Mark) => number,
 ): Window<Mark>[] {
   const windows: Window<Mark>[] = [];
   for (const mark of marks.toSorted((a, b) => a.line! - b.line!)) {
-    const [from, to] = around(mark, lines, context);
+    const [from, to] = around(mark, lines, contextOf(mark));
     const last = windows.at(-1);
     // A short gap takes less room than another frame.
     if (last && from <= last.to + 1 + FRAME_ROWS) {
@@ -90,8 +95,9 @@ function around(
   const isInside = !TOP_LEVEL.test(textAt(mark.line!));
   const isBorder = (line: number) => isInside && TOP_LEVEL.test(textAt(line));
   const marked = Math.min(lines.length, lastOf(mark));
-  const first = Math.max(1, mark.line! - Math.ceil(context * 2 / 3));
-  const last = Math.min(lines.length, marked + Math.floor(context / 3));
+  const before = Math.ceil(context * (mark.looksAhead ? 1 : 2) / 3);
+  const first = Math.max(1, mark.line! - before);
+  const last = Math.min(lines.length, marked + Math.floor(context) - before);
   let [from, to] = [mark.line!, marked];
   while (from > first && !isBorder(from)) from--;
   while (to < last && !isBorder(to)) to++;

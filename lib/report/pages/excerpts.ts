@@ -27,7 +27,9 @@ const NO_SOURCE: Readonly<Record<NoSource, string>> = {
 /** A named line, or a block of lines. */
 export interface Mark extends Place {
   lastLine?: number;
-  tone: "blamed" | "caller" | "unused";
+  /** Whether the lines after it matter more, as those that hold a lock do. */
+  looksAhead?: boolean;
+  tone: "blamed" | "related" | "unused";
   /** The event at that line, such as "Crashed here". */
   label: string;
   text?: string | undefined;
@@ -43,7 +45,7 @@ export function stackMarks(stack: Stack, label: string, text?: string): Mark[] {
   return [...calls.values()].slice(0, MAX_CALLS).map((place, i, all) =>
     i === 0 ? { ...place, tone: "blamed", label, text } : {
       ...place,
-      tone: "caller",
+      tone: "related",
       label: "Leads to",
       text: all[i - 1]!.line ? fileAndLine(all[i - 1]!) : all[i - 1]!.name,
     }

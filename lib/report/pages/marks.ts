@@ -38,7 +38,7 @@ export function marksOf(
     ...stackMarks(
       place?.frames ?? [],
       "Overtaken here",
-      `A ${unit} of ${place?.node} waited before this line, while others went on`,
+      `The run fails if a ${unit} of ${place?.node} waits before this line, and passes if none does`,
     ),
     ...errorMarks(crashOf(result), threadError),
     ...stacks ? threadMarks(stacks, looping) : [],
@@ -86,8 +86,10 @@ function withAge(mark: Mark): Mark {
 
 function observedMarks(lines: SourceLines): Mark[] {
   return [
-    ...shownItems(lines).flatMap(({ kind, heading, stack }) =>
-      repeatMarks(stack, LABELS[kind], heading)
+    ...shownItems(lines).flatMap(({ kind, heading, stack, isMinor }) =>
+      repeatMarks(stack, LABELS[kind], heading).map((mark): Mark =>
+        isMinor ? { ...mark, tone: "related" } : mark
+      )
     ),
     ...lines.neverRan.map((block) =>
       withAge({ ...block, tone: "unused", label: "Never ran" })
@@ -113,7 +115,7 @@ function threadMarks(stacks: Stacks, looping: string | undefined): Mark[] {
         [group[0]!.frame],
         LABELS.waits,
         `${plural(group.length, unit)} of ${node}, in ${group[0]!.call}`,
-      )
+      ).map((mark) => ({ ...mark, looksAhead: group[0]!.isLock }))
     ),
   ];
 }

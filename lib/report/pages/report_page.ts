@@ -134,7 +134,7 @@ function codePane(
   const isObserved = sent.length + frequent.length + neverRan.length > 0;
   return pane(
     "code",
-    markup`<h2>Where</h2>${
+    markup`<h2>Your code</h2>${
       isObserved &&
       markup`<span class="soft failure">The mistake may be before these lines, or in a function that they call.</span>`
     }${
@@ -175,7 +175,7 @@ function messagesPane(
   const total = (messageCount + setUp.length).toLocaleString("en");
   return pane(
     "messages",
-    markup`<h2>Why</h2><span class="soft">Messages: ${focus.messages.length} of ${total}. Select one to see ${
+    markup`<h2>Messages</h2><span class="soft">${focus.messages.length} of ${total}. Select one to see ${
       found?.senders?.stacks.length ? "its code" : "all of it"
     }.</span>
 <input type="radio" name="shown" id="failure" value="" aria-label="The lines of the failure" checked>`,

@@ -16,7 +16,7 @@ import { preciseSeconds } from "../text/event_words.ts";
 import { shownText } from "../text/gap_words.ts";
 import { FIGURE_NAMES } from "../text/limits_table.ts";
 import type { Note } from "../text/note.ts";
-import { SWITCH_PROOF, switchNote } from "../text/switch_lines.ts";
+import { switchNote } from "../text/switch_lines.ts";
 import {
   briefVerdict,
   capitalized,
@@ -99,16 +99,9 @@ function problemOf(result: TestResult): [string, Note[]] {
   const crash = crashOf(result);
   const [first, ...rows] = problemLines(result);
   const timeOf = isShort ? preciseSeconds : seconds;
-  const ofSwitch = threadSwitch && switchNote(threadSwitch);
   const notes: Note[] = [
     ...crash ? [{ label: "Error", text: shortened(crash.text) } as const] : [],
-    ...ofSwitch
-      ? [
-        threadSwitch.place
-          ? { ...ofSwitch, text: `${ofSwitch.text} ${SWITCH_PROOF}` }
-          : ofSwitch,
-      ]
-      : [],
+    ...threadSwitch ? [switchNote(threadSwitch)] : [],
     ...causesOfTest(result).flatMap((cause) =>
       causeNotes(cause, timeOf, causes !== undefined)
     ),

@@ -28,6 +28,8 @@ export interface Item {
   kind: "sent" | "waits" | "runs";
   heading: string;
   stack: Stack;
+  /** Whether it only accompanies the first item, as the reply that follows a stale read does. */
+  isMinor?: boolean;
 }
 
 /** Returns the items that fit beside the blocks that never ran. */
@@ -109,6 +111,7 @@ export function placeNamer(places: readonly Place[]): (place: Place) => string {
 }
 
 function itemsOf({ stuck, sent, frequent }: SourceLines): Item[] {
+  const hasCause = sent[0]?.role === "access";
   return [
     ...stuck.map(({ node, isRunning, stack }): Item => ({
       kind: isRunning ? "runs" : "waits",
@@ -118,10 +121,12 @@ function itemsOf({ stuck, sent, frequent }: SourceLines): Item[] {
     ...sent.map((one): Item => ({
       kind: "sent",
       heading: messageText(one),
+      isMinor: hasCause && one.role !== sent[0]!.role,
       stack: one.stack,
     })),
-    ...frequent.map(({ type, count, share, stack }): Item => ({
+    ...frequent.map(({ type, count, share, stack }, i): Item => ({
       kind: "sent",
+      isMinor: i > 0,
       heading: `${count.toLocaleString("en")} messages ${shown(type)}, ${
         Math.round(100 * share)
       } % of the nodes' traffic`,

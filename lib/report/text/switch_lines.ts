@@ -12,9 +12,6 @@ import { indentedTable } from "../../util/columns.ts";
  */
 const LOCK = /(?<![bc])lock|\.(read|write)\(\)|…$/i;
 
-/** The experiment that shows that the place of a switch matters. */
-export const SWITCH_PROOF =
-  "The run fails if it waits only there, and passes if it doesn't.";
 /** The advice for a place without a line. */
 export const FOR_SWITCH_LINE =
   "For the line, Gyre needs both addr2line, from binutils, and debug information, which comes with -g or with the source as --bin.";
@@ -44,7 +41,7 @@ export function switchLines(threadSwitch: ThreadSwitch): string[] {
         frame.line ? frame.code ?? frame.name ?? "" : "",
       ]),
     ),
-    `  ${SWITCH_PROOF}`,
+    "  The run fails if it waits only there, and passes if it doesn't.",
     ...frames[0]?.line ? [] : [`  ${FOR_SWITCH_LINE}`],
   ];
 }

@@ -17,7 +17,7 @@ Deno.test("a crash needs no repeat for its source in the report", async () => {
   await project.gyre(`test 1 ${OPTIONS}`);
   match(
     project.read("store/latest/index.html"),
-    /KeyError[^]*line blamed" data-line="2".*hljs-keyword">return.*n0 crashed here[^]*line caller" data-line="5"/,
+    /KeyError[^]*line blamed" data-line="2".*hljs-keyword">return.*n0 crashed here[^]*line related" data-line="5"/,
   );
 });
 
