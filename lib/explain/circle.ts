@@ -117,11 +117,14 @@ function paired(
 
 /** Follows a message back to a copy that its receiver has sent, and returns the hops from there. */
 function circleOf(last: Hop): TracedMessage[] | undefined {
+  const { src, dest } = last.message;
+  // A node's message to itself is a circle only if it forwards another such message.
+  if (src === dest && last.before?.message.src !== src) return undefined;
   const way: TracedMessage[] = [];
   let hop: Hop | undefined = last;
   for (; hop && way.length < MAX_NODES; hop = hop.before) {
     way.push(hop.message);
-    if (hop.message.src === last.message.dest) return way.reverse();
+    if (hop.message.src === dest) return way.reverse();
   }
   return undefined;
 }

@@ -49,6 +49,20 @@ for (const latency of [0, 100]) {
   });
 }
 
+Deno.test("flood: a copy that a node sends to itself is a circle only if the node forwards that, too", async () => {
+  const line = `${VIRTUAL} --latency 20`;
+  const skipping = forwarding((peers, src, id) =>
+    [id, ...peers].filter((one) => one !== src)
+  );
+  const { text } = await testProgram(line, skipping);
+  assert(new Set(circleIn(text)).size > 1, text);
+  const alone = await testProgram(
+    "3a --virtual-time --time-limit 1",
+    forwarding((_, __, id) => [id]),
+  );
+  assertEquals(circleIn(alone.text), ["n0", "n0"]);
+});
+
 Deno.test("flood: two nodes that answer each other's copy are a circle", async () => {
   const { text } = await testProgram(
     `3b --virtual-time --node-count 2 --latency 20 --time-limit 1`,
