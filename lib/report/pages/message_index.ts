@@ -105,7 +105,7 @@ export class MessageIndex {
     return [inputs, outputs].flatMap((all) => all.slice(-MAX_LAST).reverse());
   }
 
-  /** Returns a client's request with the content of some messages, if there is one, and their next copies on the same links. */
+  /** Returns a client's request with the content of some messages, if there is one, and later copies that take their links in turn. */
   copiesOf(numbers: readonly number[], most: number): number[] {
     const [first = 0] = numbers;
     const content = contentOf(this.all[first]!);
@@ -115,9 +115,12 @@ export class MessageIndex {
     const request = [...this.requests.keys()].findLast((m) =>
       m < first && isCopy(m)
     );
-    const later = this.#between(Math.max(...numbers), first + SEARCHED)
-      .filter((m) => links.includes(linkOf(m)) && isCopy(m));
-    return [request ?? [], later.slice(0, most)].flat();
+    const later: number[] = [];
+    for (const m of this.#between(Math.max(...numbers), first + SEARCHED)) {
+      const isNext = linkOf(m) === links[later.length % links.length];
+      if (later.length < most && isNext && isCopy(m)) later.push(m);
+    }
+    return [request ?? [], later].flat();
   }
 
   /** Returns the first messages that brought a value from its client to the sender of a message. */
