@@ -132,7 +132,7 @@ test("a string keeps its colour if it starts before the excerpt", async () => {
     [5],
     4,
   );
-  match(html, /data-line="3">.*<span class="hljs-string">but only once\./);
+  match(html, /data-line="3">.*<span class="hljs-string"> +but only once\./);
   match(html, /data-line="4">.*<span class="hljs-keyword">for</);
   doesNotMatch(html, /\r|\ufffd/);
   assertEquals(html.split("<span").length, html.split("</span>").length);

@@ -56,11 +56,9 @@ Deno.test("flood: a copy that a node sends to itself is a circle only if the nod
   );
   const { text } = await testProgram(line, skipping);
   assert(new Set(circleIn(text)).size > 1, text);
-  const alone = await testProgram(
-    "3a --virtual-time --time-limit 1",
-    forwarding((_, __, id) => [id]),
-  );
-  assertEquals(circleIn(alone.text), ["n0", "n0"]);
+  const twice = forwarding((_, __, id) => [id, id]);
+  const alone = await testProgram(line, twice);
+  match(alone.text, /round and round: (n\d) → \1\./);
 });
 
 Deno.test("flood: two nodes that answer each other's copy are a circle", async () => {
