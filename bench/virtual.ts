@@ -3,15 +3,18 @@
  *
  * NODE names a program that solves challenges 3c and 3d. Without it, a node in Go is
  * built that sends each message to all peers. GYRE_BIN names the binary to use.
- * BASE names the commit with which the speed of a search is compared.
+ * BASE names the commit with which the speed of a search is compared. With GYRE_BIN,
+ * `3d-checks` needs BASE_BIN, the binary of the commit that it compares with.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { CHALLENGES } from "../lib/maelstrom/challenges.ts";
 import { BUGS, programOf } from "../tests/virtual/bugs/bugs.ts";
 import { CASES } from "../tests/virtual/leaks/nodes.ts";
 import { stopsPerMessage } from "../tests/virtual/native/stops.ts";
+import { processCpuMs } from "./cpu.ts";
 import type { Benchmark, Sample, Suite } from "./harness.ts";
 
 const main = fileURLToPath(new URL("../main.ts", import.meta.url));
@@ -24,6 +27,7 @@ const base = Deno.env.get("BASE") ?? "2b1b3ab";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const LEAKS_BASE = "7954fbe";
 const TICKER_BASE = "3c1253a";
+const CHECKS_BASE = "8b817e7";
 const CORRECT = /^\w+\/(fixed|patient|threaded|closes|alone)$/;
 const SEEDS = 400;
 
@@ -94,6 +98,41 @@ function mainOf(base: string): string {
   return `${folder}/main.ts`;
 }
 
+/** Returns the CPU time of the ended children of a process, in ms. */
+function childrenCpuMs(pid: number): number {
+  const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
+  const [user, system] = stat.split(") ").at(-1)!.split(" ").slice(13, 15);
+  return 10 * (Number(user) + Number(system));
+}
+
+/** Measures a passing 3d from the end of its nodes to the end of Gyre. */
+async function checksOf([file, ...words]: string[]): Promise<Sample> {
+  const cwd = Deno.makeTempDirSync({ prefix: "bench-virtual-" });
+  const test = ["test", "3d", "--virtual-time", "--seed", "1"];
+  const args = [...words, ...test, ...nodeArguments()];
+  const cpuBeforeMs = childrenCpuMs(Deno.pid);
+  const startMs = performance.now();
+  const child = new Deno.Command(file!, { args, cwd, stdout: "piped" }).spawn();
+  const output = child.output();
+  const childrenFile = `/proc/${child.pid}/task/${child.pid}/children`;
+  const children = () =>
+    Deno.readTextFileSync(childrenFile).match(/\d+/g) ?? [];
+  // The nodes are the only children that run side by side.
+  while (children().length < 2) await sleep(50);
+  while (children().length > 0) await sleep(3);
+  const nodesEndMs = performance.now();
+  const runCpuMs = processCpuMs(child.pid) + childrenCpuMs(child.pid);
+  const { success, stdout } = await output;
+  const endMs = performance.now();
+  Deno.removeSync(cwd, { recursive: true });
+  if (!success) throw new Error(new TextDecoder().decode(stdout));
+  return {
+    "wall time, ms": endMs - nodesEndMs,
+    "CPU time, ms": childrenCpuMs(Deno.pid) - cpuBeforeMs - runCpuMs,
+    "whole command, ms": endMs - startMs,
+  };
+}
+
 function search(name: string, node: () => string[], seeds: number): Benchmark {
   return {
     title: `The speed of \`gyre sim 3c --seeds ${seeds}\` with ${name}.`,
@@ -134,6 +173,23 @@ export default {
         return {
           "time, s": await secondsOf([...test, ...options], tickerArguments()),
         };
+      },
+    },
+    "3d-checks": {
+      title:
+        "The time for checking and storing a passing 3d, after its nodes have ended.",
+      variants: [CHECKS_BASE, "this checkout"],
+      base: CHECKS_BASE,
+      run(variant) {
+        if (variant !== CHECKS_BASE) return checksOf(gyre);
+        if (binary === undefined) {
+          return checksOf([Deno.execPath(), "run", "-A", mainOf(CHECKS_BASE)]);
+        }
+        const baseBinary = Deno.env.get("BASE_BIN");
+        if (baseBinary !== undefined) {
+          return checksOf([Deno.realPathSync(baseBinary)]);
+        }
+        throw new Error(`set BASE_BIN to the binary of commit ${CHECKS_BASE}`);
       },
     },
     stops: {
