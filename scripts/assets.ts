@@ -2,31 +2,30 @@
  * Builds the assets of `lib/process/assets.ts` into `dist/`, unless they are up to
  * date. As a program, it builds the one that its argument names.
  */
-import { readdirSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import { CONTENTS, readPackage } from "../lib/commands/new/package.ts";
-import { type Asset, assetPath } from "../lib/process/assets.ts";
+import { type Asset, assetPath, isCurrent } from "../lib/process/assets.ts";
 import { pack } from "../lib/process/files.ts";
 import { compilePackage } from "./npm/compile.ts";
 import { buildPlayer } from "./playground/player.ts";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
-const CODE = ["deno.json", "lib", "playground", "scripts"];
 
-/** The inputs of each asset, and the function that builds it. */
+/** The inputs of each asset besides the code, and the function that builds it. */
 const RECIPES: Readonly<
   Record<Asset, { inputs: string[]; make(): Promise<string | Uint8Array> }>
 > = {
-  "player.txt": { inputs: CODE, make: buildPlayer },
+  "player.txt": { inputs: [], make: buildPlayer },
   "playground.html": {
-    inputs: [...CODE, "docs"],
+    inputs: ["docs"],
     make: async () =>
       (await (await import("./playground/build.ts")).build()).html,
   },
   "package.json.gz": {
-    inputs: [...CODE, "package.json", ...CONTENTS],
+    inputs: ["package.json", ...CONTENTS],
     async make() {
       const pages = ["player.txt", "playground.html"] as const;
       await compilePackage(await Promise.all(pages.map(buildAsset)));
@@ -37,20 +36,11 @@ const RECIPES: Readonly<
   },
 };
 
-/** Returns the time of the last change in a file or folder; 0 if it is missing. */
-function changedAt(path: string): number {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (!stats?.isDirectory()) return stats?.mtimeMs ?? 0;
-  const inside = readdirSync(path).map((name) => changedAt(join(path, name)));
-  return Math.max(stats.mtimeMs, ...inside);
-}
-
 function isUpToDate(name: Asset): boolean {
-  const times = RECIPES[name].inputs.map((path) => changedAt(join(root, path)));
   // The package's asset also stands for `dist/npm/`, which is built with it.
   const isComplete = name !== "package.json.gz" ||
-    changedAt(join(root, "dist/npm/gyre.js")) > 0;
-  return isComplete && changedAt(assetPath(name)) >= Math.max(...times);
+    existsSync(join(root, "dist/npm/gyre.js"));
+  return isComplete && isCurrent(name, RECIPES[name].inputs);
 }
 
 /**

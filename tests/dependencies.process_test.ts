@@ -230,7 +230,7 @@ test("the binary loads only the requested workload", () => {
   }
 });
 
-test("only four files use Deno, and only two files of the library use node:fs or node:tty", () => {
+test("only five files use Deno, and only two files of the library use node:fs or node:tty", () => {
   const lib = new URL("lib/", root);
   const touching = (globals: RegExp) =>
     readdirSync(lib, { recursive: true }).map(String)
@@ -239,6 +239,7 @@ test("only four files use Deno, and only two files of the library use node:fs or
       .filter((file) => globals.test(code(new URL(file, lib))));
   assertEquals(touching(/\bDeno[.;]/).sort(), [
     "commands/deno_host.ts",
+    "process/assets.ts",
     "process/native/libc.ts",
     "process/system/kernel32.ts",
     "stdio/deno.ts",

@@ -1,5 +1,5 @@
 /** A checkout builds its assets on demand. `tests/npm/commands.system.ts` uses the built ones. */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { cpSync } from "node:fs";
 import { root } from "../support/root.ts";
 import { Project } from "../support/project.ts";
@@ -37,4 +37,22 @@ test("assets: a checkout reuses one until a source changes, and reports a failed
     /^gyre playground: can't build dist\/playground.html: .+\n$/.test(stderr),
     stderr,
   );
+});
+
+test("assets: a checkout reads a current player without its build script", async () => {
+  await using checkout = new Project();
+  cpSync(new URL("lib", root), `${checkout.dir}/lib`, { recursive: true });
+  checkout.write(
+    "read.ts",
+    `import { readAsset } from "./lib/process/assets.ts";
+    console.log(readAsset("player.txt").toString());`,
+  );
+  Deno.mkdirSync(`${checkout.dir}/dist`);
+  checkout.write("dist/player.txt", "built before");
+  const read = () => checkout.deno(["run", "--quiet", "-A", "read.ts"]);
+  assertEquals((await read()).stdout, "built before\n");
+
+  const later = new Date(Date.now() + 60_000);
+  Deno.utimeSync(`${checkout.dir}/lib/node/node.ts`, later, later);
+  assertStringIncludes((await read()).stderr, "can't build dist/player.txt");
 });
