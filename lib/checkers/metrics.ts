@@ -127,10 +127,10 @@ export function untilAllKnow(history: readonly HistoryEntry[]): number[] {
   const nodes = new Set<string>();
   shown = new ShownElementsByNode();
   for (const read of reads.toSorted((a, b) => b.invokedAt - a.invokedAt)) {
-    const { counts, removed } = shown.next(read);
+    const { elements, removed } = shown.next(read);
     // The node's previous read has all elements of `complete`.
     for (const element of nodes.has(read.node) ? removed : complete) {
-      if (counts.has(element) || !complete.delete(element)) continue;
+      if (elements.has(element) || !complete.delete(element)) continue;
       lackingAt.set(element, read.invokedAt);
     }
     nodes.add(read.node);

@@ -59,7 +59,7 @@ export function checkSet(
       problems.push(malformedRead(read, name, "a list"));
       continue;
     }
-    const { counts: set, added: fresh } = shown.next(read);
+    const { elements: set, added: fresh, removed, previous } = shown.next(read);
     const repeated = result.length > set.size
       ? repeatedElement(result.map(canonical), times)
       : undefined;
@@ -129,6 +129,7 @@ export function checkSet(
       continue;
     }
     const before = readBefore(read);
+    if (before === previous && removed.length === 0) continue;
     const had = before && Array.isArray(before.result) ? before.result : [];
     const gone = had.map(canonical).find((one) => !set.has(one));
     if (gone !== undefined) {
