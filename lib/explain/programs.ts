@@ -1,6 +1,7 @@
 /** Explains the mistakes of programs that handle pipes and ids themselves. Gyre's node can't make them. */
 import { isSetUpClient } from "../maelstrom/clients.ts";
 import { canonical } from "../util/canonical.ts";
+import { ByRequest } from "./by_request.ts";
 import type { Cause, Evidence } from "./cause.ts";
 import { causesOf, type ExplainedRun, subjectOf } from "./explain.ts";
 import { lateInput } from "./late_input.ts";
@@ -177,13 +178,12 @@ function roundedId(
 
 /** Finds different requests with the same `msg_id`. A retry may keep its id, and a restarted node may count from the start. */
 function reusedId(traffic: Traffic): ProgramCause | undefined {
-  const earlier = new Map<string, TracedMessage>();
+  const earlier = new ByRequest<TracedMessage>();
   for (const message of traffic.messages) {
     if (!isInternal(message) || !isRequest(message)) continue;
     const { src: node, dest, body, sentMs: atMs } = message;
-    const key = `${node} ${dest} ${body.msg_id}`;
-    const before = earlier.get(key);
-    earlier.set(key, message);
+    const before = earlier.get(node, dest, body.msg_id);
+    earlier.set(node, dest, body.msg_id, message);
     if (
       !before || canonical(before.body) === canonical(body) ||
       traffic.crashOf(node, before.sentMs, atMs)

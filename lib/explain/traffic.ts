@@ -2,6 +2,7 @@
 import type { HistoryEntry } from "../checkers/history.ts";
 import { SERVICES } from "../node/reply_limits.ts";
 import type { TracedBody, TraceEvent } from "../sim/trace/event.ts";
+import { ByRequest } from "./by_request.ts";
 
 /** A fault in a trace. */
 export interface TracedFault {
@@ -78,10 +79,9 @@ export class Traffic {
   readonly faults: TracedFault[] = [];
   /** The events "eof" and "unfinished" of programs. */
   readonly pipeEvents: TraceEvent[] = [];
-  readonly #byNumber = new Map<number | undefined, TracedMessage>();
+  readonly #byNumber: TracedMessage[] = [];
   readonly #faultByNumber = new Map<number | undefined, TracedFault>();
-  /** Requests by sender, receiver and `msg_id`. */
-  readonly #requests = new Map<string, TracedMessage>();
+  readonly #requests = new ByRequest<TracedMessage>();
   /** By receiver: the number of its last message. */
   readonly #received = new Map<string, number>();
 
@@ -91,7 +91,7 @@ export class Traffic {
 
   /** Returns a message by its number. */
   at(m: number | undefined): TracedMessage | undefined {
-    return this.#byNumber.get(m);
+    return m === undefined ? undefined : this.#byNumber[m];
   }
 
   /** Returns the message that started an operation. */
@@ -122,8 +122,8 @@ export class Traffic {
       ? JSON.parse(line)
       : line;
     const { t, e, node, why } = event;
-    const message = this.at(event.m);
     if (e === "send") return this.#sent(event);
+    const message = this.at(event.m);
     if (e === "recv" && message) {
       if (message.arrivals++ === 0) message.arrivedMs = t;
       this.#received.set(message.dest, message.m);
@@ -160,15 +160,15 @@ export class Traffic {
       after,
     };
     this.messages.push(message);
-    this.#byNumber.set(m, message);
+    this.#byNumber[m] = message;
     if (["number", "bigint"].includes(typeof body.in_reply_to)) {
-      const request = this.#requests.get(`${dest} ${src} ${body.in_reply_to}`);
+      const request = this.#requests.get(dest, src, body.in_reply_to);
       if (request) {
         request.reply ??= m;
         message.request = request.m;
       }
     } else if (isRequest(message)) {
-      this.#requests.set(`${src} ${dest} ${body.msg_id}`, message);
+      this.#requests.set(src, dest, body.msg_id, message);
     }
     return message;
   }
