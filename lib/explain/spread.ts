@@ -2,7 +2,12 @@
 import type { HistoryEntry } from "../checkers/history.ts";
 import type { MessageType, Passage } from "./message_types.ts";
 import { isClient } from "./traffic.ts";
-import { type Carrier, ValueFields } from "./value_fields.ts";
+import {
+  type Carrier,
+  CLIENT_FIELD,
+  type Numbers,
+  ValueFields,
+} from "./value_fields.ts";
 
 /** With fewer values, a counter can't be told from them. */
 const MIN_VALUES = 20;
@@ -41,7 +46,10 @@ export class Spread {
   readonly #nodes: readonly string[];
   readonly #count: number;
   readonly #fields: ValueFields;
+  /** The messages with numbers that may be values. */
   readonly #carriers: Carrier[] = [];
+  /** By type: the number of all messages that arrived. */
+  readonly #arrived: Map<MessageType, number> = new Map();
 
   /** @param history Operations `add`, whose values are 0, 1, 2, …, and `read`. */
   constructor(history: readonly HistoryEntry[], nodes: readonly string[]) {
@@ -57,14 +65,24 @@ export class Spread {
   }
 
   /** @param type Its type, if it is between nodes. */
-  add({ body, ...ends }: Passage, type: MessageType | undefined): void {
-    if (type) {
-      const numbers = this.#fields.read(type, body);
-      this.#carriers.push({ ...ends, type, numbers });
-    } else if (isClient(ends.src)) {
-      const value = body["message"] ?? body["element"];
-      if (typeof value === "number") this.#carriers.push({ ...ends, value });
+  add(
+    { src, dest, body, sentMs, arrivedMs }: Passage,
+    type: MessageType | undefined,
+  ): void {
+    if (type && arrivedMs < Infinity) {
+      this.#arrived.set(type, (this.#arrived.get(type) ?? 0) + 1);
     }
+    const numbers = type ? this.#fields.read(type, body) : requested(src, body);
+    if (numbers.length === 0) return;
+    this.#carriers.push({
+      src,
+      dest,
+      sentMs,
+      arrivedMs,
+      type,
+      numbers,
+      isFirst: false,
+    });
   }
 
   /**
@@ -84,7 +102,7 @@ export class Spread {
       firsts = this.#dropUnknown(carriers);
     }
     if (!this.#explainsReads(firsts, untilMs)) return undefined;
-    countValues(carriers, firsts);
+    this.#countValues();
     const routes = this.#history
       .filter(({ f, status }) => f === "add" && status === "ok")
       .map(({ value }) => this.#routeOf(value as number, firsts));
@@ -98,8 +116,9 @@ export class Spread {
     for (;;) {
       const firsts = this.#firstsOf(carriers);
       const before = this.#fields.candidates.length;
-      for (const { src, sentMs, numbers } of carriers) {
-        for (const [field, values] of numbers ?? []) {
+      for (const { src, sentMs, type, numbers } of carriers) {
+        if (type === undefined) continue;
+        for (const { field, values } of numbers) {
           field.hasValues &&= knows(firsts.get(src), values, sentMs);
         }
       }
@@ -111,16 +130,20 @@ export class Spread {
     const firsts: Firsts = new Map();
     for (const carrier of carriers) {
       if (carrier.arrivedMs === Infinity) break;
-      const known = firsts.get(carrier.dest) ?? {
-        carriers: new Array(this.#count),
-        sinceMs: new Float64Array(this.#count).fill(Infinity),
-      };
-      firsts.set(carrier.dest, known);
-      for (const values of listsIn(carrier)) {
+      carrier.isFirst = false;
+      let known = firsts.get(carrier.dest);
+      if (!known) {
+        const sinceMs = new Float64Array(this.#count).fill(Infinity);
+        known = { carriers: new Array(this.#count), sinceMs };
+        firsts.set(carrier.dest, known);
+      }
+      for (const { field, values } of carrier.numbers) {
+        if (!field.hasValues) continue;
         for (const value of values) {
           if (known.sinceMs[value] !== Infinity) continue;
           known.sinceMs[value] = carrier.arrivedMs;
           known.carriers[value] = carrier;
+          carrier.isFirst = true;
         }
       }
     }
@@ -134,6 +157,17 @@ export class Spread {
       return completedAt > untilMs ||
         knows(firsts.get(node), result, completedAt + 0.001);
     });
+  }
+
+  #countValues(): void {
+    for (const carrier of this.#carriers) {
+      const { type, isFirst } = carrier;
+      const count = valueCountOf(carrier);
+      if (type === undefined || count === 0) continue;
+      type.values = (type.values ?? 0) + count;
+      type.nothingNew ??= this.#arrived.get(type) ?? 0;
+      if (isFirst) type.nothingNew--;
+    }
   }
 
   #routeOf(value: number, firsts: Firsts): Route | undefined {
@@ -178,29 +212,18 @@ function rounded(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }
 
-/** Returns the values in each field of a message. */
-function listsIn({ numbers, value }: Carrier): (readonly number[])[] {
-  if (numbers === undefined) return [[value!]];
-  return [...numbers].filter(([field]) => field.hasValues)
-    .map(([, values]) => values);
+/** Returns the value in a client's request, if it has one. */
+function requested(src: string, body: Passage["body"]): Numbers[] {
+  const value = body["message"] ?? body["element"];
+  return isClient(src) && typeof value === "number"
+    ? [{ field: CLIENT_FIELD, values: [value] }]
+    : [];
 }
 
-function countValues(carriers: readonly Carrier[], firsts: Firsts): void {
-  const useful = new Set([...firsts.values()].flatMap((one) => one.carriers));
-  for (const carrier of carriers) {
-    const { type, arrivedMs } = carrier;
-    if (type === undefined) continue;
-    const [first = [], ...others] = listsIn(carrier);
-    const count = others.length === 0
-      ? first.length
-      : new Set(first.concat(...others)).size;
-    const isUseless = arrivedMs < Infinity && !useful.has(carrier);
-    type.values = (type.values ?? 0) + count;
-    type.nothingNew = (type.nothingNew ?? 0) + Number(isUseless);
-  }
-  for (const { type } of carriers) {
-    if (type?.values !== 0) continue;
-    delete type.values;
-    delete type.nothingNew;
-  }
+/** Returns the number of values in a message. A value in several fields counts once. */
+function valueCountOf({ numbers }: Carrier): number {
+  const lists = numbers.filter(({ field }) => field.hasValues);
+  return lists.length < 2
+    ? lists[0]?.values.length ?? 0
+    : new Set(lists.flatMap(({ values }) => values)).size;
 }

@@ -21,18 +21,44 @@ export interface Field {
   wasOdd: boolean;
 }
 
+/** The numbers that one body has in a field. */
+export interface Numbers {
+  field: Field;
+  values: number[];
+}
+
 /** A message between nodes, or from a client, and the numbers in each of its fields. */
 export interface Carrier extends Omit<Passage, "body"> {
-  type?: MessageType;
-  numbers?: Map<Field, number[]>;
-  /** The value in a client's request, which has neither of those. */
-  value?: number;
+  /** A client's request has none. */
+  type: MessageType | undefined;
+  numbers: readonly Numbers[];
+  /** Whether it was the first to bring some value to its receiver. */
+  isFirst: boolean;
+}
+
+/** The field in which clients send values. */
+export const CLIENT_FIELD: Field = newField("");
+
+/** A part of the bodies of one type. The places form a tree, so that each path is built only once. */
+interface Place {
+  readonly path: string;
+  /** Its field, once a body has had a number here. */
+  field: Field | undefined;
+  /** Its numbers in the body that is being read. */
+  found: number[] | undefined;
+  /** The places in an object, by key. */
+  readonly inner: Map<string, Place>;
+  /** The places of a list's items, and of a map's keys and values. */
+  items: Place | undefined;
+  keys: Place | undefined;
+  values: Place | undefined;
 }
 
 /** Collects the numbers in messages by their fields. */
 export class ValueFields {
   readonly #count: number;
-  readonly #fields = new Map<MessageType, Map<string, Field>>();
+  readonly #bodies = new Map<MessageType, Place>();
+  readonly #fields: Field[] = [];
 
   /** @param count The values are the whole numbers below this. */
   constructor(count: number) {
@@ -41,55 +67,71 @@ export class ValueFields {
 
   /** The fields that may still have values. */
   get candidates(): Field[] {
-    return [...this.#fields.values()].flatMap((byPath) => [...byPath.values()])
-      .filter(({ hasValues }) => hasValues);
+    return this.#fields.filter(({ hasValues }) => hasValues);
   }
 
   /** Returns the numbers in the fields of a body that may still have values. */
-  read(type: MessageType, body: object): Map<Field, number[]> {
-    const fields = this.#fields.get(type) ?? new Map<string, Field>();
-    this.#fields.set(type, fields);
-    const numbers = new Map<Field, number[]>();
-    const add = (path: string, found: number[]) => {
-      if (found.length === 0) return;
-      const field = fields.get(path) ?? newField(path);
-      fields.set(path, field);
-      let { hasValues, highest } = field;
-      for (const number of found) {
-        hasValues &&= Number.isInteger(number) && number >= 0;
-        highest = Math.max(highest, number);
+  read(type: MessageType, body: object): Numbers[] {
+    let root = this.#bodies.get(type);
+    if (!root) this.#bodies.set(type, root = newPlace(""));
+    const filled: Place[] = [];
+    this.#visit(body, root, 0, filled);
+    return filled.map(takeNumbers);
+  }
+
+  /** @param filled Collects the places at which the body has numbers. */
+  #visit(part: unknown, place: Place, depth: number, filled: Place[]): void {
+    if (!isCollection(part)) {
+      if (isNumber(part)) this.#add(place, [Number(part)], filled);
+      return;
+    }
+    if (depth > MAX_DEPTH) return;
+    const { path, inner } = place;
+    if (Array.isArray(part) && part.length === 2 && path.endsWith("[]")) {
+      const [first, second] = part;
+      return this.#visit({ first, second }, place, depth, filled);
+    }
+    if (Array.isArray(part)) {
+      const items = place.items ??= newPlace(`${path}[]`);
+      const numbers = numbersAmong(part);
+      if (numbers.length > 0) this.#add(items, numbers, filled);
+      if (numbers.length === part.length) return;
+      for (const item of part.filter(isCollection)) {
+        this.#visit(item, items, depth + 1, filled);
       }
-      field.highest = highest;
-      field.hasValues = hasValues && highest < this.#count;
-      if (!field.hasValues) return;
-      const earlier = numbers.get(field);
-      if (!earlier) numbers.set(field, found);
-      else for (const number of found) earlier.push(number);
-    };
-    const visit = (part: unknown, path: string, depth: number): void => {
-      if (!isCollection(part)) return add(path, numbersAmong([part]));
-      if (depth > MAX_DEPTH) return;
-      if (Array.isArray(part) && part.length === 2 && path.endsWith("[]")) {
-        const [first, second] = part;
-        return visit({ first, second }, path, depth);
+      return;
+    }
+    for (const key in part) {
+      if (depth === 0 && ENVELOPE.includes(key)) continue;
+      let next = inner.get(key);
+      // The keys of a map are values or ids, and so have digits.
+      if (!next && /\d/.test(key)) {
+        next = place.values ??= newPlace(`${path}.*`);
+        place.keys ??= newPlace(`${path}.*key`);
+        if (isNumber(key)) this.#add(place.keys, [Number(key)], filled);
       }
-      if (Array.isArray(part)) {
-        add(`${path}[]`, numbersAmong(part));
-        for (const item of part.filter(isCollection)) {
-          visit(item, `${path}[]`, depth + 1);
-        }
-        return;
-      }
-      add(`${path}.*key`, numbersAmong(Object.keys(part)));
-      for (const [key, inner] of Object.entries(part)) {
-        if (depth === 0 && ENVELOPE.includes(key) || isBlank(inner)) continue;
-        // The keys of a map are values or ids, and so have digits.
-        visit(inner, `${path}.${/\d/.test(key) ? "*" : key}`, depth + 1);
-      }
-    };
-    visit(body, "", 0);
-    for (const [field, { length }] of numbers) field.wasOdd ||= length % 2 > 0;
-    return numbers;
+      if (!next) inner.set(key, next = newPlace(`${path}.${key}`));
+      const value = (part as Record<string, unknown>)[key];
+      if (!isBlank(value)) this.#visit(value, next, depth + 1, filled);
+    }
+  }
+
+  #add(place: Place, numbers: number[], filled: Place[]): void {
+    if (!place.field) this.#fields.push(place.field = newField(place.path));
+    const { field, found } = place;
+    let { hasValues, highest } = field;
+    for (const number of numbers) {
+      hasValues &&= Number.isInteger(number) && number >= 0;
+      highest = Math.max(highest, number);
+    }
+    field.highest = highest;
+    field.hasValues = hasValues && highest < this.#count;
+    if (!field.hasValues) return;
+    if (found) { for (const number of numbers) found.push(number); }
+    else {
+      place.found = numbers;
+      filled.push(place);
+    }
   }
 
   /** Rules out the fields whose numbers are known values, but mean something else. */
@@ -99,8 +141,10 @@ export class ValueFields {
       field.hasValues = field.highest >= this.#count / 2 && field.wasOdd;
     }
     for (const { numbers } of carriers) {
-      if (numbers === undefined || numbers.size < 2) continue;
-      const fields = [...numbers.keys()].filter(({ hasValues }) => hasValues);
+      if (numbers.length < 2) continue;
+      const fields = numbers.map(({ field }) => field).filter(({ hasValues }) =>
+        hasValues
+      );
       for (const field of fields) {
         field.hasValues = !fields.some((other) => explainsAway(other, field));
       }
@@ -114,10 +158,37 @@ function explainsAway(other: Field, field: Field): boolean {
     other !== field && field.owner !== undefined && other.owner === field.owner;
 }
 
+function newPlace(path: string): Place {
+  const none = undefined;
+  return {
+    path,
+    field: none,
+    found: none,
+    inner: new Map(),
+    items: none,
+    keys: none,
+    values: none,
+  };
+}
+
+/** Returns the numbers that a body had at a place, and clears it for the next body. */
+function takeNumbers(place: Place): Numbers {
+  const numbers = { field: place.field!, values: place.found! };
+  numbers.field.wasOdd ||= numbers.values.length % 2 > 0;
+  place.found = undefined;
+  return numbers;
+}
+
 function newField(path: string): Field {
   const [, owner] = /^(.*)\.[^.*[]*$/.exec(path) ?? [];
   const isList = /[[*]/.test(path);
-  return { owner, isList, hasValues: true, highest: 0, wasOdd: false };
+  return {
+    owner,
+    isList,
+    hasValues: true,
+    highest: 0,
+    wasOdd: false,
+  };
 }
 
 /** Whether a part is the filler in a map that stands for a set: `true`, `null` or `{}`. */
@@ -128,9 +199,13 @@ function isBlank(part: unknown): boolean {
 }
 
 /** Numbers may be written as text. Keys of JSON objects must be. */
+function isNumber(item: unknown): boolean {
+  return typeof item === "number" ||
+    typeof item === "string" && /^\d+$/.test(item);
+}
+
+/** Returns a new list, because the caller extends it. */
 function numbersAmong(items: unknown[]): number[] {
-  if (items.every((item) => typeof item === "number")) return items;
-  return items.filter((item) =>
-    typeof item === "number" || typeof item === "string" && /^\d+$/.test(item)
-  ).map(Number);
+  if (items.every((item) => typeof item === "number")) return items.slice();
+  return items.filter(isNumber).map(Number);
 }
