@@ -5,6 +5,8 @@ import type { SentMessage } from "./network.ts";
 /** The number of messages that are kept, and of their characters. Later ones are only counted. */
 const MAX_KEPT = 500_000;
 const MAX_CHARACTERS = 100_000_000;
+/** Messages within this many characters also keep their parsed bodies, which need more memory. */
+const MAX_PARSED_CHARACTERS = 10_000_000;
 
 /** Keeps and counts messages. */
 export class MessageLog {
@@ -25,6 +27,7 @@ export class MessageLog {
     if (isInternal(message)) this.betweenNodes++;
     const fits = this.kept.length < MAX_KEPT &&
       this.#characters < MAX_CHARACTERS;
+    if (this.#characters > MAX_PARSED_CHARACTERS) message.body = undefined;
     if (fits) this.kept.push(message);
     return fits;
   }

@@ -4,12 +4,13 @@ import { WholeFloat } from "../util/whole_float.ts";
 import type { Facts, FindingKind } from "../checkers/facts.ts";
 import { isClient } from "../explain/traffic.ts";
 import type { Message } from "../rpc/message.ts";
+import type { TracedBody } from "../sim/trace/event.ts";
 import type { Random } from "../util/random.ts";
 import { drawLatencyUs, type Latency } from "../maelstrom/latency.ts";
 import type { Service } from "../maelstrom/services.ts";
 import { MAX_LINE } from "../process/output.ts";
 import { type Deferred, deferred } from "../util/deferred.ts";
-import { stringifyExact } from "../util/exact_json.ts";
+import { isPlain, stringifyExact } from "../util/exact_json.ts";
 import { parseLine } from "./envelope.ts";
 import { Mailbox } from "./mailbox.ts";
 
@@ -33,6 +34,8 @@ export interface SentMessage {
   line: string;
   /** If a node has printed it: the number of lines that all nodes had printed before. */
   printed?: number | undefined;
+  /** The body in `line`, if it is kept to save parsing it again. Nobody may change it. */
+  body?: TracedBody | undefined;
 }
 
 /** An output of a node that Maelstrom does not accept, or misreads. */
@@ -206,12 +209,17 @@ export class TestNetwork {
     const { time, latency, random, delaysUs } = this.#options;
     const message = { id: this.#nextId++, src, dest, body };
     const sentUs = time.nowUs();
+    const line = stringifyExact(message);
+    // Clients and services may change the bodies that they send or receive.
+    const isReusable = printed !== undefined && this.nodes.has(dest) &&
+      isPlain(line);
     const sent: SentMessage = {
       sentUs,
       src,
       dest,
-      line: stringifyExact(message),
+      line,
       printed,
+      body: isReusable ? body as TracedBody : undefined,
     };
     this.#options.onSend(sent);
     const mailbox = this.#mailboxes.get(dest);

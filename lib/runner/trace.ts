@@ -6,6 +6,11 @@ import { bigintOf, parseExact, stringifyExact } from "../util/exact_json.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { SentMessage } from "./network.ts";
 
+/** Returns the body of a message. Callers must not change it. */
+export function bodyOf({ body, line }: SentMessage): TracedBody {
+  return body ?? (parseExact(line, bigintOf) as { body: TracedBody }).body;
+}
+
 /** Returns the events of a trace, in order. It ends with the last message. */
 export function eventsOf(
   messages: readonly SentMessage[],
@@ -13,10 +18,9 @@ export function eventsOf(
 ): TraceEvent[] {
   const events: TraceEvent[] = [];
   messages.forEach((message, m) => {
-    const { sentUs, arrivedUs, againUs, lost, src, dest, line } = message;
+    const { sentUs, arrivedUs, againUs, lost, src, dest } = message;
     const t = sentUs / 1000;
-    const { body } = parseExact(line, bigintOf) as { body: TracedBody };
-    events.push({ t, e: "send", m, src, dest, body });
+    events.push({ t, e: "send", m, src, dest, body: bodyOf(message) });
     if (lost !== undefined) events.push({ t, e: "lost", m, why: lost });
     for (const us of [arrivedUs, againUs]) {
       if (us !== undefined) events.push({ t: us / 1000, e: "recv", m });
@@ -52,7 +56,7 @@ export function traceOf(
 ): string[] {
   return eventsOf(messages, faults).map((event) =>
     stringifyExact(
-      event.body
+      event.body && typeof event.body.type !== "string"
         ? { ...event, body: { ...event.body, type: labelOf(event.body) } }
         : event,
     )

@@ -1,6 +1,7 @@
 /** The network of `gyre test` reads, numbers and delays messages as Maelstrom does. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { maelstromServices } from "../../lib/maelstrom/services.ts";
+import { MessageLog } from "../../lib/runner/message_log.ts";
 import { type Fault, TestNetwork } from "../../lib/runner/network.ts";
 import { askOnce } from "../../lib/runner/set_up.ts";
 import { Random } from "../../lib/util/random.ts";
@@ -11,16 +12,17 @@ function setUp(meanMs = 0) {
   const faults: Fault[] = [];
   /** The lines that n1 gets, and their times in ms. */
   const got: [number, string][] = [];
+  const log = new MessageLog();
   const random = new Random(1, "test");
   const network = new TestNetwork(["n0", "n1"], {
     ...{ time, random, services: maelstromServices(random) },
     latency: { distribution: "constant", meanMs },
-    onSend() {},
+    onSend: (message) => log.add(message),
     onArrive() {},
     onFault: (fault) => faults.push(fault),
   });
   network.started("n1", (line) => got.push([time.nowUs() / 1000, line]));
-  return { time, network, faults, got };
+  return { time, network, faults, got, log };
 }
 
 const from = (src: string, dest: string, body: string) =>
@@ -131,5 +133,18 @@ Deno.test("set-up: an error may lack its code and its text", async () => {
   assertEquals(
     await asked.catch(({ message }) => message),
     'n1 replied to "init" with error (no code)',
+  );
+});
+
+Deno.test("network: the first messages to nodes keep their bodies, if their numbers are plain", () => {
+  const { network, log } = setUp();
+  network.fromNode("n0", from("n0", "n1", '{"a":1}'));
+  network.fromNode("n0", from("n0", "n1", '{"a":1.0}'));
+  network.fromNode("n0", from("n0", network.connect(() => {}), '{"a":1}'));
+  network.send({ src: "c0", dest: "n1", body: { type: "read" } });
+  network.fromNode("n0", from("n0", "n1", `{"a":"${"x".repeat(1e7)}"}`));
+  assertEquals(
+    log.kept.map(({ body }) => body && JSON.stringify(body).slice(0, 20)),
+    ['{"a":1}', undefined, undefined, undefined, undefined],
   );
 });
