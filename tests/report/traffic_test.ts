@@ -322,3 +322,14 @@ Deno.test("5c shows the requests to services, with the share of failed cas, besi
     "  messages between nodes      0.00       2.00",
   ]);
 });
+
+Deno.test("errors from other nodes count as failed requests", async () => {
+  const { result, options } = await testProgram(SMALL, star(PLAIN));
+  const messages = [
+    { src: "n0", dest: "n1", body: { type: "tell", msg_id: 1 } },
+    { src: "n1", dest: "n0", body: { type: "error", in_reply_to: 1 } },
+  ].map((one) => ({ ...one, sentUs: 0, line: JSON.stringify(one) }));
+  const run = { ...result, messages, messageCount: 2 };
+  const { types } = trafficOf(run, options.nodeIds, false);
+  assertEquals(types[0], { type: "tell", count: 1, failed: 1 });
+});

@@ -43,17 +43,22 @@ export function trafficOf(
   const { setUp = [], messages, history, causedFaults, isShort } = result;
   const isCut = messages.length < result.messageCount;
   const untilMs = isCut ? (messages.at(-1)?.sentUs ?? 0) / 1000 : Infinity;
-  const counts = new TypeCounts(nodes);
+  const all = setUp.concat(messages);
+  const mayHaveErrors = all.some(({ body, line }) =>
+    body ? body.type === "error" : line.includes('"error"')
+  );
+  const counts = new TypeCounts(nodes, mayHaveErrors);
   const spread = new Spread(history, nodes);
   // Don't trace values if nodes were restarted, because a restarted node
   // forgets the values it had.
   const follows = isSet && spread.isPossible &&
     !causedFaults.some(({ kind }) => kind === "kill" || kind === "crash");
-  for (const message of setUp.concat(messages)) {
+  for (const message of all) {
     const { src, dest, line, sentUs, arrivedUs = Infinity } = message;
     if (!isInternal(message) && !(follows && isClient(src))) continue;
-    const times = { sentMs: sentUs / 1000, arrivedMs: arrivedUs / 1000 };
-    const passage = { src, dest, body: JSON.parse(line).body, ...times };
+    const body = message.body ?? JSON.parse(line).body;
+    const sentMs = sentUs / 1000;
+    const passage = { src, dest, body, sentMs, arrivedMs: arrivedUs / 1000 };
     const type = counts.add(passage);
     if (follows) spread.add(passage, type);
   }
