@@ -47,10 +47,8 @@ export function storm(
     const remedy = { kind: "ignore-replies" } as const;
     return { kind: "circle", node, atMs, messages: errors, remedy };
   }
-  const requests = history.filter(({ invokedAt, follows }) =>
-    follows === undefined && invokedAt <= (traffic.messages.at(-1)?.sentMs ?? 0)
-  );
-  const perRequest = Math.round(sent.length / Math.max(1, requests.length));
+  const lastMs = traffic.messages.at(-1)?.sentMs ?? 0;
+  const perRequest = perRequestOf(sent.length, history, lastMs);
   if (perRequest < STORM_PER_REQUEST) return undefined;
   const asked = sent.filter(({ body }) => body.in_reply_to == null);
   const circle = findCircle(asked, traffic);
@@ -90,6 +88,18 @@ export function storm(
     perRequest,
     remedy: remedyForRepeats(most, traffic),
   };
+}
+
+/** Divides a number of messages by the number of requests up to a time, and rounds it. */
+export function perRequestOf(
+  messages: number,
+  history: Subject["history"],
+  untilMs: number,
+): number {
+  const requests = history.filter(({ invokedAt, follows }) =>
+    follows === undefined && invokedAt <= untilMs
+  );
+  return Math.round(messages / Math.max(1, requests.length));
 }
 
 function firstCircle(

@@ -1,13 +1,16 @@
 /** Passes the result of `gyre test` to the explainer. */
 import type { Finding } from "../../checkers/history.ts";
+import { ByRequest } from "../../explain/by_request.ts";
 import { subjectOf } from "../../explain/explain.ts";
 import { lateInput } from "../../explain/late_input.ts";
 import { explainPrograms, floodOf } from "../../explain/programs.ts";
 import { contains, nameIn, valuesOf } from "../../explain/relevance.ts";
-import { STORM_PER_REQUEST } from "../../explain/storm.ts";
+import { perRequestOf, STORM_PER_REQUEST } from "../../explain/storm.ts";
+import { isInternal, isRequest } from "../../explain/traffic.ts";
 import { requestsOf } from "../../runner/conclusion.ts";
+import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { eventsOf } from "../../runner/trace.ts";
+import { bodyOf, eventsOf } from "../../runner/trace.ts";
 import type { AnyCause } from "../text/cause_lines.ts";
 
 /**
@@ -124,6 +127,30 @@ function overdueCauses(result: TestResult): AnyCause[] {
   );
 }
 
+/**
+ * Whether the explainer can find anything in a valid test that doesn't use seq-kv.
+ * A storm needs many messages, a loop needs an error, and a reused id needs two
+ * requests with that id. This is much faster than linking all messages.
+ */
+function mayShowRisk(
+  messages: readonly SentMessage[],
+  history: TestResult["history"],
+): boolean {
+  const sent = messages.filter(isInternal);
+  const lastMs = (messages.at(-1)?.sentUs ?? 0) / 1000;
+  const asked = new ByRequest<true>();
+  return perRequestOf(sent.length, history, lastMs) >= STORM_PER_REQUEST ||
+    sent.some((message) => {
+      const { src, dest } = message;
+      const body = bodyOf(message);
+      if (body.type === "error") return true;
+      if (!isRequest({ body })) return false;
+      if (asked.get(src, dest, body.msg_id)) return true;
+      asked.set(src, dest, body.msg_id, true);
+      return false;
+    });
+}
+
 function explainTest(result: TestResult): AnyCause[] {
   const {
     outcome,
@@ -151,6 +178,7 @@ function explainTest(result: TestResult): AnyCause[] {
       : operations?.includes(operation!))
   );
   if (isRejected) return overdueCauses(result);
+  if (isPlain && !mayShowRisk(searched, history)) return [];
   const isTruncated = searched.length < messageCount;
   const perRequest = Math.round(messagesPerRequest(result));
   return explainPrograms({
