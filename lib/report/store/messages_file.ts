@@ -18,8 +18,10 @@ export const MESSAGES_FILE = "messages.jsonl";
 /** The messages of the repeat that has shown the user's lines, if they differ from the run's own. */
 export const REPEAT_FILE = "repeat.jsonl";
 export const FORMAT = 1;
-/** The number of characters in one write. */
-const BATCH = 1 << 18;
+/** The number of characters in one write. Larger strings each need fresh pages of memory. */
+const BATCH = 1 << 15;
+/** It encodes several times as fast as `writeFileSync` does in Deno. */
+const ENCODER = new TextEncoder();
 
 /** The first line of the file. */
 export interface RunHeader {
@@ -121,10 +123,10 @@ export function writeMessages(
     ) {
       batch += `${line}\n`;
       if (batch.length < BATCH) continue;
-      writeFileSync(file, batch);
+      writeFileSync(file, ENCODER.encode(batch));
       batch = "";
     }
-    writeFileSync(file, batch);
+    writeFileSync(file, ENCODER.encode(batch));
   } finally {
     closeSync(file);
   }
@@ -202,19 +204,13 @@ function messageLine(
   op: number | undefined,
   stack: number | undefined,
 ): string {
-  const arrived = [];
-  if (arrivedUs !== undefined) arrived.push(arrivedUs / 1000);
-  if (againUs !== undefined) arrived.push(againUs / 1000);
-  const fields = {
-    t: sentUs / 1000,
-    e: "send",
-    m,
-    op,
-    arrived,
-    turn,
-    lost,
-    stack,
-  };
-  const envelope = line.slice(line.indexOf('"src"'));
-  return `${JSON.stringify(fields).slice(0, -1)},${envelope}`;
+  let fields = `"t":${sentUs / 1000},"e":"send","m":${m}`;
+  if (op !== undefined) fields += `,"op":${op}`;
+  const again = againUs === undefined ? "" : `,${againUs / 1000}`;
+  const arrived = arrivedUs === undefined ? "" : `${arrivedUs / 1000}${again}`;
+  fields += `,"arrived":[${arrived}]`;
+  if (turn !== undefined) fields += `,"turn":${turn}`;
+  if (lost !== undefined) fields += `,"lost":${JSON.stringify(lost)}`;
+  if (stack !== undefined) fields += `,"stack":${stack}`;
+  return `{${fields},${line.slice(line.indexOf('"src"'))}`;
 }
