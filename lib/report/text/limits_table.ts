@@ -9,6 +9,7 @@ import {
   lackLines,
 } from "./traffic_lines.ts";
 import { alignColumns } from "../../util/columns.ts";
+import { thousands } from "../../util/thousands.ts";
 
 /** The name of each figure. */
 export const FIGURE_NAMES: Readonly<Record<keyof Limits, string>> = {
@@ -25,7 +26,7 @@ export function figureText(
   if (value === undefined) return "-";
   return figure === "messagesPerOperation"
     ? value.toFixed(1)
-    : `${value.toLocaleString("en")} ms`;
+    : `${thousands(value)} ms`;
 }
 
 /**
@@ -49,7 +50,7 @@ export function limitLines(
         FIGURE_NAMES[figure],
         figureText(figure, value),
         hasLast ? figureText(figure, before) : "",
-        limit.toLocaleString("en"),
+        thousands(limit),
       ];
     }),
   ], { ...FIGURE_LAYOUT, widths: [22, 10, hasLast ? 11 : 0, 8] });

@@ -7,6 +7,7 @@ import type { Route } from "../../explain/spread.ts";
 import type { Limits } from "../../maelstrom/challenges.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
+import { thousands } from "../../util/thousands.ts";
 import { seconds } from "./cause_lines.ts";
 import { plainText } from "./event_words.ts";
 import type { CheckedLimit } from "../analysis/summary.ts";
@@ -172,5 +173,5 @@ function percent(part: number, whole: number): string {
 }
 
 export function msText(ms: number): string {
-  return `${Math.round(ms).toLocaleString("en")} ms`;
+  return `${thousands(Math.round(ms))} ms`;
 }
