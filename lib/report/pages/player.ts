@@ -4,6 +4,7 @@ import { readAsset } from "../../process/assets.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { traceOf } from "../../runner/trace.ts";
+import { thousands } from "../../util/thousands.ts";
 import { logText } from "../text/event_words.ts";
 import type { Focus } from "./focus.ts";
 import { MAX_LINE } from "../analysis/hints.ts";
@@ -15,6 +16,8 @@ const MAX_MESSAGES = 20_000;
 const MAX_CHARACTERS = 10_000_000;
 /** The lead of a shortened recording before its start time, in µs. */
 const BEFORE_US = 1_000_000;
+/** The level of compression. The default takes three times as long, and saves a fifth of the size. */
+const LEVEL = 2;
 
 /** Returns the player as HTML. It opens at the focus. */
 export function playerPart(
@@ -39,12 +42,13 @@ export function playerPart(
     logs: logsDuring(part, logs, part.length === messageCount),
   })
     .replaceAll("<", "\\u003c"); // it becomes part of a script element
-  const data = gzipSync(recording).toString("base64");
+  const data = gzipSync(new TextEncoder().encode(recording), { level: LEVEL })
+    .toString("base64");
   const [from, to] = [part[0]!, part.at(-1)!]
     .map(({ sentUs }) => (sentUs / 1e6).toFixed(1));
   const leftOut = part.length < messageCount
-    ? ` It contains ${part.length.toLocaleString("en")} of ${
-      messageCount.toLocaleString("en")
+    ? ` It contains ${thousands(part.length)} of ${
+      thousands(messageCount)
     } messages, from ${from} to ${to} s; the others would make this page too large.`
     : "";
   return `<p>Press Play to watch all messages. Without latency, a message is shown for 40 ms.${leftOut}</p>
@@ -73,7 +77,7 @@ function logsDuring(
     }));
 }
 
-/** The page is read only once, as a checkout starts a process to check that it is current. */
+/** The page is read only once, as a checkout looks at all its sources to check that it is current. */
 let playerPage: string | undefined;
 
 /** Returns the player's compressed page. A report is still useful without it. */
@@ -91,10 +95,9 @@ function partOf(
   messages: readonly SentMessage[],
   startUs: number,
 ): readonly SentMessage[] {
-  const total = messages.reduce((sum, { line }) => sum + line.length, 0);
-  if (messages.length <= MAX_MESSAGES && total <= MAX_CHARACTERS) {
-    return messages;
-  }
+  const allFit = messages.length <= MAX_MESSAGES &&
+    messages.reduce((sum, { line }) => sum + line.length, 0) <= MAX_CHARACTERS;
+  if (allFit) return messages;
   const first = messages.findIndex(({ sentUs }) =>
     sentUs >= startUs - BEFORE_US
   );
