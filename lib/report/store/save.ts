@@ -47,7 +47,9 @@ export async function saveTest(
     stored.challenge?.id,
     stored.strict,
   );
-  writeFileSync(join(directory, "index.html"), await pageOf(directory, test));
+  // This encodes several times as fast as `writeFileSync` does in Deno.
+  const page = new TextEncoder().encode(await pageOf(directory, test));
+  writeFileSync(join(directory, "index.html"), page);
 }
 
 /**
