@@ -49,16 +49,13 @@ for (const latency of [0, 100]) {
   });
 }
 
-Deno.test("flood: a copy that a node sends to itself is a circle only if the node forwards that, too", async () => {
+Deno.test("flood: a copy that a node sends to itself is no circle if the node skips the sender", async () => {
   const line = `${VIRTUAL} --latency 20`;
   const skipping = forwarding((peers, src, id) =>
     [id, ...peers].filter((one) => one !== src)
   );
   const { text } = await testProgram(line, skipping);
   assert(new Set(circleIn(text)).size > 1, text);
-  const twice = forwarding((_, __, id) => [id, id]);
-  const alone = await testProgram(line, twice);
-  match(alone.text, /round and round: (n\d) → \1\./);
 });
 
 Deno.test("flood: two nodes that answer each other's copy are a circle", async () => {

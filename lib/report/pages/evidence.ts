@@ -3,7 +3,7 @@ import { missingAddition } from "../../explain/missing_value.ts";
 import { isBetweenNodes, isInternal, labelOf } from "../../explain/traffic.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { plainFaults } from "../../runner/trace.ts";
+import { bodyOf, plainFaults } from "../../runner/trace.ts";
 import { mainCauseOf } from "../analysis/blame.ts";
 import { crashOf } from "../analysis/node_error.ts";
 import { problemsOf } from "../analysis/test_causes.ts";
@@ -14,7 +14,7 @@ import { shown } from "../text/cause_words.ts";
 import { faultText, plainText, rejectionText } from "../text/event_words.ts";
 import { fileAndLine } from "../text/thread_lines.ts";
 import { endsOf, type Focus } from "./focus.ts";
-import { bodyOf, contentOf, type NumberedMessage } from "./message_index.ts";
+import { contentOf, type NumberedMessage } from "./message_index.ts";
 
 /** The largest number of faults, and of waits, in a diagram. */
 const MAX_PERIODS = 2;

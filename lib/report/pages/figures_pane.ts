@@ -1,5 +1,6 @@
 /** The figures of a valid test, beside the limits of its challenge. */
 import type { Limits } from "../../maelstrom/challenges.ts";
+import { thousands } from "../../util/thousands.ts";
 import { limitedFigures } from "../analysis/figures.ts";
 import type { CheckedLimit, Summary } from "../analysis/summary.ts";
 import { FIGURE_NAMES, figureText, missText } from "../text/limits_table.ts";
@@ -31,9 +32,9 @@ export function figuresPane({ figures, limits, traffic }: Summary): Html {
     "refused": fail,
     "without a known result": info,
   }).map(([name, count]) =>
-    markup`<tr><td>${name}</td><td class="number">${
-      count.toLocaleString("en")
-    }</td>${hasLimits && markup`<td colspan="2"></td>`}</tr>`
+    markup`<tr><td>${name}</td><td class="number">${thousands(count)}</td>${
+      hasLimits && markup`<td colspan="2"></td>`
+    }</tr>`
   );
   const missed = limits.filter(({ met }) => !met);
   const reasons = traffic &&

@@ -5,9 +5,8 @@ import { clientOf, isClient } from "../../explain/traffic.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
-import type { TracedBody } from "../../sim/trace/event.ts";
+import { bodyOf } from "../../runner/trace.ts";
 import { canonical } from "../../util/canonical.ts";
-import { bigintOf, parseExact } from "../../util/exact_json.ts";
 import { operationsOf } from "../text/timeline.ts";
 
 /** The number of messages that are searched for copies of one, or for the way of a value. */
@@ -20,10 +19,6 @@ export interface NumberedMessage extends SentMessage {
   m: number;
   /** The operation whose request or reply it is. */
   operation?: HistoryEntry | undefined;
-}
-
-export function bodyOf({ line }: SentMessage): TracedBody {
-  return (parseExact(line, bigintOf) as { body: TracedBody }).body;
 }
 
 /** Returns a key that the copies of a message share. */

@@ -1,6 +1,7 @@
 /** Renders the report of a test as one self-contained HTML file. */
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { thousands } from "../../util/thousands.ts";
 import type { FoundLines } from "../analysis/source_lines.ts";
 import type { Summary } from "../analysis/summary.ts";
 import { causesOfTest } from "../analysis/test_causes.ts";
@@ -172,7 +173,7 @@ function messagesPane(
   found: FoundLines | undefined,
 ): Html {
   const { messageCount, setUp = [] } = result;
-  const total = (messageCount + setUp.length).toLocaleString("en");
+  const total = thousands(messageCount + setUp.length);
   return pane(
     "messages",
     markup`<h2>Messages</h2><span class="soft">${focus.messages.length} of ${total}. Select one to see ${

@@ -2,6 +2,7 @@
 import { isClient, labelOf } from "../../explain/traffic.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import type { SentMessage } from "../../runner/network.ts";
+import { bodyOf } from "../../runner/trace.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
 import type { FoundLines } from "../analysis/source_lines.ts";
 import { shown } from "../text/cause_words.ts";
@@ -9,7 +10,7 @@ import { fateOf, plainText, preciseSeconds } from "../text/event_words.ts";
 import type { Excerpts } from "./excerpts.ts";
 import { type Html, markup } from "./html.ts";
 import { repeatMarks } from "./marks.ts";
-import { bodyOf, type NumberedMessage } from "./message_index.ts";
+import type { NumberedMessage } from "./message_index.ts";
 
 /** The largest length of a body, in characters. */
 const MAX_BODY = 1000;
