@@ -1,10 +1,15 @@
 /** The charts of a node's growth. */
 import type { Usage } from "../process/machine.ts";
 import { escape, Html } from "../report/pages/html.ts";
+import { groupBy } from "../util/group_by.ts";
 import { rounded } from "./amounts.ts";
 import { idOf } from "./by_line/probes.ts";
 import { levelOf, type LineSample } from "./by_line/samples.ts";
-import { MAX_SITES, siteLocation } from "./by_line/site_words.ts";
+import {
+  MAX_SITES,
+  siteLocation,
+  withoutRepeats,
+} from "./by_line/site_words.ts";
 import { TOPICS } from "./by_line/words.ts";
 import type { Sample } from "./sample.ts";
 import type { ByLine, LeakResult } from "./verdict.ts";
@@ -77,13 +82,18 @@ function lineCharts(
     );
     return [chart("Live memory in kB", "rounds", curves)];
   }
-  const curves = sites.slice(0, MAX_SITES).map((site) =>
-    curve(
+  const groups = groupBy(
+    withoutRepeats(sites),
+    (site) =>
       `${siteLocation(site)} ${
         site.unit ?? site.variable ?? (site.dependency ? "in a library" : "")
       }`,
+  );
+  const curves = [...groups].slice(0, MAX_SITES).map(([label, group]) =>
+    curve(
+      label,
       question,
-      (one) => levelOf(idOf(site), one),
+      (one) => group.reduce((sum, site) => sum + levelOf(idOf(site), one), 0),
     )
   );
   return [

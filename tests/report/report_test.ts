@@ -183,6 +183,60 @@ Deno.test("a race shows both requests, the wait and its line", async () => {
   assertStringIncludes(html, "Gyre knows no line for this place.");
 });
 
+Deno.test("a data race beside another failure is not called its cause", async () => {
+  const access = { isWrite: true, frame: { name: "next", isOwn: true } };
+  const races = [{ node: "n0", accesses: [access, access] as const }];
+  const ids = [{ f: "generate", result: 1 }, { f: "generate", result: 1 }];
+  const html = await reportOf(testOn(["2"], ids, { races }));
+  match(html, /<b>Also<\/b><div>a data race, which may be a separate bug/);
+  assertEquals(textsOf(html, "div", "remark related").length, 2);
+});
+
+Deno.test("a shrunken run without a cause in its messages shows its lost ones", async () => {
+  const { arrivedUs: _, ...inc } = sent(0.5, "n1", "n0", {
+    type: "inc",
+    delta: 4,
+  });
+  const messages = [
+    sent(0, "c1", "n1", { type: "add", delta: 4, msg_id: 1 }),
+    { ...inc, lost: "partition" },
+    ...Array.from(
+      { length: 20 },
+      () => sent(0.6, "n0", "n1", { type: "ping" }),
+    ),
+  ];
+  const html = await reportOf(testOn(["4"], [
+    { f: "add", value: 4, node: "n1" },
+    { f: "read", result: 0, final: true },
+  ], { messages, messageCount: messages.length, isShort: true }));
+  assertEquals(rowsOf(html), ["add delta: 4 operation 0", "inc delta: 4 lost"]);
+});
+
+Deno.test("the diagram says if it leaves out faults", async () => {
+  const messages = [
+    sent(0, "c1", "n0", { type: "broadcast", message: 7, msg_id: 1 }),
+    sent(9000, "c1", "n0", { type: "read", msg_id: 2 }),
+  ];
+  const causedFaults = [1, 2, 3, 4, 5].map((s): CausedFault => (
+    {
+      kind: "kill",
+      fromUs: s * 1e6,
+      untilUs: s * 1e6 + 1000,
+      nodes: ["n0"],
+      drops: {},
+    }
+  ));
+  const html = await reportOf(testOn(["3a"], [
+    { f: "add", value: 7 },
+    { f: "read", result: [], final: true, invokedAt: 9000, completedAt: 9001 },
+  ], { messages, messageCount: messages.length, causedFaults }));
+  assertEquals(rowsOf(html).slice(-4, -1), [
+    "Gyre kills n0",
+    "n0 restarts",
+    "from here on, 2 faults not drawn",
+  ]);
+});
+
 Deno.test("a stale read shows the old value beside the stored one", async () => {
   const html = await reportOn("4 --time-limit 2", (node) => {
     let own = 0;

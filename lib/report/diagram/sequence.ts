@@ -67,7 +67,14 @@ export function sequence(
   const active = new Set<Period>();
   const drawn = rows.map((row, i) => {
     if ("period" in row) active.add(row.period);
-    const behind = [...active].map((period) => backgroundOf(period, lanes));
+    const behind = [...active].map((period) =>
+      backgroundOf(
+        period,
+        lanes,
+        "period" in row && row.period === period &&
+          (row.isEnd ? "end" : "start"),
+      )
+    );
     const time = timeText(row.atMs);
     const start = markup`<time>${
       (i === 0 || time !== timeText(rows[i - 1]!.atMs)) && time
@@ -121,9 +128,15 @@ function timeText(ms: number): string {
 }
 
 /** Draws a period as a bar on its node's lane, or as a band with a wall between separated lanes. */
-function backgroundOf({ kind, node, cuts }: Period, lanes: Lanes): Content {
+function backgroundOf(
+  { kind, node, cuts }: Period,
+  lanes: Lanes,
+  edge: "start" | "end" | false,
+): Content {
   if (node !== undefined) {
-    return markup`<i class="bar ${kind}" style="left:${lanes.xOf(node)}%"></i>`;
+    return markup`<i class="bar ${kind} ${edge}" style="left:${
+      lanes.xOf(node)
+    }%"></i>`;
   }
   const walls = lanes.names.map((name, i) =>
     i > 0 && cuts?.(lanes.names[i - 1]!, name) &&

@@ -4,6 +4,7 @@ import { isBetweenNodes, isInternal, labelOf } from "../../explain/traffic.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { bodyOf, plainFaults } from "../../runner/trace.ts";
+import { plural } from "../../util/plural.ts";
 import { mainCauseOf } from "../analysis/blame.ts";
 import { crashOf } from "../analysis/node_error.ts";
 import { problemsOf } from "../analysis/test_causes.ts";
@@ -16,8 +17,9 @@ import { fileAndLine } from "../text/thread_lines.ts";
 import { endsOf, type Focus } from "./focus.ts";
 import { contentOf, type NumberedMessage } from "./message_index.ts";
 
-/** The largest number of faults, and of waits, in a diagram. */
-const MAX_PERIODS = 2;
+/** The largest numbers of faults and of waits in a diagram. */
+const MAX_FAULTS = 3;
+const MAX_WAITS = 2;
 /** The largest length of a type, and of a value in a remark. */
 const MAX_WORD = 40;
 /** The recorded end of a wait can be a µs after the message that follows it. */
@@ -108,8 +110,14 @@ function roleIn(cause: AnyCause): [numbers?: number[], role?: string] {
 }
 
 export function periodsOf(result: TestResult, focus: Focus): Period[] {
+  const faults = faultsOf(result, focus);
+  const [next, ...later] = faults.splice(MAX_FAULTS);
+  if (next) {
+    const text = `from here on, ${plural(later.length + 1, "fault")} not drawn`;
+    faults.push({ kind: "fault", fromMs: next.fromMs, text });
+  }
   return [
-    ...faultsOf(result, focus).slice(0, MAX_PERIODS),
+    ...faults,
     ...waitsOf(result, focus),
     ...errorsOf(result),
   ].filter(({ node }) =>
@@ -143,7 +151,7 @@ function faultsOf(
       drops.some(([dest, from]) => dest === a && from.includes(b));
     return {
       ...{ kind: "fault", fromMs, untilMs, node },
-      text: faultText(
+      text: kind === "crash" ? `Gyre kills ${node}` : faultText(
         kind === "partition"
           ? { ...fault, drops: Object.fromEntries(drops) }
           : fault,
@@ -163,7 +171,7 @@ function waitsOf({ threadSwitch }: TestResult, { messages }: Focus): Period[] {
   const countIn = ({ fromMs, untilMs }: typeof waits[number]) =>
     times.filter((ms) => fromMs < ms && ms < untilMs - ROUNDING_MS).length;
   return waits.toSorted((a, b) => countIn(b) - countIn(a))
-    .filter((wait, i) => i === 0 || i < MAX_PERIODS && countIn(wait) > 0)
+    .filter((wait, i) => i === 0 || i < MAX_WAITS && countIn(wait) > 0)
     .map(({ fromMs, untilMs }) => {
       const ms = Number((untilMs - fromMs).toPrecision(2));
       return {

@@ -24,6 +24,9 @@ const NO_SOURCE: Readonly<Record<NoSource, string>> = {
     "This file is newer than the program that ran, so its lines may have moved.",
 };
 
+const MAY_DIFFER =
+  "A script started the program. If this file changed after the build, the mark is on the wrong line.";
+
 /** A named line, or a block of lines. */
 export interface Mark extends Place {
   lastLine?: number;
@@ -87,13 +90,13 @@ export class Excerpts {
         }</p>`
         : linesOf(excerpt, await this.#colour(source));
       const doubt = typeof source !== "string" && source.mayDiffer &&
-        !first.code && "if the program was built from this version";
+        !first.code && markup`<p class="doubt">${MAY_DIFFER}</p>`;
       parts.push(
         markup`<figure class="excerpt"><figcaption><b>${
           plainText(name)
         }</b> <span class="soft">${
           first.line && first.name ? `in ${plainText(first.name)} ` : ""
-        }${doubt}</span></figcaption>${lines}</figure>`,
+        }</span></figcaption>${doubt}${lines}</figure>`,
       );
     }
     return markup`${parts}`;

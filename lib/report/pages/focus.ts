@@ -118,17 +118,21 @@ function choose(
     ...context,
   ];
   groups.forEach(add);
-  if (chosen.size === 0) {
-    const { node = "", atMs = 0 } = blameOf(result) ?? {};
-    for (const m of index.lastOf(node, atMs)) add([m]);
-  }
-  // Without a cause, any request of a shrunken run may matter.
-  const hasCause = cause && cause.kind !== "operations" || racing.length > 0;
-  if (result.isShort && !hasCause) {
-    add([...index.all.keys()].slice(index.first));
+  // Unless a cause has its messages, any part of a shrunken run may matter.
+  const isExplained = racing.length > 0 ||
+    cause?.messages.length && cause.kind !== "operations";
+  if (result.isShort && !isExplained) {
+    const all = [...index.all.keys()].slice(index.first);
+    add(all);
+    const lost = all.filter((m) => index.all[m]!.lost !== undefined);
+    for (const m of lost.slice(0, MAX_OPERATIONS)) add([m]);
     for (const m of [...index.requests.keys()].slice(0, MAX_MESSAGES)) {
       add([...index.exchangeOf(m), ...index.callsFor(m)]);
     }
+  }
+  if (chosen.size === 0) {
+    const { node = "", atMs = 0 } = blameOf(result) ?? {};
+    for (const m of index.lastOf(node, atMs)) add([m]);
   }
   return index.numbered([...chosen].sort((a, b) => a - b));
 }

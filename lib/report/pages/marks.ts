@@ -8,6 +8,7 @@ import { plural } from "../../util/plural.ts";
 import { crashOf } from "../analysis/node_error.ts";
 import type { SourceLines } from "../analysis/source_lines.ts";
 import type { Summary } from "../analysis/summary.ts";
+import { problemsOf } from "../analysis/test_causes.ts";
 import { type Item, shownItems } from "../text/place_lines.ts";
 import { firstStuck } from "../text/thread_lines.ts";
 import { type Mark, stackMarks } from "./excerpts.ts";
@@ -28,7 +29,7 @@ export function marksOf(
   { stuck }: Summary,
   lines: SourceLines | undefined,
 ): Mark[] {
-  const { outcome, threadError, threadSwitch, looping, races = [] } = result;
+  const { outcome, threadError, threadSwitch, looping } = result;
   const silent = firstUnanswered(result, stuck)?.node;
   const stacks = outcome === "valid"
     ? result.stacks?.find(({ node }) => node === silent)
@@ -43,18 +44,34 @@ export function marksOf(
     ...errorMarks(crashOf(result), threadError),
     ...stacks ? threadMarks(stacks, looping) : [],
     ...lines ? observedMarks(lines) : [],
-    ...races.slice(0, MAX_PLACES).flatMap(({ node, accesses }, i) =>
-      accesses.flatMap(({ frame, isWrite }, side) =>
-        stackMarks(
-          frame ? [frame] : [],
-          races.length > 1 ? `Data race ${i + 1}` : "Data race",
-          `The ${side === 0 ? "earlier" : "later"} access in ${node}: a ${
+    ...raceMarks(result),
+  ];
+}
+
+/** A data race beside another failure may have nothing to do with it. */
+function raceMarks(result: TestResult): Mark[] {
+  const { races = [] } = result;
+  const [problem] = problemsOf(result);
+  const isMain = problem === undefined || problem.kind === "data-race";
+  return races.slice(0, isMain ? MAX_PLACES : 1).flatMap((
+    { node, accesses },
+    i,
+  ) =>
+    accesses.flatMap(({ frame, isWrite }, side): Mark | [] =>
+      frame
+        ? {
+          ...frame,
+          tone: isMain ? "blamed" : "related",
+          label: races.length > 1
+            ? `Data race ${i + 1} of ${races.length}`
+            : "Data race",
+          text: `The ${side === 0 ? "earlier" : "later"} access in ${node}: a ${
             isWrite ? "write" : "read"
           }`,
-        )
-      )
-    ),
-  ];
+        }
+        : []
+    )
+  );
 }
 
 export function errorMarks(
@@ -85,9 +102,11 @@ function withAge(mark: Mark): Mark {
 }
 
 function observedMarks(lines: SourceLines): Mark[] {
+  // The nodes and operations of that run differ from those in the diagram.
+  const where = lines.fromOtherRun === "all" ? ", in another run" : "";
   return [
     ...shownItems(lines).flatMap(({ kind, heading, stack, isMinor }) =>
-      repeatMarks(stack, LABELS[kind], heading).map((mark): Mark =>
+      repeatMarks(stack, LABELS[kind], heading + where).map((mark): Mark =>
         isMinor ? { ...mark, tone: "related" } : mark
       )
     ),

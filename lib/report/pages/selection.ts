@@ -32,13 +32,14 @@ export async function selectionOf(
     const marks = sendersOf(message, found).flatMap((stack) =>
       repeatMarks(stack, "Sent here")
     );
+    const distinct = new Map(marks.map((one) => [JSON.stringify(one), one]));
     views.push(
       markup`<div class="view" data-message="${m}"><p><b>${
         plainText(`${src} → ${dest}`)
       }</b> <span class="soft">${timesOf(message)}</span></p>
 <pre>${plainText(shown(bodyOf(message), MAX_BODY))}</pre>
 <p class="soft">${originOf(src, marks.length > 0, found)}</p>
-${await excerpts.show(marks, room - BODY_ROWS)}</div>`,
+${await excerpts.show([...distinct.values()], room - BODY_ROWS)}</div>`,
     );
   }
   const style = messages.map(({ m }) =>

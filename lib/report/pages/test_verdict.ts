@@ -9,7 +9,7 @@ import {
   threadErrorNotes,
 } from "../analysis/node_error.ts";
 import { gradeOf, shadeOf, type Summary } from "../analysis/summary.ts";
-import { causesOfTest } from "../analysis/test_causes.ts";
+import { causesOfTest, problemsOf } from "../analysis/test_causes.ts";
 import { beginnerMistakeNotes } from "../text/beginner_mistakes.ts";
 import { causeNotes, seconds } from "../text/cause_lines.ts";
 import { preciseSeconds } from "../text/event_words.ts";
@@ -28,11 +28,8 @@ import {
 } from "../text/verdict.ts";
 import type { Verdict } from "./first_screen.ts";
 
-const DATA_RACE: Note = {
-  label: "Seen",
-  text:
-    "a data race: two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them.",
-};
+const DATA_RACE =
+  "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them.";
 
 /** @param remarks The facts that come from other runs of a search. */
 export function verdictOf(
@@ -105,13 +102,20 @@ function problemOf(result: TestResult): [string, Note[]] {
     ...causesOfTest(result).flatMap((cause) =>
       causeNotes(cause, timeOf, causes !== undefined)
     ),
-    ...result.races?.length ? [DATA_RACE] : [],
     ...threadErrorNotes(result),
     ...beginnerMistakeNotes(result),
-    ...rows.length > 0 ? [{ text: "", rows }] : [],
+    ...rows.length > 0 ? [{ label: "More", text: "", rows } as const] : [],
+    ...raceNotes(result),
   ];
   const isCrash = crash && outcome === "failed";
   return [isCrash ? `${crash.node} crashed: it ${crash.how}` : first!, notes];
+}
+
+function raceNotes(result: TestResult): Note[] {
+  if (!result.races?.length) return [];
+  return problemsOf(result)[0]?.kind === "data-race"
+    ? [{ label: "Cause", text: DATA_RACE }]
+    : [{ label: "Also", text: "a data race, which may be a separate bug." }];
 }
 
 function caveatsOf({ staleBuild, substitute }: TestOptions): string[] {
@@ -142,6 +146,7 @@ export function uncheckedOf(
   return [
     ...unchecked,
     "rare orders of messages and threads, as a test tries only one (use gyre sim)",
+    ...nodeIds.length === 1 ? ["several nodes, as this run had only one"] : [],
     ...faults.length > 0 ? [`${listed(faults)}, as this run had none`] : [],
     options.named && leakLoad ? "leaks (use gyre leaks)" : "leaks",
   ];

@@ -1,7 +1,7 @@
 /** The statements below a verdict. The terminal and the report lay them out differently. */
 
 export interface Note {
-  label?: "Cause" | "Seen" | "Hint" | "Fix" | "Error";
+  label?: "Cause" | "Seen" | "Hint" | "Fix" | "Error" | "More" | "Also";
   text: string;
   /** The evidence, such as a table or a node's output. */
   rows?: readonly string[];
