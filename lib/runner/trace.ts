@@ -49,12 +49,15 @@ export function plainFaults(faults: readonly CausedFault[]): Fault[] {
   });
 }
 
-/** Returns the same events as lines, for diagrams and the player. */
+/** Returns the same events as lines, for the player. */
 export function traceOf(
   messages: readonly SentMessage[],
   faults: readonly CausedFault[],
 ): string[] {
-  return eventsOf(messages, faults).map((event) =>
+  // JSON has no time for the end of a fault that never ended.
+  return eventsOf(messages, faults).filter(({ t }) => t < Infinity).map((
+    event,
+  ) =>
     stringifyExact(
       event.body && typeof event.body.type !== "string"
         ? { ...event, body: { ...event.body, type: labelOf(event.body) } }

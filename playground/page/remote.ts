@@ -52,7 +52,7 @@ export class Remote {
   /** The time at which the worker began with the current call. */
   #busySince = 0;
   #started = false;
-  #watch: number | undefined;
+  #watch: ReturnType<typeof setInterval> | undefined;
 
   constructor(url: string) {
     this.#url = url;

@@ -1,4 +1,8 @@
 /** A recorded run, as the player gets it. */
+import type { CausedFault } from "../../lib/runner/nemesis.ts";
+import type { SentMessage } from "../../lib/runner/network.ts";
+import { traceOf } from "../../lib/runner/trace.ts";
+
 export interface Recording {
   /** The nodes' ids. */
   nodes: readonly string[];
@@ -10,4 +14,21 @@ export interface Recording {
   involved?: readonly string[];
   /** The nodes' log lines, in the order of time. */
   logs?: readonly { atMs: number; node: string; text: string }[];
+}
+
+/** The JSON in a report. It has `null` for the end of a fault that never ended. */
+export interface StoredRecording extends Omit<Recording, "trace"> {
+  messages: readonly SentMessage[];
+  faults:
+    readonly (Omit<CausedFault, "untilUs"> & { untilUs: number | null })[];
+}
+
+export function withTrace(
+  { messages, faults, ...rest }: StoredRecording,
+): Recording {
+  const ended = faults.map((one) => ({
+    ...one,
+    untilUs: one.untilUs ?? Infinity,
+  }));
+  return { ...rest, trace: traceOf(messages, ended) };
 }

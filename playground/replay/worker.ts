@@ -1,10 +1,10 @@
 /** The player's worker: answers what the page asks about the recording. */
 import type { Asked, Told } from "../protocol.ts";
-import type { Recording } from "./recording.ts";
+import { type StoredRecording, withTrace } from "./recording.ts";
 import { RecordedSession } from "./session.ts";
 
-const { recording } = globalThis as unknown as { recording: Recording };
-const session = new RecordedSession(recording);
+const { recording } = globalThis as unknown as { recording: StoredRecording };
+const session = new RecordedSession(withTrace(recording));
 const tell = (told: Told) => postMessage(told);
 
 globalThis.onmessage = async ({ data }: MessageEvent<Asked>) => {

@@ -7,7 +7,7 @@ import { gunzipSync } from "node:zlib";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only tests with a browser download it
 import type { Frame, Page } from "npm:playwright-core@1.64.1";
 import { readAsset } from "../../lib/process/assets.ts";
-import type { Recording } from "../../playground/replay/recording.ts";
+import type { StoredRecording } from "../../playground/replay/recording.ts";
 import { nodeArguments, startGyreTest } from "../runner/program.ts";
 import { hasBrowser, isFirefox, launch } from "../support/browser.ts";
 
@@ -67,7 +67,7 @@ function recordingOf(
   count: number,
   services: readonly string[] = [],
   isPartitioned: boolean = false,
-): Recording {
+): StoredRecording {
   const nodes = Array.from({ length: count }, (_, i) => `n${i}`);
   const ways = nodes.flatMap((node, i) => [
     ...[1, 2, 3].map((client) => [`c${client * count + i}`, node]),
@@ -77,29 +77,19 @@ function recordingOf(
     node,
     nodes.filter((_, other) => other % 2 !== i % 2),
   ]));
-  const events = [
-    ...ways.map(([src, dest], m) => ({
-      t: 0,
-      e: "send",
-      m,
-      src,
-      dest,
-      body: { type: "read", msg_id: m },
-    })),
-    ...isPartitioned
-      ? [{ t: 10, e: "fault", fault: 0, kind: "partition", drops }]
-      : [],
-    ...ways.map((_, m) => ({ t: 100, e: "recv", m })),
-  ];
-  return {
-    nodes,
-    trace: events.map((one) => JSON.stringify(one)),
-    startMs: 50,
-  };
+  const messages = ways.map(([src, dest], m) => ({
+    ...{ src: src!, dest: dest!, sentUs: 0, arrivedUs: 100_000 },
+    line: JSON.stringify({ src, dest, body: { type: "read", msg_id: m } }),
+  }));
+  const partition = { fromUs: 10_000, untilUs: null, nodes: [], drops };
+  const faults = isPartitioned
+    ? [{ kind: "partition" as const, ...partition }]
+    : [];
+  return { nodes, messages, faults, startMs: 50 };
 }
 
 /** Opens the player in a frame that fills the window. */
-async function open(page: Page, recording: Recording): Promise<Frame> {
+async function open(page: Page, recording: StoredRecording): Promise<Frame> {
   await page.goto(pathToFileURL(host).href);
   const text = html.replace("START-MS", `${recording.startMs}`)
     .replace("RECORDING", () => JSON.stringify(recording));
@@ -231,10 +221,12 @@ const TIME_CONTROLS = [
 inPage(
   "a single node without a log gets only the controls that apply",
   async (page) => {
-    const { nodes, trace } = recordingOf(1);
+    const { nodes, faults, messages: [first] } = recordingOf(1);
+    const { arrivedUs: _, ...message } = first!;
     const player = await open(page, {
       nodes,
-      trace: trace.slice(0, 1),
+      messages: [message],
+      faults,
       startMs: 0,
     });
     assertEquals(await controlsOf(player), [

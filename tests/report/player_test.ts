@@ -110,15 +110,19 @@ Deno.test("player: the table and the diagram contain the messages sent so far", 
   assertEquals(lanes.map(([, lane]) => lane), ["c1", "n0", "n1", "n2"]);
 });
 
-Deno.test("player: the diagram shows clients if there are no messages between nodes", async () => {
-  const session = new RecordedSession({
+Deno.test("player: it says if there are no messages between nodes, so that the page draws the clients", async () => {
+  const alone = new RecordedSession({
     nodes: ["n0"],
     trace: traceOf(messages.slice(0, 1), []),
     startMs: 0,
   });
-  await session.seek({ atMs: 400 });
-  const drawing = { most: 100, width: 500, clients: false };
-  const { diagram } = await session.panels({ drawing });
+  const frames = [
+    await alone.seek({ atMs: 400 }),
+    await session.seek({ atMs: 400 }),
+  ];
+  assertEquals(frames.map(({ recorded }) => recorded!.hasPeers), [false, true]);
+  const drawing = { most: 100, width: 500, clients: true };
+  const { diagram } = await alone.panels({ drawing });
   assertStringIncludes(diagram!, 'data-lane="c1"');
 });
 

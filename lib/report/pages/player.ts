@@ -3,7 +3,6 @@ import { gzipSync } from "node:zlib";
 import { readAsset } from "../../process/assets.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { traceOf } from "../../runner/trace.ts";
 import { thousands } from "../../util/thousands.ts";
 import { logText } from "../text/event_words.ts";
 import type { Focus } from "./focus.ts";
@@ -33,10 +32,15 @@ export function playerPart(
   }
   const startMs = startMsOf(messages, focus);
   const part = partOf(messages, startMs * 1000);
-  const trace = traceOf(part, causedFaults);
   const recording = JSON.stringify({
     nodes: nodeIds,
-    trace,
+    // The browser turns these into a trace, so that the test needn't wait for that.
+    messages: part.map((
+      { sentUs, arrivedUs, againUs, lost, src, dest, line },
+    ) => (
+      { sentUs, arrivedUs, againUs, lost, src, dest, line }
+    )),
+    faults: causedFaults,
     startMs,
     involved: focus.lanes,
     logs: logsDuring(part, logs, part.length === messageCount),
