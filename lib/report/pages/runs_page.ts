@@ -27,8 +27,9 @@ const NUMBERS = ["operations", ...Object.values(FIGURE_NAMES), "seed"];
 
 /** On a phone, each run is a block whose cells have their headings before them. */
 const STYLE = `main{margin:0 12px 12px}h1{font-size:17px;font-weight:450}
-table{width:100%}td{overflow-wrap:anywhere}td:first-child,td:last-child{white-space:nowrap}
-td:nth-child(5){font-weight:650}li{padding:3px 0}
+table{width:100%}td{white-space:nowrap}th.number{white-space:normal}
+td:is(:nth-child(2),:nth-child(5)){white-space:normal;overflow-wrap:anywhere}
+td:nth-child(5){min-width:12em;font-weight:650}li{padding:3px 0}
 @media(max-width:900px){thead,td:empty{display:none}
 tr{display:flex;flex-wrap:wrap;gap:2px 14px;padding:8px 0}tr+tr{border-top:1px solid var(--line)}
 td{padding:0;border:0}td:nth-child(5){flex-basis:100%}td.number::before{content:attr(data-name) " ";color:var(--soft)}}`;
