@@ -164,6 +164,35 @@ test("after a repeat with other messages, a message gets the lines that sent its
   match(await viewOf(partly), /doesn't know which line/);
 });
 
+test("a line that the repeat could not quote gets no excerpt", async () => {
+  const file = write("rebuilt.py", SOURCE);
+  const { tested, found } = await lostValue(file);
+  const sent = found.lines.sent.map((one) => ({
+    ...one,
+    stack: [{ file, line: 5 }],
+  }));
+  const html = await reportOf(tested, {
+    found: { lines: { ...found.lines, sent, neverRan: [] } },
+  });
+  match(html, /rebuilt\.py:5[^]*lines may have moved/);
+  doesNotMatch(html, /data-line=/);
+});
+
+test("beside the request that a cause names, other lines are not red", async () => {
+  const file = write("access.py", SOURCE);
+  const { tested, found } = await lostValue(file);
+  const sent = ([["access", 5], ["reply", 16]] as const)
+    .map(([role, line]) => ({
+      role,
+      src: "n0",
+      stack: [{ file, line, code: "…" }],
+    }));
+  const html = await reportOf(tested, {
+    found: { lines: { ...found.lines, sent } },
+  });
+  match(html, /"line blamed" data-line="5"[^]*"line related" data-line="16"/);
+});
+
 test("the fix of a leak is formatted", () => {
   const html = formatted(leakyLibrary.details);
   match(

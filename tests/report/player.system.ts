@@ -238,9 +238,6 @@ inPage(
     assertEquals(await legendOf(player), ["client ↔ node"]);
     assertEquals(await player.locator(".fill > p").textContent(), "1 message");
     await player.getByRole("tab", { name: "Diagram" }).click();
-    await player.locator('[data-lane^="c"]').first().waitFor({
-      state: "attached",
-    });
     await player.locator(".lanes").getByText("c1").waitFor();
     assertEquals(await controlsOf(player), [
       "Messages",

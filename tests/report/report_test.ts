@@ -183,6 +183,42 @@ Deno.test("a race shows both requests, the wait and its line", async () => {
   assertStringIncludes(html, "Gyre knows no line for this place.");
 });
 
+Deno.test("a race that only a final read reveals shows the requests during the wait", () => {
+  const add = (ms: number, client: string) =>
+    sent(ms, client, "n0", { type: "add", delta: 1 });
+  const messages = [add(0, "c1"), add(10, "c2"), add(12, "c3")];
+  const place = {
+    node: "n0",
+    frames: [],
+    waits: [{ fromMs: 11, untilMs: 20 }],
+  };
+  const { result } = testOn(["4"], [
+    { f: "add", value: 1 },
+    { f: "add", value: 1, process: "c2.0", invokedAt: 10, completedAt: 20 },
+    { f: "add", value: 1, process: "c3.0", invokedAt: 12, completedAt: 13 },
+    { f: "read", result: 2, final: true, invokedAt: 900, completedAt: 901 },
+  ], { messages, isShort: true, threadSwitch: { unit: "thread", place } });
+  assertEquals(focusOf(result).messages.map(({ src }) => src), ["c2", "c3"]);
+});
+
+Deno.test("the end of a node that Gyre has stopped is no crash", async () => {
+  const stack = [{ name: "main" }];
+  const crash = {
+    node: "n0",
+    atMs: 1,
+    how: "got SIGQUIT",
+    text: "quit",
+    stack,
+  };
+  const ended = {
+    outcome: "failed",
+    failure: "n0 loops",
+    looping: "n0",
+    crash,
+  } as const;
+  doesNotMatch(await reportOf(testOn(["1"], [], ended)), /crashed|SIGQUIT/);
+});
+
 Deno.test("a data race beside another failure is not called its cause", async () => {
   const access = { isWrite: true, frame: { name: "next", isOwn: true } };
   const races = [{ node: "n0", accesses: [access, access] as const }];
