@@ -88,6 +88,29 @@ Deno.test("of 25 nodes, the diagram has the one that lacks a value, a few sender
   assertStringIncludes(html, '<i class="wall" style="left:83.3%">');
 });
 
+Deno.test("a partition is drawn if it began while the lost message was in flight", async () => {
+  const { arrivedUs: _, ...tell } = sent(1, "n0", "n1", {
+    type: "tell",
+    message: 7,
+  });
+  const messages = [
+    sent(0, "c1", "n0", { type: "broadcast", message: 7, msg_id: 1 }),
+    { ...tell, lost: "partition" },
+  ];
+  const causedFaults = [50, 5000].map((ms): CausedFault => ({
+    ...{ kind: "partition", nodes: [], drops: { n1: ["n0"] } },
+    ...{ fromUs: ms * 1000, untilUs: ms * 2000 },
+  }));
+  const html = await reportOf(testOn(["3c"], [
+    { f: "add", value: 7 },
+    { f: "read", node: "n1", final: true, result: [], invokedAt: 20_000 },
+  ], { messages, messageCount: messages.length, causedFaults }));
+  assertEquals(rowsOf(html).slice(1), [
+    "tell message: 7 lost",
+    "partition: n1 hears nothing from n0",
+  ]);
+});
+
 Deno.test("a lost value is drawn on its way from the client to the node that lost it", () => {
   const tell = { type: "tell", message: 7 };
   const { arrivedUs: _, ...last } = sent(4, "n2", "n3", tell);

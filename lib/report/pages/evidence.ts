@@ -133,7 +133,17 @@ function faultsOf(
   const lanes = endsOf(messages);
   const timeOf = ({ sentUs }: SentMessage) => sentUs / 1000;
   const [firstMs, lastMs] = [timeOf(messages[0]!), timeOf(messages.at(-1)!)];
-  return plainFaults(causedFaults).flatMap((fault): Period | [] => {
+  const faults = plainFaults(causedFaults);
+  // With latency, a partition can begin while a message is in flight.
+  const cutters = messages.filter(({ lost }) => lost === "partition").map((
+    one,
+  ) =>
+    faults.find((fault) =>
+      fault.kind === "partition" && timeOf(one) <= fault.until &&
+      fault.drops?.[one.dest]?.includes(one.src)
+    )
+  );
+  return faults.flatMap((fault): Period | [] => {
     const { kind, at: fromMs, until: untilMs } = fault;
     const node = "node" in fault ? fault.node : undefined;
     const drops = Object.entries(kind === "partition" && fault.drops || {})
@@ -142,9 +152,10 @@ function faultsOf(
       )
       .filter(([dest, from]) => lanes.includes(dest) && from.length > 0);
     const matters = node === undefined
-      ? messages.some((one) =>
-        isBetweenNodes(one) && fromMs <= timeOf(one) && timeOf(one) <= untilMs
-      )
+      ? cutters.includes(fault) ||
+        messages.some((one) =>
+          isBetweenNodes(one) && fromMs <= timeOf(one) && timeOf(one) <= untilMs
+        )
       : lanes.includes(node) && fromMs <= lastMs && firstMs <= untilMs;
     if (!matters || kind === "partition" && drops.length === 0) return [];
     const isDeaf = (a: string, b: string) =>
