@@ -68,12 +68,7 @@ export function sequence(
   const drawn = rows.map((row, i) => {
     if ("period" in row) active.add(row.period);
     const behind = [...active].map((period) =>
-      backgroundOf(
-        period,
-        lanes,
-        "period" in row && row.period === period &&
-          (row.isEnd ? "end" : "start"),
-      )
+      backgroundOf(period, lanes, edgeOf(period, row))
     );
     const time = timeText(row.atMs);
     const start = markup`<time>${
@@ -127,11 +122,17 @@ function timeText(ms: number): string {
   return ms < 0 ? "set-up" : preciseSeconds(ms);
 }
 
+/** Returns the class of a bar in the row in which its period starts or ends. */
+function edgeOf(period: Period, row: Row): string {
+  if (!("period" in row) || row.period !== period) return "";
+  return row.isEnd ? "end" : "start";
+}
+
 /** Draws a period as a bar on its node's lane, or as a band with a wall between separated lanes. */
 function backgroundOf(
   { kind, node, cuts }: Period,
   lanes: Lanes,
-  edge: "start" | "end" | false,
+  edge: string,
 ): Content {
   if (node !== undefined) {
     return markup`<i class="bar ${kind} ${edge}" style="left:${
