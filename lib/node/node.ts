@@ -57,12 +57,6 @@ import { Timers } from "./timers.ts";
 import { setWarningLog, warnOfWallClock } from "./wall_clock.ts";
 
 /**
- * Returns a node's id, or `undefined` before `init`. Unlike
- * {@linkcode Node.nodeId}, it never logs a warning.
- */
-export let idOf: (node: AnyNode) => string | undefined;
-
-/**
  * A Maelstrom node: answers requests with its handlers, and sends messages and
  * RPCs. It is independent of stdin and stdout: {@linkcode Node.receive} takes a
  * line of input, and a {@linkcode Transport} sends the output. `serve` and `run`
@@ -117,8 +111,6 @@ export class Node<Handled = Untyped, Asked = Handled> {
   readonly #timers: Timers;
   readonly #log: NodeLog;
   readonly #startedAt: number;
-  /** Whether the next call of {@linkcode Node.send}, which subclasses may override, is for an RPC. */
-  #sendsRpc = false;
   #closing: Promise<void> | undefined;
   #received = 0;
   #invalidLines = 0;
@@ -139,17 +131,23 @@ export class Node<Handled = Untyped, Asked = Handled> {
     } = options;
     const log = new NodeLog(output, (facts) => this.beforeLog(facts));
     const sender = new Sender(options.firstMsgId);
-    const send = this.#sendRpc.bind(this);
+    const send = (dest: string, body: SendBody): number =>
+      (this as AnyNode).send(dest, body);
     const parts = { clock, identity: this.#identity, log, sender, send };
     this.random = random;
     this.#clock = clock;
     this.#log = log;
     this.#sender = sender;
-    this.#replier = new Replier(parts, options.replyLimitMs);
+    this.#replier = new Replier(
+      parts,
+      this.ordersReplies,
+      options.replyLimitMs,
+    );
     this.#handlers = new Handlers(this.#replier, options.maxRunning);
     this.#rpcs = new Rpcs(parts, options);
     this.#timers = new Timers(clock, log);
     this.#startedAt = clock.now();
+    identities.set(this, this.#identity);
     setWarningLog(this, (text) => log.write("warn", text));
   }
 
@@ -329,11 +327,11 @@ export class Node<Handled = Untyped, Asked = Handled> {
     body: RequestBody<Asked, T>,
   ): number;
   send(dest: string, body: SendBody): number {
-    const expectsReply = this.#sendsRpc;
-    this.#sendsRpc = false;
     const expiresAt = this.#replier.expiryOfSent(dest, body);
     if (expiresAt === "overdue") return this.#sender.nextMsgId;
     const number = this.#sender.takeMsgId();
+    // An RPC has registered its callback under this number.
+    const expectsReply = this.#rpcs.has(number);
     const sent = copyOf(body);
     if (expectsReply || sent["msg_id"] !== undefined) {
       sent["msg_id"] = expectsReply ? number : undefined;
@@ -435,7 +433,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
     return promise;
   }
 
-  /** Registers the callback with its deadline, and sends the request through `#sendRpc`. */
+  /** Registers the callback with its deadline, and sends the request through `send`, which subclasses may override. */
   #rpc(
     dest: string,
     body: SendBody,
@@ -447,15 +445,6 @@ export class Node<Handled = Untyped, Asked = Handled> {
     const msgId = this.#sender.nextMsgId;
     this.#rpcs.start(msgId, dest, body, options, callback);
     return msgId;
-  }
-
-  #sendRpc(dest: string, body: SendBody): void {
-    this.#sendsRpc = true;
-    try {
-      (this as AnyNode).send(dest, body);
-    } finally {
-      this.#sendsRpc = false;
-    }
   }
 
   /** The number of pending RPC callbacks. */
@@ -734,13 +723,21 @@ export class Node<Handled = Untyped, Asked = Handled> {
   /** Called with the facts of the next log line. For the same subclasses. */
   protected beforeLog(_facts: LogFacts): void {}
 
-  static {
-    // A node of another copy of this module has no such #identity.
-    idOf = (node) =>
-      #identity in (node as object)
-        ? node.#identity.nodeId
-        : node.nodeId || undefined;
+  /** Whether replies start with `type` and end with their ids. Otherwise their fields stay in the handler's order. For the same subclasses. */
+  protected get ordersReplies(): boolean {
+    return true;
   }
+}
+
+const identities = new WeakMap<object, Identity>();
+
+/**
+ * Returns a node's id, or `undefined` before `init`. Unlike
+ * {@linkcode Node.nodeId}, it never logs a warning.
+ */
+export function idOf(node: AnyNode): string | undefined {
+  // A node of another copy of this module has no entry.
+  return (identities.get(node) ?? node).nodeId || undefined;
 }
 
 /**

@@ -15,6 +15,7 @@ import {
   originOf,
   replyTypeOf,
   requestTypeOf,
+  withTypeFirst,
 } from "./replies.ts";
 import { ReplyLimits, type TimedRequest } from "./reply_limits.ts";
 import type { Sender } from "./sender.ts";
@@ -32,6 +33,7 @@ export class Replier {
   readonly limits: ReplyLimits;
   readonly #parts: ReplierParts;
   readonly #firstMsgId: number;
+  readonly #copy: (body: ReplyBody) => ReplyBody;
   /** Requests that the program has answered itself. */
   readonly #answered: WeakSet<object> = new WeakSet();
   /** Types whose missing reply has been logged, by log level. */
@@ -40,9 +42,11 @@ export class Replier {
   /** @param limitMs See `NodeOptions.replyLimitMs`. */
   constructor(
     parts: ReplierParts,
+    ordersFields: boolean,
     limitMs: number = NODE_DEFAULTS.replyLimitMs,
   ) {
     this.#parts = parts;
+    this.#copy = ordersFields ? withTypeFirst : copyOf;
     this.#firstMsgId = parts.sender.nextMsgId;
     this.limits = new ReplyLimits(
       limitMs,
@@ -149,7 +153,7 @@ export class Replier {
     const isLeftToTransport = isPrompt &&
       sender.transport?.sendReply !== undefined;
     if (!isLeftToTransport && this.#hasExpired(origin, expiresAt)) return;
-    const reply = copyOf(body) as SendBody & Required<BodyIds>;
+    const reply = this.#copy(body) as SendBody & Required<BodyIds>;
     const number = sender.takeMsgId();
     // Only a reply to an RPC of this node has such an id.
     const isPassedOn = body["in_reply_to"] >= this.#firstMsgId &&

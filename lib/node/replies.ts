@@ -75,3 +75,15 @@ export const copyOf: <B extends object>(body: B) => B = isOldEngine
       ? { ...body } // `assign` would set the prototype
       : Object.assign({}, body)
   : (body) => ({ ...body });
+
+/**
+ * Copies a body for a reply. Once `type` and the ids are set, its fields have the
+ * order of the exercise's samples: `type`, the other fields, `in_reply_to`, `msg_id`.
+ */
+export function withTypeFirst(body: ReplyBody): ReplyBody {
+  if (!("msg_id" in body || "in_reply_to" in body)) {
+    return { type: "", ...body };
+  }
+  const { msg_id: _id, in_reply_to: _requestId, ...fields } = body;
+  return { type: "", ...fields };
+}

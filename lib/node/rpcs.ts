@@ -105,6 +105,11 @@ export class Rpcs {
     return this.#reaper.armedFor;
   }
 
+  /** Whether a callback waits for the reply to a message. */
+  has(msgId: number): boolean {
+    return this.#pending.has(msgId);
+  }
+
   /** Returns the counters of the pending RPCs. */
   stats(): PendingRpcsStats {
     return this.#pending.stats();

@@ -1,4 +1,5 @@
 import { onAbort } from "../util/on_abort.ts";
+import { tooManyPending } from "./pending_rpcs.ts";
 
 /** The pending RPCs of each `AbortSignal`, which are cancelled together. */
 export class AbortGroups {
@@ -17,6 +18,7 @@ export class AbortGroups {
    * Adds an RPC.
    *
    * @param msgId The RPC's message id. Call {@linkcode AbortGroups.leave} when it ends.
+   * @throws {RpcError} Temporarily unavailable (code 11): the signal has too many RPCs.
    */
   join(signal: AbortSignal, msgId: number): void {
     let group = this.#groups.get(signal);
@@ -26,7 +28,11 @@ export class AbortGroups {
       group = { ids, stop };
       this.#groups.set(signal, group);
     }
-    group.ids.add(msgId);
+    try {
+      group.ids.add(msgId);
+    } catch { // V8 limits the size of a Set
+      throw tooManyPending(group.ids.size, "their signal can't take more");
+    }
   }
 
   /** Removes an RPC, if it has joined. */

@@ -118,6 +118,10 @@ export class PendingRpcs {
     return this.#heap.firstDeadline;
   }
 
+  has(id: number): boolean {
+    return this.#table.has(id);
+  }
+
   stats(): PendingRpcsStats {
     return {
       pending: this.size,
@@ -131,7 +135,7 @@ export class PendingRpcs {
    *
    * @param id The RPC's message id, greater than those of all pending RPCs.
    * @param mayForward Whether other nodes than `dest` may answer.
-   * @throws {RpcError} Temporarily unavailable (code 11): the limit is reached; malformed (12): `dest` is too long.
+   * @throws {RpcError} Temporarily unavailable (code 11): the limit is reached, or the table is full; malformed (12): `dest` is too long.
    */
   register(
     id: number,
@@ -142,10 +146,7 @@ export class PendingRpcs {
     mayForward = false,
   ): void {
     if (this.size >= this.#maxPending) {
-      throw new RpcError(
-        ErrorCode.temporarilyUnavailable,
-        `${this.size} RPCs are pending: the limit 'maxPending' is reached`,
-      );
+      throw tooManyPending(this.size, "the limit 'maxPending' is reached");
     }
     if (dest?.length > MAX_DEST_LENGTH) { // `encode` rejects values that are not strings
       throw new RpcError(
@@ -154,7 +155,11 @@ export class PendingRpcs {
       );
     }
     const rpc = { id, position: -1, dest, timeoutMs, callback };
-    this.#table.set(id, rpc);
+    try {
+      this.#table.set(id, rpc);
+    } catch { // V8 limits the size of a Map
+      throw tooManyPending(this.size, "the table is full");
+    }
     this.#heap.push(rpc, now + timeoutMs);
     if (mayForward) this.#forwardable.add(rpc);
     this.#counts.registered++;
@@ -240,6 +245,14 @@ export class PendingRpcs {
     this.#table.delete(rpc.id);
     this.#heap.remove(rpc);
   }
+}
+
+/** Creates the error for an RPC that doesn't fit. */
+export function tooManyPending(count: number, reason: string): RpcError {
+  return new RpcError(
+    ErrorCode.temporarilyUnavailable,
+    `${count} ${count === 1 ? "RPC is" : "RPCs are"} pending: ${reason}`,
+  );
 }
 
 function replyError(body: Body): RpcError {

@@ -222,6 +222,11 @@ export function observed(
       return super.close(graceMs);
     }
 
+    /** The network corrupts a line by its bytes, so another order would change the runs of seeds and links that users have kept. */
+    protected override get ordersReplies(): boolean {
+      return false;
+    }
+
     override rpc<R = Body>(
       dest: string,
       body: SendBody,
