@@ -1,6 +1,7 @@
 /** The checker for the exercise of the callback reaper: a node's counts must agree with its outstanding RPCs. */
+import { ErrorCode } from "../util/errors.ts";
 import { plural } from "../util/plural.ts";
-import { finding, type Problem, problem } from "./finding.ts";
+import { finding, type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /** No callback may expire before this age, in ms. It allows for a clock that rounds. */
@@ -35,14 +36,16 @@ interface Count {
   certain: Rpc[];
   /** The number of RPCs that may be pending. */
   possible: number;
-  /** The number of RPCs that expired without a reply. */
-  expired: number;
+  /** The RPCs that must have expired, and have no reply yet. */
+  expired: Rpc[];
+  /** The RPCs that a reply must have removed. */
+  answered: Rpc[];
   /** The number of RPCs of any age that have no reply yet. */
   unanswered: number;
 }
 
 /**
- * Checks each node's counts, and names its first mistake.
+ * Checks each node's replies and counts, and names its first mistake.
  *
  * @param seen The RPCs that reached their target, by the index of their operation.
  */
@@ -53,18 +56,94 @@ export function checkCallbacks(
   const nodes = [...new Set(history.map(({ node }) => node))];
   const problems = nodes.flatMap((node) => {
     const own = history.filter((entry) => entry.node === node);
-    const fires = own.filter(({ f }) => f === "fire");
-    const wrong = wrongRpc(fires, seen);
-    if (wrong) return wrong;
-    const rpcs = fires.flatMap((fire) =>
-      seen.has(fire.index) ? { ...seen.get(fire.index)!, fire } : []
-    );
-    const counts = own.filter(({ status }) => status === "ok").map((entry) =>
-      bound(entry, rpcs)
-    );
-    return wrongCount(counts, rpcs) ?? [];
+    return failedRequest(own) ??
+      wrongRpc(own.filter(({ f }) => f === "fire"), seen) ??
+      wrongCount(own, rpcsOf(own, seen)) ?? [];
   });
   return finding("callbacks", problems, `${seen.size} RPCs`);
+}
+
+/**
+ * Checks what right counts prove. A node has no verdict unless it lost an RPC, and
+ * gave a count after the last deadline. Each other case that the run lacks gets a
+ * passed finding of the kind "unchecked".
+ */
+export function checkProof(
+  history: readonly HistoryEntry[],
+  seen: ReadonlyMap<unknown, SeenRpc>,
+  nodeIds: readonly string[],
+): Finding[] {
+  const check = "proof";
+  const counts = nodeIds.map((node) => {
+    const own = history.filter((entry) => entry.node === node);
+    return countsOf(own, rpcsOf(own, seen));
+  });
+  const unproven = nodeIds.find((_, i) =>
+    !counts[i]!.some(({ entry, expired }) => entry.final && expired.length > 0)
+  );
+  if (unproven !== undefined) {
+    return [undecided(
+      check,
+      `${unproven} lost no RPC, so its reaper was not tested. It needs more requests: raise --time-limit, --rate or --concurrency`,
+    )];
+  }
+  const all = counts.flat();
+  return Object.entries(CASES).filter(([, shows]) => !all.some(shows)).map((
+    [text],
+  ) => ({ check, outcome: "pass", kind: "unchecked", text }));
+}
+
+/** The cases that a short run may lack, and the counts that show them. */
+const CASES: Readonly<Record<string, (count: Count) => boolean>> = {
+  "whether callbacks stay for 2 s": ({ entry, certain: [oldest] }) =>
+    oldest !== undefined &&
+    entry.invokedAt > oldest.fire.completedAt + CLEARLY_EARLY_MS,
+  "whether a reply removes its callback": ({ entry, answered }) =>
+    answered.some(({ fire }) => entry.completedAt < fire.invokedAt + KEPT_MS),
+  "late replies": ({ answered }) =>
+    answered.some(({ fire, repliedAt }) =>
+      repliedAt[0]! > fire.invokedAt + GONE_MS
+    ),
+  "repeated replies": ({ answered }) =>
+    answered.some(({ repliedAt }) => repliedAt.length > 1),
+};
+
+function rpcsOf(
+  entries: readonly HistoryEntry[],
+  seen: ReadonlyMap<unknown, SeenRpc>,
+): Rpc[] {
+  return entries.flatMap((fire) =>
+    fire.f === "fire" && seen.has(fire.index)
+      ? { ...seen.get(fire.index)!, fire }
+      : []
+  );
+}
+
+function countsOf(
+  entries: readonly HistoryEntry[],
+  rpcs: readonly Rpc[],
+): Count[] {
+  return entries.filter(({ status }) => status === "ok").map((entry) =>
+    bound(entry, rpcs)
+  );
+}
+
+/** Finds a request that got no reply, or an error. A node with a full table may refuse another RPC. */
+function failedRequest(entries: readonly HistoryEntry[]): Problem | undefined {
+  const failed = entries.find(({ f, unanswered, code }) =>
+    unanswered || code !== undefined &&
+      !(f === "fire" && code === ErrorCode.temporarilyUnavailable)
+  );
+  if (failed === undefined) return undefined;
+  const { node, index, request, unanswered, error } = failed;
+  const name = `"${request!.type}" in operation ${index}`;
+  return unanswered
+    ? problem("no-progress", [failed], `${node} did not answer ${name} in time`)
+    : problem(
+      "unavailable",
+      [failed],
+      `${node} answered ${name} with error ${error}`,
+    );
 }
 
 /** Finds an RPC that was not sent, or that can't be answered. */
@@ -101,7 +180,8 @@ function bound(entry: HistoryEntry, rpcs: readonly Rpc[]): Count {
     count: entry.result as number,
     certain: [],
     possible: 0,
-    expired: 0,
+    expired: [],
+    answered: [],
     unanswered: 0,
   };
   for (const rpc of rpcs) {
@@ -113,68 +193,79 @@ function bound(entry: HistoryEntry, rpcs: readonly Rpc[]): Count {
       if (completedAt < fire.invokedAt + KEPT_MS) count.certain.push(rpc);
     }
     const goneAt = fire.completedAt + GONE_MS;
-    if (goneAt <= Math.min(invokedAt, answeredAt)) {
-      if (answeredAt === Infinity) count.expired++;
-    } else if (invokedAt < Math.min(goneAt, answeredAt + REORDER_MS)) {
-      count.possible++;
-    }
+    if (invokedAt < Math.min(goneAt, answeredAt + REORDER_MS)) count.possible++;
+    else if (answeredAt > completedAt) count.expired.push(rpc);
+    else count.answered.push(rpc);
   }
   return count;
 }
 
 function wrongCount(
-  counts: readonly Count[],
+  entries: readonly HistoryEntry[],
   rpcs: readonly Rpc[],
 ): Problem | undefined {
+  const counts = countsOf(entries, rpcs);
   const first = counts.find((one) => isTooLow(one) || one.count > one.possible);
   if (first === undefined) return undefined;
-  const [{ entry, count }, text] = isTooLow(first)
-    ? [first, whyTooLow(first, counts, rpcs)]
-    : whyTooHigh(first, counts);
+  return isTooLow(first)
+    ? wrongValue(first, whyTooLow(first, counts, rpcs))
+    : tooHigh(first, counts);
+}
+
+function wrongValue({ entry, count }: Count, text: string): Problem {
   return problem("wrong-value", [entry], text, { values: [count] });
+}
+
+/** Blames some of the RPCs that should have gone. If n of them stayed, one is at least as old as the nth youngest. */
+function kept(count: Count, gone: readonly Rpc[], text: string): Problem {
+  const oldest = gone.slice(0, Math.max(1, gone.length - excessOf(count) + 1));
+  const keys = oldest.map(({ msgId }) => msgId);
+  return { ...wrongValue(count, text), kind: "kept-callback", keys };
+}
+
+function excessOf({ count, possible }: Count): number {
+  return count - possible;
 }
 
 function isTooLow({ count, certain }: Count): boolean {
   return count < certain.length;
 }
 
-/** Returns the count that shows best why counts are too high, and the reason. */
-function whyTooHigh(first: Count, counts: readonly Count[]): [Count, string] {
-  const { count, possible, expired, entry } = first;
-  if (expired === 0) {
-    const sent = counts.filter((one) =>
-      one.entry.f === "fire" && one.entry.invokedAt <= entry.completedAt
-    ).length;
-    const reason = count > sent
-      ? "it counts more callbacks than it has sent RPCs"
-      : "answered RPCs are not removed";
-    return [
+/** Returns the reason why counts are too high, with the count that shows it best. */
+function tooHigh(first: Count, counts: readonly Count[]): Problem {
+  const { count, possible, expired, answered, entry } = first;
+  const fact = `${entry.node} counts ${count}, but at most ${
+    pending(possible)
+  }`;
+  if (excessOf(first) > expired.length + answered.length) {
+    return wrongValue(
       first,
-      `${entry.node} counts ${count}, but at most ${
-        pending(possible)
-      }: ${reason}`,
-    ];
+      `${fact}: it counts more callbacks than it has sent RPCs`,
+    );
+  }
+  if (expired.length === 0) {
+    return kept(first, answered, `${fact}: answered RPCs are not removed`);
   }
   const last = counts.at(-1)!;
-  const excessOf = ({ count, possible }: Count) => count - possible;
   const worst = counts.reduce((a, b) => excessOf(b) > excessOf(a) ? b : a);
   const stop = excessOf(last) > 0 ? stopOf(counts) : undefined;
   const shown = stop ? last : worst;
   const left = excessOf(shown);
-  return [
+  return kept(
     shown,
+    shown.expired,
     `${plural(left, "callback")} ${
       left === 1 ? "is" : "are"
     } still pending after ${seconds(GONE_MS)}: ${
       stop ?? "expired callbacks are removed too late"
     }`,
-  ];
+  );
 }
 
 /** Describes a reaper that has removed nothing for a long time before the last count, if that is so. */
 function stopOf(counts: readonly Count[]): string | undefined {
   const last = counts.at(-1)!;
-  if (counts.every(({ count, expired }) => count >= expired)) {
+  if (counts.every(({ count, expired }) => count >= expired.length)) {
     const ms = last.entry.invokedAt - counts[0]!.entry.completedAt;
     return `expired callbacks are never removed, or only after more than ${
       seconds(ms)

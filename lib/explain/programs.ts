@@ -4,6 +4,7 @@ import { canonical } from "../util/canonical.ts";
 import { ByRequest } from "./by_request.ts";
 import type { Cause, Evidence } from "./cause.ts";
 import { causesOf, type ExplainedRun, subjectOf } from "./explain.ts";
+import { type KeptCallback, keptCallback } from "./kept_callback.ts";
 import { lateInput } from "./late_input.ts";
 import { unansweredRequest } from "./missing_reply.ts";
 import { isRounded } from "./rounding.ts";
@@ -49,9 +50,13 @@ export interface ProgramCause extends Evidence {
 const FLUSH_MS = 400;
 
 /** Returns the causes that `explain` finds, and the mistakes of programs. */
-export function explainPrograms(run: ExplainedRun): (Cause | ProgramCause)[] {
+export function explainPrograms(
+  run: ExplainedRun,
+): (Cause | ProgramCause | KeptCallback)[] {
   const subject = subjectOf(run);
   const { problem, traffic } = subject;
+  const kept = keptCallback(subject);
+  if (kept) return [kept];
   const request = unansweredRequest(subject);
   const missing = request &&
     (wrongReply(request, traffic) ?? lateReply(request, subject));

@@ -78,6 +78,7 @@ export function blamedMessages(
       first,
     ]];
   } else if (kind === "waiting") found = [["last", second]];
+  else if (kind === "kept-callback") found = [["kept", first]];
   else if (kind && STORE_CAUSES.includes(kind)) {
     found = [["access", first], ...replies];
   } // Such a reply has a wrong id or address, or came late.

@@ -1,6 +1,7 @@
 /** Chooses the blocks that never ran which are worth a look. */
 import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import type { Block } from "../report/analysis/source_lines.ts";
+import { problemsOf } from "../report/analysis/test_causes.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Observer } from "../runtimes/runtime.ts";
@@ -23,6 +24,9 @@ const LOGGING = /^(\w+\.)?(s?log|debug|warn|e?print|fprint|stderr)\w*[.!(]/i;
 const MAIN_LOOP = /stdin|\bmain\(|__main__/i;
 /** Matches the names of the functions that a line defines or calls. */
 const FUNCTION_NAMES = /\b(?!(func|function|async)\b)\w+(?=\()/g;
+
+/** Matches the words of code that removes callbacks, or that starts such code. */
+const REAPING = /\b(del|delete|pop|remove|retain|(reap|sweep|expir)\w*)\b/i;
 
 /** The ranks of blocks, the most telling first. */
 const RANK = {
@@ -61,6 +65,16 @@ export function neverRan(
     reports.flatMap((one) => one!.counts!),
     ({ file }) => file,
   );
+  // A callback that stayed is no fault of the code that sent its RPC.
+  if (problemsOf(result)[0]?.kind === "kept-callback") {
+    const reaping = [...files].flatMap(([file, counts]) => {
+      const outline = outlineOf(file);
+      return blocksIn(outline, counts).filter((block) =>
+        !endsProgram(block, outline) && reaps(block, outline)
+      );
+    });
+    if (reaping.length > 0) return reaping.slice(0, MAX_BLOCKS);
+  }
   const ranked = [...files].flatMap(([file, counts]) => {
     if (helperFiles.includes(file)) return [];
     const outline = outlineOf(file);
@@ -106,6 +120,14 @@ function blocksIn(outline: Outline, counts: readonly LineCounts[]): Block[] {
     });
   }
   return blocks;
+}
+
+/** Whether a block does more than log, and seems to be part of a reaper. */
+function reaps({ line, opener }: Block, outline: Outline): boolean {
+  const code = outline.rest(line).map((one) => outline.text(one))
+    .filter((text) => !LOGGING.test(text));
+  const heading = outline.text(opener?.line ?? 0);
+  return code.length > 0 && REAPING.test(spaced([heading, ...code].join("\n")));
 }
 
 /** Whether a block is an error branch, or only logs. */

@@ -18,6 +18,7 @@ import { groupBy } from "../util/group_by.ts";
 /** The problems in which something has failed to happen. */
 const OMISSIONS: readonly (FindingKind | undefined)[] = [
   "missing-values",
+  "kept-callback",
   "wrong-sum",
   "disagreement",
   "stale-read",

@@ -79,7 +79,7 @@ export interface TestWorkload extends Workload {
   missingEvidence?(
     history: readonly HistoryEntry[],
   ): MissingEvidence | undefined;
-  /** The duties of a node that no message shows, so that no command can check them. */
+  /** The duties of a node that no command checks. */
   unchecked?: readonly string[];
   /** Whether a test measures how long values take to reach all nodes. */
   hasStableLatencies?: boolean;

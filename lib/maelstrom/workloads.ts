@@ -23,12 +23,14 @@ export interface WorkloadFlags {
 /** A workload of the registry. */
 export interface WorkloadEntry extends WorkloadFlags {
   create(options: WorkloadOptions): TestWorkload;
+  /** Whether only Gyre has it. A test then doesn't copy Maelstrom's leniency, and doesn't mention Maelstrom. */
+  isOwn?: boolean;
 }
 
 /** The workloads, by name. */
 export const WORKLOADS: Readonly<Record<string, WorkloadEntry>> = {
   "broadcast": { create: broadcastTest },
-  "callbacks": { create: callbacksTest, ...CALLBACKS_FLAGS },
+  "callbacks": { create: callbacksTest, isOwn: true, ...CALLBACKS_FLAGS },
   "echo": { create: echoTest },
   "g-counter": { create: gCounterTest },
   "g-set": { create: gSetTest },

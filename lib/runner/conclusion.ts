@@ -11,6 +11,9 @@ const MAX_HINT_SIZE = 1_000_000;
 /** The checks that miss values until the final reads have returned them. */
 const NEED_FINAL_READS: readonly string[] = ["set", "unseen"];
 
+/** The check whose finding repeats the first wrong output of a node. */
+export const OUTPUT_CHECK = "output";
+
 /** The result of all checks. */
 export type Outcome = "valid" | "invalid" | "unknown";
 

@@ -64,6 +64,8 @@ export interface TestNetworkOptions {
   delaysUs?: ((src: string, dest: string) => number[]) | undefined;
   /** Whether clients stay, so that a late reply is no fault. */
   keepsClients?: boolean;
+  /** Whether only Gyre has the workload. Faults then don't say what Maelstrom would do. */
+  isOwnWorkload?: boolean;
   /** A message was sent. */
   onSend(message: SentMessage): void;
   /** A message has arrived. */
@@ -84,9 +86,10 @@ interface Parcel {
 /** The maximum length of a line in a fault. */
 export const MAX_SHOWN = 1000;
 
+const SECOND_INIT_OK = 'a second "init_ok": it answered "init" twice';
 /** In Maelstrom, the second reply races with the end of the client that sent `init`. */
-const SECOND_INIT_OK =
-  `a second "init_ok": it answered "init" twice. Maelstrom's Go library answers "init" by itself, so a handler for it must not reply there. Maelstrom only sometimes notices, and then ignores the node's later output`;
+const SECOND_INIT_OK_IN_MAELSTROM =
+  `Maelstrom's Go library answers "init" by itself, so a handler for it must not reply there. Maelstrom only sometimes notices, and then ignores the node's later output`;
 
 /** Delivers each message, after its latency, unless a partition separates sender and receiver. */
 export class TestNetwork {
@@ -183,7 +186,13 @@ export class TestNetwork {
       const { dest } = message;
       const facts = this.#goneClients.has(dest) ? { goneClient: dest } : {};
       if (facts.goneClient && message.body.type === "init_ok") {
-        return this.#ignore(node, line, SECOND_INIT_OK, facts);
+        return this.#reject(
+          node,
+          line,
+          SECOND_INIT_OK,
+          facts,
+          SECOND_INIT_OK_IN_MAELSTROM,
+        );
       }
       return this.#reject(node, line, problem, facts);
     }
@@ -243,13 +252,12 @@ export class TestNetwork {
     line: string,
     problem: string,
     facts: Partial<Fault> = {},
+    inMaelstrom = `Maelstrom ignores all later output of ${node}`,
   ): void {
-    this.#ignore(
-      node,
-      line,
-      `${problem}. Maelstrom ignores all later output of ${node}`,
-      facts,
-    );
+    const text = this.#options.isOwnWorkload
+      ? problem
+      : `${problem}. ${inMaelstrom}`;
+    this.#ignore(node, line, text, facts);
   }
 
   #ignore(
@@ -332,7 +340,7 @@ export class TestNetwork {
 /** Describes a part of a message that Maelstrom reads in another way than its sender means it. */
 function warningOn({ dest, body }: Message, rest: string): string | undefined {
   if (rest !== "") {
-    return "text after a message, which Maelstrom drops: print one message per line";
+    return "text after a message, which is dropped: print one message per line, and logs to stderr";
   }
   return isClient(dest) && (body.in_reply_to as unknown) instanceof WholeFloat
     ? `a reply whose 'in_reply_to' is ${body.in_reply_to}, which no client recognizes: send it as an integer`

@@ -3,7 +3,7 @@ import type { Finding } from "../checkers/history.ts";
 import { maelstromServices } from "../maelstrom/services.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
 import { topology } from "../maelstrom/topology.ts";
-import { createWorkload } from "../maelstrom/workloads.ts";
+import { createWorkload, WORKLOADS } from "../maelstrom/workloads.ts";
 import type { Machine, TestTime } from "../process/machine.ts";
 import { deferred } from "../util/deferred.ts";
 import { Random } from "../util/random.ts";
@@ -11,6 +11,7 @@ import {
   checkHistory,
   findHints,
   outcomeOf,
+  OUTPUT_CHECK,
   provenFailures,
 } from "./conclusion.ts";
 import { findFlood, tooManyText } from "./flood.ts";
@@ -134,6 +135,7 @@ export class TestRun {
       time: this.#time,
       random: new Random(seed, "latency"),
       latency,
+      isOwnWorkload: this.#isOwnWorkload,
       services: maelstromServices(new Random(seed, "services")),
       delaysUs: nemesis instanceof ScriptedNemesis
         ? (src, dest) => nemesis.delaysUs(src, dest)
@@ -225,7 +227,6 @@ export class TestRun {
         this.#play(),
         this.#failure.promise,
       ]);
-      const { availability } = this.#options;
       const { history } = this.#load;
       const coverage = this.#options.nodeIds.filter(() => this.#options.script)
         .map((node) => this.#processes.get(node)?.coverage?.());
@@ -234,7 +235,7 @@ export class TestRun {
       await this.#stop(); // checks take time, in which no node may crash or send
       const { hang, answeredAgain } = resent;
       const findings = [
-        ...checkHistory(this.#workload, history, availability),
+        ...this.#check(),
         ...ofSamples,
         ...hang ? [hang.finding] : [],
       ];
@@ -244,7 +245,8 @@ export class TestRun {
       if (error instanceof NoVerdict) {
         const { message: failure } = error;
         const proven = error instanceof CutShort
-          ? provenFailures(this.#workload, this.#load.history)
+          ? this.#wrongOutput() ??
+            provenFailures(this.#workload, this.#load.history)
           : [];
         const result = this.#result(proven, failure);
         const outcome = result.findings.length > 0 ? "invalid" : "unknown";
@@ -257,6 +259,23 @@ export class TestRun {
       await this.#stop();
       this.#machine.close();
     }
+  }
+
+  get #isOwnWorkload(): boolean {
+    return WORKLOADS[this.#options.workload]!.isOwn ?? false;
+  }
+
+  #check(): Finding[] {
+    const { history } = this.#load;
+    return this.#wrongOutput() ??
+      checkHistory(this.#workload, history, this.#options.availability);
+  }
+
+  /** Wrong output fails a workload of Gyre's own. The history then lacks replies, so it isn't checked. */
+  #wrongOutput(): Finding[] | undefined {
+    const [fault] = this.#faults;
+    if (!fault || !this.#isOwnWorkload) return undefined;
+    return [{ ...fault, check: OUTPUT_CHECK, outcome: "fail" }];
   }
 
   /** Plays all phases of the test. Returns the findings of the workload's sample cases. */
@@ -336,8 +355,9 @@ export class TestRun {
   async #finish(): Promise<void> {
     const { nodeIds } = this.#options;
     const isHopeless = nodeIds.every((node) => this.#network.isIgnored(node));
-    const ms = this.#workload.recoveryMs ??
-      (isHopeless ? 0 : this.#options.recoveryMs);
+    const ms = isHopeless
+      ? 0
+      : this.#workload.recoveryMs ?? this.#options.recoveryMs;
     this.#recoveredUs = this.#time.nowUs() + ms * 1000;
     await this.#time.sleep(ms);
     await this.#load.finish();
@@ -348,13 +368,13 @@ export class TestRun {
    * complete by then, so nothing else that happens counts, such as a crash or a wrong line.
    */
   async #resend(): Promise<Resent> {
-    const { resends, availability, nodeIds } = this.#options;
+    const { resends, nodeIds } = this.#options;
     const { history } = this.#load;
     const isIgnored = () => nodeIds.some((id) => this.#network.isIgnored(id));
     if (!resends || !history.some(isNeverAnswered) || isIgnored()) return {};
     const fails =
       history.some(({ final, unanswered }) => final && unanswered) ||
-      checkHistory(this.#workload, history, availability).some((
+      this.#check().some((
         { outcome, kind },
       ) => outcome === "fail" && kind !== "none-succeeded");
     if (fails) return {};
@@ -377,6 +397,7 @@ export class TestRun {
 
   /** Returns the nodes whose stacks may show why a request got no reply. */
   #suspects({ hang, answeredAgain }: Resent): string[] {
+    if (this.#wrongOutput()) return [];
     if (hang) return [hang.entry.node];
     const { history } = this.#load;
     const unanswered = unansweredOf({

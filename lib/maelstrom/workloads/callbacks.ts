@@ -1,6 +1,7 @@
 /** The workload `callbacks`: the exercise of the callback reaper. It is Gyre's own, not Maelstrom's. */
 import {
   checkCallbacks,
+  checkProof,
   GONE_MS,
   type SeenRpc,
 } from "../../checkers/callbacks.ts";
@@ -148,6 +149,8 @@ export function callbacksTest(
   const target = `n${number}`;
   const random = new Random(seed, "target");
   const rpcs = new Map<unknown, SeenRpc>();
+  /** The number of each node's RPCs. */
+  const sent = new Map<string, number>();
   let firstMs: number | undefined;
   const fire = (echo: number) => ({
     f: "fire",
@@ -164,7 +167,9 @@ export function callbacksTest(
     keepsClient: () => true,
     leakLoad: { first: fire, repeated: [fire(0)], goneMs: GONE_MS },
     unchecked: [
-      "whether an expired callback is called with a timeout error",
+      "whether an expired callback is called with a timeout error, and an answered one with its reply",
+      "whether the node reports how many it reaped",
+      "when a callback goes between 2 and 3 s",
       "whether the node also reaps while it is idle, without input",
     ],
     samples: samples(),
@@ -178,8 +183,10 @@ export function callbacksTest(
         const nowMs = time.nowUs() / 1000;
         firstMs ??= nowMs;
         const fates = nowMs - firstMs < PLAIN_MS ? PLAIN_FATES : FATES;
-        // The first RPCs have each fate once, so that even a short test has them.
-        const delays = PLAIN_FATES[rpcs.size] ?? random.pick(fates);
+        // A node's first RPCs have each fate once, so that even a short test has them.
+        const earlier = sent.get(src) ?? 0;
+        sent.set(src, earlier + 1);
+        const delays = PLAIN_FATES[earlier] ?? random.pick(fates);
         rpcs.set(echo, rpc);
         for (const ms of msg_id === undefined ? [] : delays) {
           time.schedule(time.nowUs() + ms * 1000, () => {
@@ -195,12 +202,13 @@ export function callbacksTest(
         }
       },
     },
-    check: (history) => checkCallbacks(history, rpcs),
-    missingEvidence: (history) =>
-      acknowledged(history, "fire") === 0 ? "no-write" : undefined,
+    check: (history) => [
+      ...checkCallbacks(history, rpcs),
+      ...checkProof(history, rpcs, nodeIds),
+    ],
     summary: (history) =>
-      `both sample cases match, and the counts were right for ${
+      `both sample cases match, the counts were right for ${
         plural(acknowledged(history, "fire"), "RPC")
-      }, answered and lost`,
+      }, and the count after the last deadline was 0`,
   };
 }

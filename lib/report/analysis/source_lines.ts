@@ -24,6 +24,7 @@ export interface SourceLines {
  * - `write`, `read`: it went to a service during such an operation.
  * - `access`: it is the request to a service that the cause names.
  * - `last`: it was the node's last step for a request that got no reply.
+ * - `kept`: it is an RPC whose callback stayed.
  * - `slow`: it was the longest step of the value that spread most slowly.
  * - `rejected`: Maelstrom doesn't accept it.
  */
@@ -36,6 +37,7 @@ export type Role =
   | "read"
   | "access"
   | "last"
+  | "kept"
   | "slow"
   | "rejected";
 

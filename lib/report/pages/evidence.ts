@@ -102,6 +102,13 @@ function roleIn(cause: AnyCause): [numbers?: number[], role?: string] {
     case "value-ignored":
     case "value-forgotten":
       return [[first!.m], `${cause.node} gets the value`];
+    case "kept-callback":
+      return [
+        [first!.m],
+        `${
+          cause.isCertain ? "its callback" : "its callback, or an older one,"
+        } stays`,
+      ];
     case "same-id":
       return [cause.messages.map(({ m }) => m), "the same id"];
     default:

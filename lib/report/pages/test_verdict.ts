@@ -23,6 +23,7 @@ import {
   challengeNotes,
   gradeText,
   lateLines,
+  missedCases,
   problemLines,
   stuckText,
 } from "../text/verdict.ts";
@@ -131,19 +132,20 @@ function caveatsOf({ staleBuild, substitute }: TestOptions): string[] {
 
 /** Lists the kinds of bugs that one passed test can't rule out. */
 export function uncheckedOf(
-  { causedFaults }: TestResult,
+  result: TestResult,
   options: TestOptions,
 ): string[] {
   const { workload, nodeIds } = options;
   const { unchecked = [], leakLoad } = WORKLOADS[workload]?.create(options) ??
     {};
   const had = (...kinds: string[]) =>
-    causedFaults.some(({ kind }) => kinds.includes(kind));
+    result.causedFaults.some(({ kind }) => kinds.includes(kind));
   const faults = [
     ...nodeIds.length > 1 && !had("partition") ? ["partitions"] : [],
     ...had("kill", "crash") ? [] : ["restarts of nodes"],
   ];
   return [
+    ...missedCases(result),
     ...unchecked,
     "rare orders of messages and threads, as a test tries only one (use gyre sim)",
     ...nodeIds.length === 1 ? ["several nodes, as this run had only one"] : [],

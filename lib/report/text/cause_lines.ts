@@ -2,6 +2,7 @@
 import { allAdvice } from "../../runtimes/runtimes.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { Cause } from "../../explain/cause.ts";
+import type { KeptCallback } from "../../explain/kept_callback.ts";
 import type { ProgramCause } from "../../explain/programs.ts";
 import {
   clientOf,
@@ -14,7 +15,9 @@ import { fixNotes, fixText } from "./fix_words.ts";
 import { type Note, noteLines } from "./note.ts";
 
 /** A result of `explain` or `explainPrograms`. It `isUnrelated` if its messages don't concern the failed operations. */
-export type AnyCause = (Cause | ProgramCause) & { isUnrelated?: boolean };
+export type AnyCause = (Cause | ProgramCause | KeptCallback) & {
+  isUnrelated?: boolean;
+};
 
 /** Formats a time that is given in ms. */
 type TimeFormat = (ms: number) => string;
@@ -33,6 +36,7 @@ const FACTS: readonly AnyCause["kind"][] = [
   "waiting",
   "no-messages",
   "late-input",
+  "kept-callback",
 ];
 /** The kinds that are mistakes, but need not have caused the problem. */
 const RISKS: readonly string[] = ["reused-id", "rounded-id", "unsynced-read"];
@@ -94,8 +98,24 @@ export function hintOf(cause: AnyCause, timeOf: TimeFormat): string {
 }
 
 function sentenceOf(cause: AnyCause, timeOf: TimeFormat): string {
+  if (cause.kind === "kept-callback") return keptSentence(cause, timeOf);
   return programSentence(cause as ProgramCause, timeOf) ??
     textOf(phrasesOf(cause as Cause), timeOf);
+}
+
+function keptSentence(
+  { node, messages: [rpc, reply], ageMs, isCertain }: KeptCallback,
+  timeOf: TimeFormat,
+): string {
+  const fate = reply ? "was answered" : "got no reply";
+  const callback = isCertain
+    ? "its callback"
+    : "its callback, or an older one,";
+  return `the RPC with the 'msg_id' ${
+    shown(rpc!.body.msg_id)
+  } ${fate}, and ${node} still counted ${callback} ${
+    timeOf(ageMs)
+  } after sending it`;
 }
 
 function programSentence(

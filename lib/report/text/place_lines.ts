@@ -172,10 +172,12 @@ function messageText(
       return `The ${message}`;
     case "last":
       return `The ${message}, after which the client got no reply`;
+    case "kept":
+      return `The RPC ${message}`;
     case "slow":
       return `The ${message}, which was the longest step of the slowest value`;
     case "rejected":
-      return `The output of ${src} that Maelstrom doesn't accept`;
+      return `The wrong output of ${src}`;
   }
 }
 

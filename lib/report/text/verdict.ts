@@ -6,6 +6,7 @@ import type { Finding, HistoryEntry } from "../../checkers/history.ts";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
 import type { TestWorkload } from "../../maelstrom/test_workload.ts";
 import { createWorkload } from "../../maelstrom/workloads.ts";
+import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../util/listed.ts";
@@ -96,7 +97,7 @@ export function verdictLines(
       first,
       ...table,
       ...hintLines,
-      ...uncheckedLines(workload, options),
+      ...uncheckedLines(result, workload, options),
       ...challengeNotes(summary),
     ];
   }
@@ -202,13 +203,27 @@ export function lateLines({ late }: Summary): string[] {
  * verified from messages.
  */
 function uncheckedLines(
+  result: TestResult,
   { unchecked }: TestWorkload,
   { workload }: TestOptions,
 ): string[] {
-  const leaks =
-    `memory that the counts leave out, such as old timestamps (use gyre leaks -w ${workload})`;
-  return unchecked
-    ? [`${NOT_CHECKED} ${[...unchecked, leaks].join("; ")}.`]
+  if (unchecked === undefined) return [];
+  const all = [
+    ...missedCases(result),
+    ...unchecked,
+    `races between threads (use gyre sim -w ${workload})`,
+    `memory that the counts leave out, such as old timestamps (use gyre leaks -w ${workload})`,
+  ];
+  return [`${NOT_CHECKED} ${all.join("; ")}.`];
+}
+
+/** Names the cases that a passed run was too short for, if there are any. */
+export function missedCases({ findings }: TestResult): string[] {
+  const cases = findings
+    .filter(({ outcome, kind }) => outcome === "pass" && kind === "unchecked")
+    .map(({ text }) => text);
+  return cases.length > 0
+    ? [`${listed(cases)}, as this run had too few requests`]
     : [];
 }
 
@@ -242,7 +257,7 @@ export function problemLines(result: TestResult): string[] {
     ...rejectionsOf(faults).flat(),
     ...first?.check === "set" && first.kind === "missing-values"
       ? [describeMissing(first, history)]
-      : listOf(problems),
+      : listOf(problems.filter(({ check }) => check !== OUTPUT_CHECK)),
     ...result.outcome === "invalid" && failure !== undefined
       ? [
         `The test ended early (${failure}), so only the replies until then were checked.`,
