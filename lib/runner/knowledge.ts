@@ -1,127 +1,176 @@
 /**
- * Finds out whether a program knows a workload. It doesn't if it rejects the workload's own
- * request in the same words as a type that no program knows. In case of doubt, it does.
+ * Finds out whether a program knows a workload. It doesn't if it treats each of the
+ * workload's own requests as it treats a made-up one.
  */
 import type { SendBody } from "../node/node.ts";
 import { all } from "../runtimes/runtimes.ts";
-import { ErrorCode } from "../util/errors.ts";
+import { stringifyExact } from "../util/exact_json.ts";
 import { USAGE } from "./log_errors.ts";
-import { hasSucceeded, type Reaction } from "./reaction.ts";
+import { type Ask, hasSucceeded, type Reaction } from "./reaction.ts";
 
-/** For the workload of each challenge, a request that those of the other challenges don't have. */
-const OWN_REQUESTS: Readonly<Record<string, SendBody>> = {
-  "echo": { type: "echo", echo: "Please echo 1" },
-  "unique-ids": { type: "generate" },
-  "broadcast": { type: "broadcast", message: 1 },
-  "g-counter": { type: "add", delta: 1 },
-  "kafka": { type: "send", key: "1", msg: 1 },
-  "txn-rw-register": { type: "txn", txn: [["w", 1, 1]] },
+/** For the workload of each challenge, the requests that those of the other challenges don't have. */
+const OWN_REQUESTS: Readonly<Record<string, readonly SendBody[]>> = {
+  "echo": [{ type: "echo", echo: "Please echo 1" }],
+  "unique-ids": [{ type: "generate" }],
+  "broadcast": [
+    { type: "topology", topology: { n0: [] } },
+    { type: "broadcast", message: 1 },
+  ],
+  "g-counter": [{ type: "add", delta: 1 }],
+  "kafka": [
+    { type: "send", key: "1", msg: 1 },
+    { type: "poll", offsets: { 1: 0 } },
+    { type: "commit_offsets", offsets: { 1: 0 } },
+    { type: "list_committed_offsets", keys: ["1"] },
+  ],
+  "txn-rw-register": [{ type: "txn", txn: [["w", 1, 1]] }],
 };
-const TOPOLOGY = { type: "topology", topology: { n0: [] } };
 const NONSENSE = { type: "gyreprobe" };
-/** Matches the words with which programs refuse a type, and the errors of a failed lookup in a table of handlers. */
-const REFUSAL =
-  /\b(unknown|unhandled|unexpected|unrecogni[sz]ed|unsupported)\W+(\w+ )?(type|message|msg|request|variant|body|payload|command|event|method|rpc|op)|no (\w+ ){0,2}handler|handler.* not (found|registered)|not (yet )?(supported|implemented)|invalid (\w+ )?type|(key|attribute|value)error.*<type>|(resolve|discriminator|serializer).*<type>|is not (a function|callable)/i;
+/** A difference must show this many times. Fewer tries suffice if each one lasts until the timeout. */
+const TRIES = { usual: 5, unanswered: 2 };
+/** Python and Ruby suggest a similar name, which a made-up one may not have. */
+const SUGGESTION = /Did you mean.*/;
 
 export type Knowledge =
-  | { kind: "known" }
-  /** It has not answered `init`. */
-  | { kind: "no-init" }
-  /** The program has refused a request of this type, or ignored it. */
-  | { kind: "refused" | "silent"; type: string }
+  /** With "no-init", the program has not answered `init`. */
+  | { kind: "known" | "refused" | "no-init" }
+  /** It has ignored a request of this type, as a handler that is stuck would. */
+  | { kind: "silent"; type: string }
   /** It has printed its usage, and exited before `init`. */
   | { kind: "usage"; lines: readonly string[] };
 
-const KNOWN: Knowledge = { kind: "known" };
-
-/**
- * Returns a function that asks one program about a workload, once.
- *
- * @param ask Sends requests to a new process, as a program may choose its workload by its first request.
- */
-export function examiner(
-  ask: (requests: readonly SendBody[]) => Promise<Reaction>,
-): (workload: string) => Promise<Knowledge> {
-  let toNonsense: Promise<Reaction> | undefined;
-  const judge = (reaction: Reaction) =>
-    knowledgeIn(reaction, () => toNonsense ??= ask([NONSENSE]));
-  const examine = async (workload: string) => {
-    const request = OWN_REQUESTS[workload]!;
-    const reaction = await ask(
-      workload === "broadcast" ? [TOPOLOGY, request] : [request],
-    );
-    const knowledge = await judge(reaction);
-    // A node that lacks only the handler of "topology" has a bug.
-    return reaction.type === TOPOLOGY.type && knowledge !== KNOWN
-      ? await judge(await ask([request]))
-      : knowledge;
-  };
-  const answers = new Map<string, Promise<Knowledge>>();
-  return (workload) => {
-    if (!answers.has(workload)) answers.set(workload, examine(workload));
-    return answers.get(workload)!;
-  };
+/** Returns a function that asks one program about a workload, once. */
+export function examiner(ask: Ask): (workload: string) => Promise<Knowledge> {
+  const askOnce = memoized(ask);
+  let logsRefusal: Promise<boolean> | undefined;
+  return memoized(async (workload: string): Promise<Knowledge> => {
+    const requests = OWN_REQUESTS[workload]!;
+    const first = await askOnce(requests[0]!);
+    const { type, hasExited, lines } = first;
+    if (hasSucceeded(first)) return { kind: "known" };
+    if (type === "init") {
+      return hasExited && lines.some((line) => USAGE.test(line))
+        ? { kind: "usage", lines }
+        : { kind: "no-init" };
+    }
+    const known = await Promise.all([
+      ...requests.map((request) => knows(request, ask, askOnce)),
+      // Broadcast has "read", too, but only a counter answers with a number.
+      workload === "g-counter" && ask({ type: "read" })
+        .then(({ reply }) =>
+          reply?.type === "read_ok" && typeof reply["value"] === "number"
+        ),
+    ]);
+    if (known.includes(true)) return { kind: "known" };
+    const isRefused = !isUnanswered(first) ||
+      lines.length > 0 &&
+        await (logsRefusal ??= logsUnknownTypes(ask, askOnce));
+    return isRefused ? { kind: "refused" } : { kind: "silent", type };
+  });
 }
 
-async function knowledgeIn(
-  reaction: Reaction,
-  askNonsense: () => Promise<Reaction>,
-): Promise<Knowledge> {
-  const { type, reply, hasExited, hasError, lines, sent } = reaction;
-  if (hasSucceeded(reaction)) return KNOWN;
-  if (type === "init") {
-    return hasExited && lines.some((line) => USAGE.test(line))
-      ? { kind: "usage", lines }
-      : { kind: "no-init" };
-  }
-  const isUnsupported = reply?.type === "error" &&
-    reply["code"] === ErrorCode.notSupported;
-  const refusals = refusalsIn(reaction, type);
-  if (
-    sent.size > 0 || (isUnsupported ? placesIn(reaction) : refusals).length > 0
-  ) {
-    const usual = await askNonsense();
-    // A node that begins to work on a request, or fails in another place, has a handler for it.
-    if (
-      !isWithin([...sent], [...usual.sent]) ||
-      !isWithin(placesIn(reaction), placesIn(usual))
-    ) return KNOWN;
-    if (refusalsIn(usual, type).some((line) => refusals.includes(line))) {
-      return { kind: "refused", type };
+/** Whether a request succeeds, or its reaction always differs in the same way from that to a made-up one. */
+async function knows(
+  request: SendBody,
+  ask: Ask,
+  askOnce: Ask,
+): Promise<boolean> {
+  let lasting: string[] | undefined;
+  for (let tries = 1;; tries++) {
+    const pair = await Promise.all([
+      (tries === 1 ? askOnce : ask)(request),
+      ask(disguised(request)),
+    ]);
+    if (hasSucceeded(pair[0])) return true;
+    const [real, madeUp] = [traitsOf(pair[0]), traitsOf(pair[1])];
+    const differences = [
+      ...without(real, madeUp).map((trait) => `+${trait}`),
+      ...without(madeUp, real).map((trait) => `-${trait}`),
+    ];
+    lasting = differences.filter((one) => lasting?.includes(one) ?? true);
+    if (lasting.length === 0) return false;
+    if (tries >= TRIES[pair.some(isUnanswered) ? "unanswered" : "usual"]) {
+      return true;
     }
   }
-  if (isUnsupported) return { kind: "refused", type };
-  return reply || hasExited || hasError ? KNOWN : { kind: "silent", type };
 }
 
-function isWithin(some: readonly string[], others: readonly string[]): boolean {
-  return some.every((one) => others.includes(one));
+/** Whether a program logs something for a made-up type that it doesn't log for a request that it handles. */
+async function logsUnknownTypes(ask: Ask, askOnce: Ask): Promise<boolean> {
+  for (const [request] of Object.values(OWN_REQUESTS)) {
+    if (!hasSucceeded(await askOnce(request!))) continue;
+    // The second try removes random words.
+    const [usual, one, other] =
+      (await Promise.all([ask(request!, true), ask(NONSENSE), ask(NONSENSE)]))
+        .map(({ lines }) => lines.flatMap(wordsOf));
+    return without(one!, [...usual!, ...wordsOf(NONSENSE.type)])
+      .some((word) => other!.includes(word));
+  }
+  return false;
 }
 
-/** Returns the user's lines in the stacks of a reaction's errors. */
-function placesIn({ lines }: Reaction): string[] {
-  return all("errors").flatMap(({ find }) => find(lines)).flatMap((
-    { places },
-  ) => places)
-    .filter(({ isOwn }) => isOwn).flatMap(({ text }) => text ?? []);
+/**
+ * Returns a request of the same shape, with its type and its fields' names in ROT13.
+ * The field `key` stays, because a program may know it from the services.
+ */
+function disguised({ type, ...fields }: SendBody): SendBody {
+  const renamed = Object.entries(fields)
+    .map(([name, value]) => [name === "key" ? name : rot13(name), value]);
+  return { type: rot13(type), ...Object.fromEntries(renamed) };
 }
 
-/** Returns the lines that refuse a request, without the request itself, and without times and ids. */
-function refusalsIn(
-  { reply, lines, exitCode, hasError }: Reaction,
-  type: string,
-): string[] {
-  // With Maelstrom's Go library, a program that ignores the result of `Run` just ends.
-  if (exitCode === 0 && !reply && !hasError) return [""];
-  const name = RegExp(
-    `(?<![\\w/])(${type}|${NONSENSE.type})(?![\\w/]|\\.\\w)`,
-    "gi",
+/** Lists the parts of a reaction. The order of words doesn't count, because maps print in any order. */
+function traitsOf({ reply, exitCode, lines, sent }: Reaction): string[] {
+  const places = all("errors").flatMap(({ find }) => find(lines))
+    .flatMap(({ places }) => places).filter(({ isOwn }) => isOwn);
+  // A timer may log the same line any number of times.
+  const texts = new Set(
+    [stringifyExact(reply ?? {}), ...lines].map((line) =>
+      wordsOf(line).sort().join()
+    ),
   );
-  return [...lines, String(reply?.["text"] ?? "")].flatMap((line) => {
-    const plain = line.replace(name, "<type>").replace(
-      /(?<=.)(\{|map\[).*|\d+/g,
-      "",
-    );
-    return REFUSAL.test(plain) ? plain : [];
-  });
+  const counts = new Map<string, number>();
+  return [
+    `exit ${exitCode}`,
+    `error ${reply?.["code"]}`,
+    ...[...sent].map((type) => `sent ${wordsOf(type)}`),
+    ...places.map(({ file, line }) => `${file}:${line}`),
+    ...[...texts].join().split(",").filter(Boolean).map((word) => {
+      counts.set(word, (counts.get(word) ?? 0) + 1);
+      return `${word} ${counts.get(word)}`;
+    }),
+  ];
+}
+
+/** Returns the words without digits, which leaves out times and ids. ROT13 doesn't change the result. */
+function wordsOf(text: string): string[] {
+  return text.replace(SUGGESTION, "").toLowerCase().replace(/[n-z]+/g, rot13)
+    .split(/[^\p{L}\d]+/u).filter((word) => /^\D+$/.test(word));
+}
+
+function rot13(text: string): string {
+  return text.replace(
+    /[a-z]/g,
+    (letter) =>
+      String.fromCharCode(letter.charCodeAt(0) + (letter < "n" ? 13 : -13)),
+  );
+}
+
+function isUnanswered({ reply, hasExited }: Reaction): boolean {
+  return !reply && !hasExited;
+}
+
+function without(some: readonly string[], others: readonly string[]): string[] {
+  const excluded = new Set(others);
+  return some.filter((one) => !excluded.has(one));
+}
+
+function memoized<Key, Value>(
+  compute: (key: Key) => Value,
+): (key: Key) => Value {
+  const values = new Map<Key, Value>();
+  return (key) => {
+    if (!values.has(key)) values.set(key, compute(key));
+    return values.get(key)!;
+  };
 }

@@ -17,6 +17,8 @@ const NODE = "n0";
 /** The wait for log lines, which may arrive after a later message, in ms. */
 const SETTLE_MS = 30;
 const MAX_LINES = 200;
+/** If more processes started at once, a slow runtime could miss the time limit of `init`. */
+const MAX_STARTING = 6;
 
 export interface Reaction {
   /** The type of the last request that the node got. The other fields start with that request. */
@@ -24,19 +26,47 @@ export interface Reaction {
   reply: Body | undefined;
   hasExited: boolean;
   exitCode?: number | null | undefined;
-  /** Whether it has logged an error or a warning, or printed a line that Maelstrom rejects. */
-  hasError: boolean;
   /** The first lines of its log, and its rejected line. */
   lines: string[];
   /** The types of its messages to services. */
   sent: Set<string>;
 }
 
-/** Sends `init` and some requests in real time, until one of them doesn't succeed. */
-export async function reactionTo(
-  requests: readonly SendBody[],
+/**
+ * Sends a request to a new process, as a program may choose its workload by its first request.
+ *
+ * @param lingers Whether to watch the process until the timeout, even if it replies.
+ */
+export type Ask = (request: SendBody, lingers?: boolean) => Promise<Reaction>;
+
+/** Returns a function that asks one program, in real time. */
+export function asker(
   test: Omit<TestOptions, "seed">,
   signal: AbortSignal,
+): Ask {
+  const starts: Promise<void>[] = [];
+  return async (request, lingers = false) => {
+    const { promise, resolve: started } = deferred<void>();
+    starts.push(promise);
+    await starts.at(-1 - MAX_STARTING);
+    try {
+      signal.throwIfAborted();
+      return await reactionTo(request, test, { signal, lingers, started });
+    } finally {
+      started();
+    }
+  };
+}
+
+/** Sends `init`, and then the request if that has succeeded. */
+async function reactionTo(
+  request: SendBody,
+  test: Omit<TestOptions, "seed">,
+  { signal, lingers, started }: {
+    signal: AbortSignal;
+    lingers: boolean;
+    started(): void;
+  },
 ): Promise<Reaction> {
   const options = { ...test, seed: 0, pace: undefined };
   const machine = await openMachine(options);
@@ -44,7 +74,7 @@ export async function reactionTo(
   const random = new Random(0, "reaction");
   const ended = deferred<undefined>();
   const stopListening = onAbort(signal, () => ended.resolve(undefined));
-  let [hasExited, isRejected] = [false, false];
+  let hasExited = false;
   let lines: string[] = [];
   let sent = new Set<string>();
   const network = new TestNetwork([NODE], {
@@ -59,10 +89,7 @@ export async function reactionTo(
       }
     },
     onArrive() {},
-    onFault({ line }) {
-      isRejected = true;
-      lines.push(line);
-    },
+    onFault: ({ line }) => void lines.push(line),
   });
   const onExit = () => {
     hasExited = true;
@@ -76,24 +103,22 @@ export async function reactionTo(
     unsupported: onExit,
   });
   const ask = async (body: SendBody, timeoutMs: number): Promise<Reaction> => {
-    const earlier = processes.warnings()[NODE];
     const replied = deferred<Body>();
     const src = network.connect((message) => replied.resolve(message.body));
     network.send({ src, dest: NODE, body: { ...body, msg_id: 1 } });
-    const reply = await Promise.race([
-      replied.promise,
+    const over = Promise.race([
       ended.promise,
       time.sleep(timeoutMs).then(() => undefined),
     ]);
+    const reply = await Promise.race([replied.promise, over]);
+    if (lingers && body === request) await over;
     await time.sleep(SETTLE_MS);
-    const hasError = isRejected || processes.warnings()[NODE] !== earlier;
     const exit = hasExited ? await processes.get(NODE)?.exited : undefined;
     const reaction = {
       exitCode: exit?.code,
       type: body.type,
       reply,
       hasExited,
-      hasError,
       lines,
       sent,
     };
@@ -102,15 +127,14 @@ export async function reactionTo(
   };
   try {
     await processes.start(NODE);
-    let reaction = await ask(
+    const reaction = await ask(
       { type: "init", node_id: NODE, node_ids: [NODE] },
       INIT_MS,
     );
-    for (const request of requests) {
-      if (!hasSucceeded(reaction) || hasExited) break;
-      reaction = await ask(request, CLIENT_TIMEOUT_MS);
-    }
-    return reaction;
+    started();
+    return hasSucceeded(reaction) && !hasExited
+      ? await ask(request, CLIENT_TIMEOUT_MS)
+      : reaction;
   } finally {
     stopListening();
     time.stop();

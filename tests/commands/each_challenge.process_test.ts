@@ -120,15 +120,12 @@ test("a repository has a row for each challenge, then the details of failures", 
     assertEquals(
       stdout.slice(CHALLENGES.size).filter((line) => line !== ""),
       [
+        "12 of 14 challenges were not tested.",
         ...["== 2", "--bin: it can't be built", "undefined: x"],
         ...["== 3c", "invalid", "about 3c", "== 1", "about 1"],
       ],
     );
     assertStringIncludes(stderr, "Not run: DIR/tool");
-    match(
-      (await runs("all --bin DIR", results, folder)).stdout.join("\n"),
-      /undefined: x\n\nFor the details of 3c: gyre test 3c --verbose --bin DIR\n/,
-    );
 
     const json = await runs("1 2 3a 4 --bin=DIR --json", results, folder);
     assertEquals(json.calls[0], "1 --bin=DIR/1-echo --json");

@@ -28,30 +28,24 @@ async function kindOf(
   others: Handler,
   handlers: Record<string, Handler> = {},
 ) {
-  const examine = examiner((requests) => {
-    const reactions = requests.map((request): Reaction => ({
-      ...{
-        type: request.type,
-        reply: undefined,
-        hasExited: false,
-        hasError: false,
-        lines: [],
-        sent: new Set(),
-      },
+  const examine = examiner((request) =>
+    Promise.resolve({
+      type: request.type,
+      reply: undefined,
+      hasExited: false,
+      lines: [],
+      sent: new Set(),
       ...(handlers[request.type] ?? others)(
         request.type,
         JSON.stringify(request),
       ),
-    }));
-    return Promise.resolve(
-      reactions.find(({ reply }) => !reply?.type.endsWith("_ok")) ??
-        reactions.at(-1)!,
-    );
-  });
+    })
+  );
   return (await examine(workload)).kind;
 }
 
 Deno.test("unsolved: the refusals of common libraries mean that a workload is unknown", async () => {
+  let calls = 0;
   const libraries: Handler[] = [
     likeGo,
     () => error(10),
@@ -64,11 +58,17 @@ Deno.test("unsolved: the refusals of common libraries mean that a workload is un
       ),
     (type) => exits(`KeyError: '${type}'`),
     (type) => ({ lines: [`broadcast: unhandled request: ${type}`] }),
+    () => exits("Error: [", '  { "code": "invalid_union" }', "]"),
+    (_, json) => exits(`ungültig: ${json.slice(0, 14).toUpperCase()}...`),
+    (_, json) => exits(Object.keys(JSON.parse(json)).sort().join()),
+    (type) =>
+      exits(`no on${type}. ${type === "send" ? "Did you mean: onread?" : ""}`),
+    () => exits(`request ${"x".repeat(++calls)} failed`),
   ];
   for (const library of libraries) {
     for (const workload of ["broadcast", "kafka", "txn-rw-register"]) {
       assertEquals(
-        await kindOf(workload, library),
+        await kindOf(workload, library, { echo: ok }),
         "refused",
         `${workload} ${library}`,
       );
@@ -82,7 +82,8 @@ Deno.test("unsolved: a failure inside a handler is no refusal", async () => {
     () => exits("panic: not implemented"),
     () => exits("KeyError: 'txn'"),
     () => error(13, "unexpected type float64"),
-    () => ({ hasError: true }),
+    () => ({ lines: ["error"] }),
+    () => ({}),
     () => ({ hasExited: true, exitCode: 0 }),
     () => ({
       ...error(10),
@@ -103,10 +104,6 @@ Deno.test("unsolved: a failure inside a handler is no refusal", async () => {
     );
   }
   assertEquals(await kindOf("broadcast", likeGo, { broadcast: ok }), "known");
-  assertEquals(
-    await kindOf("kafka", () => exits("Unhandled exception: null")),
-    "known",
-  );
   const inTable: Handler = (type) =>
     exits('  File "a.py", line 9, in main', `KeyError: '${type}'`);
   const inHandler = () =>
@@ -119,6 +116,36 @@ Deno.test("unsolved: a failure inside a handler is no refusal", async () => {
     await kindOf("txn-rw-register", inTable, { txn: inHandler }),
     "known",
   );
+});
+
+Deno.test("unsolved: one handler of a workload, or one other word, is enough to run it", async () => {
+  const unknown = (name: string, json: string) => (
+    { ...error(10, `unknown type '${name}'`), lines: [json] }
+  );
+  const reads = (fields: object) => () => ({
+    reply: { type: "read_ok", ...fields },
+  });
+  const cases: [string, Record<string, Handler>, string][] = [
+    ["broadcast", { topology: ok, brodcast: ok }, "known"],
+    ["kafka", { list_committed_offsets: ok }, "known"],
+    ["g-counter", { add: (_, json) => unknown("amount", json) }, "known"],
+    ["g-counter", { add: (_, json) => unknown("delta", json) }, "known"],
+    ["g-counter", { read: reads({ value: 0 }) }, "known"],
+    ["g-counter", { read: reads({ messages: [] }) }, "refused"],
+    ["broadcast", { read: reads({ value: 0 }) }, "refused"],
+  ];
+  for (const [workload, handlers, kind] of cases) {
+    assertEquals(await kindOf(workload, unknown, handlers), kind);
+  }
+  const misparses: Handler = (type, json) =>
+    json.includes("delta") ? exits("not a string") : likeGo(type, json);
+  assertEquals(await kindOf("g-counter", misparses), "known");
+});
+
+Deno.test("unsolved: a line that every request causes is no refusal", async () => {
+  const logs: Handler = (_, json) => ({ lines: [`Received ${json}`] });
+  const echo: Handler = (...args) => ({ ...logs(...args), ...ok(...args) });
+  assertEquals(await kindOf("kafka", logs, { echo }), "silent");
 });
 
 const NODE = `
@@ -185,7 +212,7 @@ Deno.test("a table fits the terminal, with the details of one failure and the li
   ));
   const text = tableLines(rows, {
     columns: 80,
-    commandFor: (ids) => `run ${ids}`,
+    storeDetails: () => "show",
   }).join("\n");
   assert(
     text.split("\n").length < 30 &&
@@ -194,6 +221,10 @@ Deno.test("a table fits the terminal, with the details of one failure and the li
   );
   match(
     text,
-    /^0 .*valid x.*\n1 .*\n2 .*failed x+…\n\n== 1\n[^=]*\n\nNot checked: races\.\n.*run 1,2\n/,
+    /^0 .*valid x.*\n1 .*\n2 .*failed x+…\n\n== 1\n[^=]*\n\nNot checked: races\.\n.*1 and 2: show$/,
+  );
+  assertEquals(
+    tableLines(rows, { columns: 80, storeDetails: () => undefined }),
+    tableLines(rows),
   );
 });

@@ -5,6 +5,7 @@ import type {
   CommandResult,
   Grade,
 } from "../../report/terminal/command_result.ts";
+import { saveTable } from "../../report/store/tables.ts";
 import { paintFor } from "../../report/terminal/verdict_colour.ts";
 import {
   ProgramError,
@@ -92,16 +93,14 @@ export async function runTable<T extends Flags, Options>(
   else {
     console.error("");
     const paint = paintFor(process.stdout, process.env);
-    const { gyre, line: { name } } = command;
-    const commandFor = (ids: readonly string[]) =>
-      [
-        name.replace("gyre", () => gyre ?? "gyre"),
-        ...ids,
-        "--verbose",
-        ...args.slice(named.length).map(quoted),
-      ].join(" ");
+    const { gyre } = command;
+    // Another run could end differently, even with the same seed.
+    const storeDetails = () => {
+      const file = gyre && saveTable(tableLines(ended, { gyre }));
+      return file && `${gyre} show ${quoted(file)}`;
+    };
     const short = !values["verbose"] &&
-      { commandFor, columns: process.stdout.columns || undefined };
+      { storeDetails, columns: process.stdout.columns || undefined };
     console.log(tableLines(ended, { gyre, paint, ...short }).join("\n"));
   }
   const unused = others.filter((path) =>

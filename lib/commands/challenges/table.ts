@@ -100,14 +100,14 @@ export interface TableLayout {
   paint?: Paint;
   /** The width of the terminal. */
   columns?: number | undefined;
-  /** Returns the command that prints the details of some rows. Without it, all details follow the table. */
-  commandFor?: ((ids: readonly string[]) => string) | undefined;
+  /** Stores all details, and returns the command that prints them. Without a command, they follow the table. */
+  storeDetails?: (() => string | undefined) | undefined;
 }
 
 /** Returns the table, followed by the details of the failed rows, and then by the notes of the rows that passed. */
 export function tableLines(
   rows: readonly EndedRow[],
-  { gyre, paint = PLAIN, columns = Infinity, commandFor }: TableLayout = {},
+  { gyre, paint = PLAIN, columns = Infinity, storeDetails }: TableLayout = {},
 ): string[] {
   const labels = labelsOf(rows, columns);
   const table = rows.map((row, i) => {
@@ -119,7 +119,7 @@ export function tableLines(
       (row.isOptional
         ? summary
         : paint(summary, row.result.shade ?? row.result.grade));
-  });
+  }).concat(untestedLines(rows));
   // Equal details, such as a compiler's errors, appear once.
   const details = groupBy(
     rows.toSorted((a, b) => rankOf(a) - rankOf(b)),
@@ -127,7 +127,9 @@ export function tableLines(
   );
   details.delete("");
   const sections = [...details].map(([text, rows]) => ({ text, rows }));
-  if (commandFor === undefined) return [...table, ...sections.map(sectionText)];
+  if (storeDetails === undefined) {
+    return [...table, ...sections.map(sectionText)];
+  }
   const first = sections.find(({ rows }) => rows[0]!.result.grade !== "valid");
   // The command that a program needs before it can start is short, and nothing else shows it.
   const shown = sections.filter((one) =>
@@ -140,7 +142,9 @@ export function tableLines(
     const isCut = labels[i]!.length + summaryOfRow(row).length > columns;
     return (isCut || detailsOf(row, gyre).length > 0) && !whole.includes(row);
   });
-  const closing = closingLines(hidden, commandFor);
+  const command = hidden.length > 0 ? storeDetails() : "";
+  if (command === undefined) return tableLines(rows, { gyre, paint });
+  const closing = closingLines(hidden, command);
   return [
     ...table,
     ...shown.map(({ text, rows }) =>
@@ -150,10 +154,19 @@ export function tableLines(
   ];
 }
 
+function untestedLines(rows: readonly Row[]): string[] {
+  const { length } = rows.filter(({ verdict }) => verdict !== undefined);
+  const verb = length === 1 ? "was" : "were";
+  return length === 0 ? [] : [
+    "",
+    `${length} of ${plural(rows.length, "challenge")} ${verb} not tested.`,
+  ];
+}
+
 /** Says how to get the details of some rows, and what the first pass among them did not check. */
 function closingLines(
   hidden: readonly EndedRow[],
-  commandFor: (ids: readonly string[]) => string,
+  command: string,
 ): string[] {
   const passed = hidden.filter(({ result }) => result.grade === "valid");
   const others = hidden.filter((row) => !passed.includes(row)).map(({ id }) =>
@@ -165,12 +178,9 @@ function closingLines(
   return [
     ...unchecked ? [unchecked] : [],
     ...others.length > 0
-      ? [`For the details of ${listed(others)}: ${commandFor(others)}`]
-      : [],
-    ...passed.length > 0
-      ? [
-        "For the hints, figures and notes of the rows that passed, add --verbose.",
-      ]
+      ? [`For the details of ${listed(others)}: ${command}`]
+      : passed.length > 0
+      ? [`For the hints, figures and notes: ${command}`]
       : [],
   ];
 }
@@ -230,7 +240,9 @@ function detailsOf(
       ? lines.slice(1)
       : [...lines, ...detailsLines(result), ...leadLines(result, gyre)],
     ...gyre && result.forLines
-      ? [`To see the lines of your code: ${gyre} ${result.forLines}`]
+      ? [
+        `To run it again, and look for the lines of your code: ${gyre} ${result.forLines}`,
+      ]
       : [],
     ...error === undefined ? [] : [error],
     ...grade === "valid" && mayBeDelayed

@@ -2,7 +2,7 @@
 import { plainText } from "../../report/text/event_words.ts";
 import { HOW_TO_PASS } from "../../report/text/beginner_mistakes.ts";
 import { examiner, type Knowledge } from "../../runner/knowledge.ts";
-import { reactionTo } from "../../runner/reaction.ts";
+import { asker } from "../../runner/reaction.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Task } from "./command.ts";
 import type { Row } from "./table.ts";
@@ -31,7 +31,7 @@ export async function dropUnsolved(
       .values()
   ) {
     const test = testOf(rows[0]!);
-    const examine = examiner((requests) => reactionTo(requests, test, signal));
+    const examine = examiner(asker(test, signal));
     await Promise.all(rows.map(async (row) => {
       // If the program can't be started, the row's own run says why.
       const knowledge = await examine(testOf(row).workload).catch(() =>
@@ -46,12 +46,13 @@ export async function dropUnsolved(
       tasks.delete(row);
     }));
   }
-  // A table in which nothing runs is no success.
-  for (const row of tasks.size === 0 ? unsolved : []) {
-    if (!row.isOptional) continue;
+  // A program that refuses everything may be broken before it looks at the type.
+  const running = [...tasks.keys()].map(({ program }) => program);
+  for (const row of unsolved) {
+    if (!row.isOptional || running.includes(row.program)) continue;
     row.isOptional = false;
     row.result!.lines = [
-      "The program knows none of these workloads, as Gyre starts it.",
+      "The program treats all these requests like a made-up type. To see how, test one challenge by name.",
       HOW_TO_PASS,
     ];
   }

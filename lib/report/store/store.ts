@@ -104,18 +104,17 @@ export interface Store {
 
 /**
  * Creates the directory `store/WORKLOAD/TIME`. The links `store/latest`, `store/current` and
- * `store/WORKLOAD/latest` lead there. Git ignores a new `store`.
+ * `store/WORKLOAD/latest` lead there.
  *
  * @param parent The directory that contains `store`; by default the working directory.
  * @throws {StoreError} It can't be created.
  */
 export function createStore(workload: string, parent = ""): Store {
   const store = join(parent, "store");
-  const isNew = !existsSync(store);
   let time: string;
   try {
+    createStoreFolder(store);
     time = createRunFolder(join(store, workload));
-    if (isNew) writeFileSync(join(store, ".gitignore"), "*\n");
   } catch (error) {
     const problem = isDiskFull(error)
       ? "the disk is full. Free some space"
@@ -135,6 +134,13 @@ export function createStore(workload: string, parent = ""): Store {
     directory,
     shown: () => leadsTo(latest, directory) ? latest : directory,
   };
+}
+
+/** Creates `store/` if it is missing, and tells Git to ignore it. */
+export function createStoreFolder(store: string): void {
+  if (existsSync(store)) return;
+  mkdirSync(store, { recursive: true });
+  writeFileSync(join(store, ".gitignore"), "*\n");
 }
 
 function leadsTo(path: string, directory: string): boolean {
