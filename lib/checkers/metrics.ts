@@ -1,7 +1,6 @@
 /** Messages and latencies of a run. */
-import { canonical } from "../util/canonical.ts";
 import type { HistoryEntry } from "./history.ts";
-import { ShownElementsByNode } from "./shown_elements.ts";
+import { propagationOf } from "./propagation.ts";
 
 /** A summary of latencies. */
 export interface LatencySummary {
@@ -97,46 +96,14 @@ export function metricsOf(
 }
 
 /**
- * Returns the time that each element of a set needed to reach every node, in ms:
- * from the first reply that shows it to the start of the last read that lacks it, or 0.
+ * Returns the time that each element of a set needed to reach every node, in ms.
  * These are Jepsen's "stable latencies". Their precision depends on the number of
  * reads.
  *
  * @param history Operations `add` and `read`.
  */
 export function untilAllKnow(history: readonly HistoryEntry[]): number[] {
-  const adds = history.filter((entry) =>
-    entry.f === "add" && entry.status === "ok" && isMeasured(entry)
-  ).map(({ value, completedAt }) => ({
-    element: canonical(value),
-    completedAt,
-  }));
-  const reads = history.filter(({ f, status, result }) =>
-    f === "read" && status === "ok" && Array.isArray(result)
-  );
-  const knownAt = new Map<string, number>();
-  let shown = new ShownElementsByNode();
-  for (const read of reads.toSorted((a, b) => a.completedAt - b.completedAt)) {
-    for (const element of shown.next(read).added) {
-      if (!knownAt.has(element)) knownAt.set(element, read.completedAt);
-    }
-  }
-  const lackingAt = new Map<string, number>();
-  /** The elements that no read so far lacks, from the last one backwards. */
-  const complete = new Set(adds.map(({ element }) => element));
-  const nodes = new Set<string>();
-  shown = new ShownElementsByNode();
-  for (const read of reads.toSorted((a, b) => b.invokedAt - a.invokedAt)) {
-    const { elements, removed } = shown.next(read);
-    // The node's previous read has all elements of `complete`.
-    for (const element of nodes.has(read.node) ? removed : complete) {
-      if (elements.has(element) || !complete.delete(element)) continue;
-      lackingAt.set(element, read.invokedAt);
-    }
-    nodes.add(read.node);
-  }
-  return adds.map(({ element, completedAt }) => {
-    const known = Math.min(completedAt, knownAt.get(element) ?? Infinity);
-    return Math.max(0, (lackingAt.get(element) ?? 0) - known);
-  });
+  return propagationOf(
+    history.filter((entry) => entry.f === "read" || isMeasured(entry)),
+  ).latenciesMs;
 }

@@ -119,7 +119,10 @@ Deno.test("results.edn has Maelstrom's nesting, and its verdict in the last line
        :servers {:send-count 214,
                  :msg-count 214,
                  :msgs-per-op 53.5}},
- :workload {:stable-latencies {0 394, 0.5 394, 0.95 394, 0.99 394, 1 394}},
+ :workload {:lost-count 0,
+            :stable-count 1,
+            :stale-count 1,
+            :stable-latencies {0 394, 0.5 394, 0.95 394, 0.99 394, 1 394}},
  :valid? true}
 `,
   );

@@ -1,8 +1,9 @@
 /** The figures of a test, computed as Maelstrom computes them. */
+import type { HistoryEntry } from "../../checkers/history.ts";
+import { propagationOf } from "../../checkers/propagation.ts";
 import type { Limits } from "../../maelstrom/challenges.ts";
 import { requestsOf } from "../../runner/conclusion.ts";
 import { isComplete } from "../../runner/load.ts";
-import { stableLatencies } from "../../runner/propagation.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { messagesPerRequest } from "./test_causes.ts";
 
@@ -29,6 +30,8 @@ export interface Figures {
   latenciesMs: Percentiles | undefined;
   /** The time until all reads contained a value, in whole ms. */
   stableLatenciesMs: Percentiles | undefined;
+  /** Maelstrom's counts of a set's values. A stale value is a stable one whose latency isn't 0. */
+  values?: { stable: number; stale: number; lost: number };
 }
 
 /** Computes the figures of a test. */
@@ -57,9 +60,20 @@ export function figuresOf(
         Math.round((completedAt - invokedAt) * 1000) / 1000
       ),
     ),
-    stableLatenciesMs: hasStableLatencies && isComplete(history)
-      ? percentiles(stableLatencies(history).map(Math.floor))
-      : undefined,
+    stableLatenciesMs: undefined,
+    ...hasStableLatencies && isComplete(history) && figuresOfSet(history),
+  };
+}
+
+export function figuresOfSet(
+  history: readonly HistoryEntry[],
+): Pick<Figures, "stableLatenciesMs" | "values"> {
+  const { latenciesMs, lost } = propagationOf(history);
+  const wholeMs = latenciesMs.map(Math.floor);
+  const stale = wholeMs.filter((ms) => ms > 0).length;
+  return {
+    stableLatenciesMs: percentiles(wholeMs),
+    values: { stable: wholeMs.length, stale, lost },
   };
 }
 

@@ -46,10 +46,16 @@ export function resultsEdn({ verdict, figures, findings }: Summary): string {
       "ok-fraction": perOperation(ok),
     },
     net: { all: traffic(messages), servers: traffic(serverMessages) },
-    workload: stableLatenciesMs && {
-      "stable-latencies": `{${
-        POINTS.map((point) => `${point} ${stableLatenciesMs[point]}`).join(", ")
-      }}`,
+    workload: figures.values && {
+      "lost-count": figures.values.lost,
+      "stable-count": figures.values.stable,
+      "stale-count": figures.values.stale,
+      "stable-latencies": stableLatenciesMs &&
+        `{${
+          POINTS.map((point) => `${point} ${stableLatenciesMs[point]}`).join(
+            ", ",
+          )
+        }}`,
     },
     "valid?": VALID[verdict],
   }, 0) + "\n";
