@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import process from "node:process";
-import type { Coverage, ProgramFile } from "../runtimes/runtime.ts";
+import type { Coverage, ProgramFile, Runtime } from "../runtimes/runtime.ts";
 import {
   detectsRaces,
   programFile,
@@ -18,6 +18,9 @@ import { system } from "./system/system.ts";
 /** The time that a runtime gets for printing, in ms. Some end afterwards, and others don't. */
 export const DUMP_MS = 2000;
 
+/** The runtime of each executable. Searching a large one holds up all messages. */
+const runtimes = new Map<string, Runtime | undefined>();
+
 /** Sends each process of a tree a signal of its runtime. Others get none, as it would only end them. Returns whether there was any. */
 export function signalRuntimes(
   tree: ProcessTree,
@@ -26,7 +29,7 @@ export function signalRuntimes(
 ): boolean {
   if (!system.hasSignals) return false;
   return tree.programs().filter(([pid, path]) => {
-    const signal = runtimeOf(fileOf(path))?.[purpose]?.signal;
+    const signal = runtimeAt(path)?.[purpose]?.signal;
     try {
       return signal !== undefined &&
         process.kill(printers?.get(pid) ?? pid, signal);
@@ -45,25 +48,32 @@ export async function busyPrinters(
 ): Promise<Map<number, number>> {
   const printers = new Map<number, number>();
   for (const [pid, path] of system.hasSignals ? tree.programs() : []) {
-    const file = fileOf(path);
-    if (!runtimeOf(file)?.stacks?.running) continue;
+    if (!runtimeAt(path)?.stacks?.running) continue;
     const ids = await threadsIfBusy(pid);
-    if (ids.length > 0) printers.set(pid, ids.at(detectsRaces(file) ? -1 : 0)!);
+    if (ids.length > 0) {
+      printers.set(pid, ids.at(detectsRaces(fileOf(path)) ? -1 : 0)!);
+    }
   }
   return printers;
 }
 
 /** Describes the program of a tree. Wrappers and shells come last among the runtimes. */
 export function coverageOf(tree: ProcessTree): Coverage {
-  const files = tree.programs().map(([, path]) => fileOf(path));
-  const runtime = RUNTIMES.find((one) => files.some(one.recognizes));
+  const paths = tree.programs().map(([, path]) => path);
+  const runtime = RUNTIMES.find((one) => paths.map(runtimeAt).includes(one));
   return {
     runtime: runtime?.name,
     machine: "real",
-    detectsRaces: runtime?.races !== undefined && files.some(detectsRaces),
+    detectsRaces: runtime?.races !== undefined &&
+      paths.map(fileOf).some(detectsRaces),
     hasThreads: true,
     locks: "none-found",
   };
+}
+
+function runtimeAt(path: string): Runtime | undefined {
+  if (!runtimes.has(path)) runtimes.set(path, runtimeOf(fileOf(path)));
+  return runtimes.get(path);
 }
 
 /** macOS gives only the name of a program that was started through the PATH. */
