@@ -3,11 +3,15 @@
  * sent once the node has repeated the output that preceded it, rather than at
  * its original time.
  */
-import { tmpdir } from "node:os";
 import { isClient, isRequest } from "../explain/traffic.ts";
 import { SERVICES } from "../node/reply_limits.ts";
 import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";
+import {
+  createRunFolder,
+  placeIn,
+  removeRunFolder,
+} from "../process/run_folder.ts";
 import type { Envelope } from "../report/text/event_words.ts";
 import { parseLine } from "../runner/envelope.ts";
 import { INIT_MS } from "../runner/set_up.ts";
@@ -90,6 +94,7 @@ export class Replay {
   readonly #waits: ReplayWaits;
   readonly #pairing: Pairing;
   #process: LineProcess | undefined;
+  #folder: string | undefined;
   #exit: ProcessExit | undefined;
   #isCancelled = false;
   /** Resolves when the node sends its next message. */
@@ -150,6 +155,7 @@ export class Replay {
       };
     } finally {
       await this.#stop();
+      if (this.#folder) removeRunFolder(this.#folder);
     }
   }
 
@@ -269,12 +275,13 @@ export class Replay {
   async #start(): Promise<void> {
     await this.#stop(0);
     const { bin: file, args, env } = this.#program;
+    const place = placeIn(this.#folder ??= createRunFolder());
     const counts = () => this.#process === process;
     const process: LineProcess = await LineProcess.start({
       file,
       args,
-      env,
-      cwd: tmpdir(), // as in a test
+      env: { ...place.env, ...env },
+      cwd: place.cwd,
       onLine: (line) => counts() && this.#read(line),
       onLog: (line) => counts() && this.#listener.logged(line),
       onExit: (exit) => {

@@ -1,5 +1,4 @@
 /** Chooses the way to run a program. */
-import { tmpdir } from "node:os";
 import type { Guests } from "./guest.ts";
 import { LineProcess } from "./line_process.ts";
 import type { LockExperiment } from "./lock_experiment.ts";
@@ -8,6 +7,7 @@ import { openNative } from "./native/open.ts";
 import { firstOfMonth } from "./node_clock.ts";
 import { isWebAssembly } from "./program_file.ts";
 import { RealTime } from "./real_time.ts";
+import { createRunFolder, placeIn, removeRunFolder } from "./run_folder.ts";
 import { VirtualProcess } from "./virtual_process.ts";
 import { VirtualTime } from "./virtual_time.ts";
 
@@ -23,6 +23,8 @@ export interface MachineOptions {
   /** Tells tests that run side by side apart, from 0, so that each gets its own core. */
   core?: number | undefined;
   experiment?: LockExperiment | undefined;
+  /** A folder from {@linkcode createRunFolder} for a traced run, if another thread must be able to remove it. */
+  folder?: string | undefined;
 }
 
 /**
@@ -50,22 +52,28 @@ export async function openMachine(
 }
 
 async function guestsFor(
-  { bin, pace, core }: MachineOptions,
+  { bin, pace, core, folder }: MachineOptions,
 ): Promise<Guests | undefined> {
   if (isWebAssembly(bin)) {
     const { openWasiGuests } = await import("./wasi/wasi_guests.ts");
     return openWasiGuests(bin, pace);
   }
-  return pace && await openNative(pace, core);
+  return pace && await openNative(pace, core, folder);
 }
 
 /** @param holdMs Returns the time for which a process's new input is held back. */
 export function realMachine(holdMs?: () => number): Machine {
+  const folder = createRunFolder();
+  const { cwd, env } = placeIn(folder);
   return {
     time: new RealTime(),
-    // Maelstrom starts programs in this directory, too.
     start: (options) =>
-      LineProcess.start({ ...options, holdMs, cwd: tmpdir() }),
-    close() {},
+      LineProcess.start({
+        ...options,
+        holdMs,
+        cwd,
+        env: { ...env, ...options.env },
+      }),
+    close: () => removeRunFolder(folder),
   };
 }

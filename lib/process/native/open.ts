@@ -25,9 +25,13 @@ let tracer: Promise<Tracer | Lack> | undefined;
  * @param core The position of the core to use.
  * @throws {MachineError}
  */
-export async function openNative(pace: Pace, core?: number): Promise<Guests> {
+export async function openNative(
+  pace: Pace,
+  core?: number,
+  folder?: string,
+): Promise<Guests> {
   const loaded = await (tracer ??= loadTracer());
-  if ("tracedGuests" in loaded) return loaded.tracedGuests(pace, core);
+  if ("tracedGuests" in loaded) return loaded.tracedGuests(pace, core, folder);
   throw new MachineError(
     `${loaded.reason}: ${loaded.step}. Or use gyre test in real time, or a program compiled to WebAssembly, ${wasmExample()}`,
   );

@@ -1,4 +1,5 @@
 /** The state of a traced node: its processes and threads, and what they wait for. */
+import { firstProcessId } from "../process_ids.ts";
 import type { Random } from "../../util/random.ts";
 import type { GuestHost } from "../guest.ts";
 import type { ProcessExit } from "../machine.ts";
@@ -128,22 +129,15 @@ export class Thread extends Tracee {
   }
 }
 
-/** Ids start above the kernel's limit, so that a system call that Gyre doesn't translate reaches no other process. */
-const FIRST_ID = 5_000_000;
-/** The distance between the first ids of two nodes. It is prime, so that the ids also differ in their last digits. */
-const ID_DISTANCE = 10_007;
-
 /** The threads and processes of a node. Their ids are the same in each run. */
 export class Tasks {
   /** The living threads, oldest first. */
   readonly threads: Thread[] = [];
-  /** The id of the first process's parent. */
-  readonly outsideId: number;
   #lastId: number;
 
   /** @param index Tells the nodes of a test apart. */
   constructor(index: number) {
-    this.#lastId = this.outsideId = FIRST_ID + index * ID_DISTANCE;
+    this.#lastId = firstProcessId(index) - 1;
   }
 
   get processes(): Process[] {

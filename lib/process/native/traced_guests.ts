@@ -1,13 +1,11 @@
 /** Runs the Linux programs of one test under `ptrace`. */
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import process from "node:process";
 import { variablesFor } from "../../runtimes/runtimes.ts";
 import { Random } from "../../util/random.ts";
 import type { Guests } from "../guest.ts";
 import type { Pace } from "../machine.ts";
 import { NodeClock } from "../node_clock.ts";
+import { createRunFolder, placeIn, removeRunFolder } from "../run_folder.ts";
 import { pinToCore } from "./affinity.ts";
 import { Forks } from "./forks.ts";
 import { libc, syscall } from "./libc.ts";
@@ -30,19 +28,18 @@ let triggers: boolean | undefined;
 export function tracedGuests(
   pace: Pace,
   core?: number,
+  directory: string = createRunFolder(),
   onExec?: TraceSettings["onExec"],
 ): Guests {
   const outputs = new OutputPipes();
   const forks = new Forks();
-  const directory = mkdtempSync(join(tmpdir(), "gyre-nodes-"));
-  const cwd = join(directory, "work");
-  mkdirSync(cwd);
+  const { cwd, env } = placeIn(directory);
   const settings = {
     pace,
     outputs,
     forks,
     cwd,
-    env: variablesFor(process.env, { ...pace, directory }),
+    env: variablesFor({ ...process.env, ...env }, { ...pace, directory }),
     realStartMs: Date.now(),
     onExec,
     hasBreakpoints,
@@ -64,7 +61,7 @@ export function tracedGuests(
       unpin();
       outputs.close();
       forks.close();
-      rmSync(directory, { recursive: true, force: true });
+      removeRunFolder(directory);
     },
   };
 }
@@ -100,7 +97,7 @@ function hasBreakpoints(): boolean {
 /** Traces a trivial program up to its first instruction. */
 function startShell(onExec?: TraceSettings["onExec"]): void {
   const pace = { busyMs: 0, interleaves: false };
-  const guests = tracedGuests(pace, undefined, onExec);
+  const guests = tracedGuests(pace, undefined, undefined, onExec);
   let guest;
   try {
     guest = guests.create({ file: "/bin/sh", args: ["-c", ":"] }, {

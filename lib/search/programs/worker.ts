@@ -13,10 +13,10 @@ const ALIVE_MS = 50;
 let aliveAt = 0;
 
 const say = joinParent<Task, Answer>(async (task) => {
-  const { run, demands, core, stallMs } = task;
+  const { run, demands, core, folder, stallMs } = task;
   try {
     const experiment = run.experiment && new LockExperiment(run.experiment);
-    const machine = await openMachine({ ...run, core, experiment });
+    const machine = await openMachine({ ...run, core, folder, experiment });
     const played = await playRun(run, demands, machine, showLife, stallMs);
     say({ done: packed({ ...played, record: experiment?.record }) });
   } catch (error) {

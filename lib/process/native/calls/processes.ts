@@ -1,4 +1,5 @@
 /** System calls that start, name, end and collect threads and processes. Programs see only virtual ids. */
+import { PARENT_ID } from "../../process_ids.ts";
 import { libc } from "../libc.ts";
 import { ERRNO, EVENT, ints, PTRACE, SIGINFO, viewOf } from "../linux.ts";
 import { hideRealValues } from "../signals.ts";
@@ -109,12 +110,12 @@ function collected({ process }: Thread, pid: number): number {
 export const PROCESS_CALLS: Handlers = {
   getpid: ({ process }) => process.id,
   gettid: ({ id }) => id,
-  getppid: ({ process, node }) => process.parent?.id ?? node.tasks.outsideId,
+  getppid: ({ process }) => process.parent?.id ?? PARENT_ID,
   set_tid_address: ({ id }) => () => id,
   // Process groups exist only here, so that all processes stay in the real one.
   getpgrp: ({ process }) => process.group,
   getpgid: (thread) => processOf(thread, thread.int(0))?.group ?? -ERRNO.ESRCH,
-  getsid: ({ node }) => node.tasks.outsideId,
+  getsid: () => PARENT_ID,
   setsid: ({ process }) => process.group = process.id,
   setpgid(thread) {
     const process = processOf(thread, thread.int(0));

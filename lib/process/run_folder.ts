@@ -1,0 +1,41 @@
+/** The folder of one run. Nodes name files after ids that other runs have too, so runs must not share one. */
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import type { Variables } from "../runtimes/runtime.ts";
+import { MachineError } from "./machine.ts";
+
+/** The nodes' part of the folder. Gyre keeps its own files beside it. */
+const NODES = "tmp";
+
+/**
+ * Creates a folder. Its path always has the same length, so that it doesn't change a node's addresses.
+ *
+ * @throws {MachineError}
+ */
+export function createRunFolder(): string {
+  try {
+    const folder = mkdtempSync(resolve(tmpdir(), "gyre-run-"));
+    mkdirSync(join(folder, NODES));
+    return folder;
+  } catch (error) {
+    const { message } = error as Error;
+    throw new MachineError(
+      `the nodes' temporary folder can't be created: ${message}. Set TMPDIR to a folder that you can write to`,
+    );
+  }
+}
+
+/** Returns a node's working directory, and the variables that make it the temporary one. In Maelstrom, they are the same too. */
+export function placeIn(folder: string): { cwd: string; env: Variables } {
+  const cwd = join(folder, NODES);
+  return { cwd, env: { TMPDIR: cwd, TMP: cwd, TEMP: cwd } };
+}
+
+export function removeRunFolder(folder: string): void {
+  try {
+    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  } catch {
+    // A file that is locked or protected must not cost the run its verdict.
+  }
+}
