@@ -1,11 +1,18 @@
 /** Resolves `--bin` to source that Gyre builds, or to the command that starts a node. */
 import { existsSync, realpathSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
+import process from "node:process";
 import { findProgram, withExtension } from "../process/find_program.ts";
 import { interpreted } from "../process/interpreters.ts";
 import { commandOf, problemWithProgram } from "../process/program_file.ts";
 import { executableFor, staleExecutable } from "../runtimes/executables.ts";
-import type { Caveats, NodeCommand, Source } from "../runtimes/runtime.ts";
+import type {
+  Caveats,
+  NodeCommand,
+  Source,
+  StaleBuild,
+  Variables,
+} from "../runtimes/runtime.ts";
 import { all } from "../runtimes/runtimes.ts";
 import { hasAny, textOf } from "../runtimes/shared/folders.ts";
 import { ProgramError, shownPath } from "../runtimes/shared/toolchain.ts";
@@ -18,21 +25,40 @@ export interface Program extends NodeCommand, Caveats {
   source?: Source;
   /** Set if Gyre has chosen an interpreter or a build, or if the build is old. */
   warning?: string;
+  /** A sentence that continues the warning with what Maelstrom would need. */
+  forMaelstrom?: string | undefined;
 }
 
 /** @throws {UsageError} `bin` is not source, and can't be started either. */
 export function sourceOrProgramOf(
   bin: string | undefined,
   args: readonly string[],
+  env?: Variables,
 ): Program {
   const source = bin ? sourceAt(bin) : undefined;
-  return source ? { source, bin: source.folder, args } : programOf(bin, args);
+  return source
+    ? { source, bin: source.folder, args, ...env && { env } }
+    : programOf(bin, args, env);
 }
 
-/** @throws {UsageError} The file can't be started. */
+/**
+ * @param env The variables of `--env`.
+ * @throws {UsageError} The file can't be started.
+ */
 export function programOf(
   bin: string | undefined,
   args: readonly string[],
+  env?: Variables,
+): Program {
+  const program = commandFor(bin, args, env);
+  return env ? { ...program, env: { ...env, ...program.env } } : program;
+}
+
+/** The variables of the result already take the user's into account. */
+function commandFor(
+  bin: string | undefined,
+  args: readonly string[],
+  given: Variables | undefined,
 ): Program {
   if (bin === undefined || bin === "") {
     throw new UsageError(
@@ -60,9 +86,13 @@ export function programOf(
       `${bin} only exports a node: name the script that runs it, such as main.ts, or use gyre sim --node`,
     );
   }
-  const script = interpreted(path);
+  const script = interpreted(path, given);
   const root = all("scripts").find(({ files }) => files.test(path))
-    ?.importRootOf?.(path);
+    ?.importRootOf?.(
+      path,
+      { ...process.env, ...given },
+      script?.args.length === 1 ? script.bin : undefined,
+    );
   if (root && (script?.bin || !problem && !root.args)) {
     const start = script
       ? {
@@ -79,7 +109,8 @@ export function programOf(
       env: root.env,
       warning: `starting ${bin} with ${
         settings.join(" ")
-      }, so that it finds its imports. Maelstrom needs that, too`,
+      }, so that it finds its imports`,
+      forMaelstrom: "Maelstrom needs that, too",
     };
   }
   if (!problem && !script) {
@@ -92,12 +123,12 @@ export function programOf(
     return {
       bin: script.bin,
       args: [...script.args, ...args.length > 0 ? args : defaultArgs],
-      env,
+      env: env && { ...env, ...given },
       substitute,
       ...forMaelstrom &&
         {
-          warning:
-            `starting ${bin} with ${interpreter}. Maelstrom needs more: ${forMaelstrom}`,
+          warning: `starting ${bin} with ${interpreter}`,
+          forMaelstrom: `Maelstrom needs more: ${forMaelstrom}`,
         },
       ...staleness(path),
     };
@@ -118,15 +149,21 @@ function starting(file: string): Pick<Program, "warning" | "staleBuild"> {
 
 function staleness(
   file: string,
-): Pick<Program, "warning" | "staleBuild"> | undefined {
-  const [staleBuild = staleExecutable(file)] = all("projects")
-    .flatMap((one) => one.staleBuildOf?.(file) ?? []);
+): Pick<Program, "warning" | "forMaelstrom" | "staleBuild"> | undefined {
+  const staleBuild = staleBuildOf(file);
   return staleBuild && {
     staleBuild,
+    forMaelstrom: undefined,
     warning: `starting ${
       shownPath(file)
     }, which is older than its source. ${staleBuild.step}`,
   };
+}
+
+/** Says whether a program is older than the source that Gyre can find for it. */
+export function staleBuildOf(file: string): StaleBuild | undefined {
+  return all("projects").map((one) => one.staleBuildOf?.(file)).find(Boolean) ??
+    staleExecutable(file);
 }
 
 function notInPath(bin: string, interpreter: string): ProgramError {

@@ -167,19 +167,13 @@ async function programFor(
   ): Promise<NodeCommand> => {
     const known = bin === undefined ? program : stated;
     const args = rest.length === 0 ? known?.args ?? [] : rest;
-    const command = await commandOf(path, args);
-    return { ...command, env: { ...command.env, ...known?.env } };
-  };
-  const commandOf = async (
-    path: string,
-    args: readonly string[],
-  ): Promise<NodeCommand> => {
+    const env = known?.env;
     const source = sourceAt(path);
     if (source) {
       const purpose = wait ? "debugger" : "real-time";
-      return { bin: await build(source, purpose, console.error), args };
+      return { bin: await build(source, purpose, console.error), args, env };
     }
-    if (!isWebAssembly(path)) return programOf(path, args);
+    if (!isWebAssembly(path)) return programOf(path, args, env);
     throw new ProgramError(
       "WebAssembly is no ordinary process: name the source, or a native build",
     );

@@ -223,7 +223,7 @@ async function run(
       ? result.history.some(({ unanswered }) => unanswered)
       : mayBeDelay(result, options));
   const step = await linesStep(directory, ended, {
-    args: `test ${withSeed(grading.args, { seed: options.seed })}`,
+    args: `test ${withSeed(grading.args, summary)}`,
     play(options, machine, watch) {
       const repeat = new TestRun(options, machine, { print() {} });
       watch(repeat);

@@ -19,7 +19,7 @@ import { requestOf, unknownChallenge } from "./challenges/arguments.ts";
 import { type Program, sourceOrProgramOf } from "./program.ts";
 import type { Source } from "../runtimes/runtime.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
-import { WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
+import { WORKLOAD_NAMES, WORKLOADS } from "../maelstrom/workloads.ts";
 import { TEST, type TestValues } from "./test_flags.ts";
 import { changedFlags, defaultsOf, withDefaults } from "./test_defaults.ts";
 
@@ -104,8 +104,11 @@ export function testCommandOf(
   const named = program
     ? undefined
     : { bin: values.bin!, args: programArgs, ...env && { env } };
-  const { source, warning, ...command }: Program = program ??
-    sourceOrProgramOf(values.bin, programArgs);
+  const { source, warning, forMaelstrom, ...command }: Program = program ??
+    sourceOrProgramOf(values.bin, programArgs, env);
+  const advice = forMaelstrom && !WORKLOADS[values.workload]?.isOwn
+    ? `. ${forMaelstrom}`
+    : "";
   const ignored = withTrait(TEST.flags, "ignored", given);
   return {
     source,
@@ -117,11 +120,13 @@ export function testCommandOf(
     strict: values.strict,
     json: values.json,
     ignored,
-    warnings: [...ignored.map(hasNoEffect), ...warning ? [warning] : []],
+    warnings: [
+      ...ignored.map(hasNoEffect),
+      ...warning ? [warning + advice] : [],
+    ],
     options: {
       workload: values.workload,
       ...command,
-      ...env && { env: { ...command.env, ...env } },
       named,
       pace: values["virtual-time"] ? USUAL_PACE : undefined,
       date: values.date ?? firstOfMonth(),

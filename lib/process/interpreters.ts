@@ -3,8 +3,9 @@ import { spawnSync } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { parse, posix } from "node:path";
 import process from "node:process";
-import type { Launch, Scripts } from "../runtimes/runtime.ts";
+import type { Launch, Scripts, Variables } from "../runtimes/runtime.ts";
 import { all } from "../runtimes/runtimes.ts";
+import { shownPath } from "../runtimes/shared/toolchain.ts";
 import { quoted } from "../util/shell.ts";
 import { findProgram } from "./find_program.ts";
 import { firstLine, problemWithProgram } from "./program_file.ts";
@@ -25,7 +26,10 @@ export interface InterpretedScript
 }
 
 /** Returns the way to start a script in a known language or with `#!`, if the system can't start it. */
-export function interpreted(path: string): InterpretedScript | undefined {
+export function interpreted(
+  path: string,
+  env: Variables = {},
+): InterpretedScript | undefined {
   if (!existsSync(path) || !statSync(path).isFile()) return undefined;
   const scripts = all("scripts").find(({ files }) => files.test(path));
   const line = firstLine(path);
@@ -33,9 +37,22 @@ export function interpreted(path: string): InterpretedScript | undefined {
   // Only `env` itself can apply the variables of a first line.
   const setsVariables = !isWindows && named.some((word) => /^\w+=/.test(word));
   if (scripts?.launch && !setsVariables) {
-    return asProject(path, scripts.launch, named);
+    return asProject(path, scripts.launch, named, env);
   }
-  return (isWindows ? onWindows : onPosix)(path, scripts, named);
+  const script = (isWindows ? onWindows : onPosix)(path, scripts, named);
+  // A first line that names a version or a path has made the choice.
+  const [name] = withoutEnv(named);
+  const own = script && !setsVariables &&
+    (name === undefined || scriptsOf(name)) &&
+    scripts?.interpreterOf?.(path, { ...process.env, ...env });
+  // A copy from another machine may not start.
+  if (!own || !reportedPath(own, scripts!.printsPath!)) return script;
+  return {
+    interpreter: shownPath(own),
+    bin: own,
+    args: [...withoutEnv(named).slice(1), path],
+    forMaelstrom: `${script.forMaelstrom}, with that environment activated`,
+  };
 }
 
 /** Lets the script's language choose the interpreter. */
@@ -43,6 +60,7 @@ function asProject(
   path: string,
   launch: NonNullable<Scripts["launch"]>,
   words: readonly string[],
+  env: Variables,
 ): InterpretedScript | undefined {
   const named = withoutEnv(words);
   // Unlike macOS, Linux passes all words after `env` as one, unless the first is -S.
@@ -50,7 +68,7 @@ function asProject(
     named.length === words.length - 1;
   const isStartable = named.length > 0 && !isOneWord && !isWindows &&
     !problemWithProgram(path);
-  const launched = launch({ path, named, isStartable, locate });
+  const launched = launch({ path, named, isStartable, locate, env });
   if (launched === undefined) return undefined;
   if (launched.firstLine === undefined) {
     return {
@@ -153,13 +171,17 @@ function locate(name: string): string | undefined {
     (parse(execPath).name === name ? execPath : undefined);
   const input = scriptsOf(name)?.printsPath;
   if (found === undefined || input === undefined) return found;
-  const { file, args, ...quoting } = system.commandOf(found, []);
+  // Without Python, Windows has a program of that name that only points to the Store.
+  return reportedPath(found, input) || (isWindows ? undefined : found);
+}
+
+/** Runs the program with which an interpreter prints its own path. */
+function reportedPath(bin: string, input: string): string | undefined {
+  const { file, args, ...quoting } = system.commandOf(bin, []);
   const { status, stdout } = spawnSync(file, args, {
     ...quoting,
     input,
     encoding: "utf8",
   });
-  const path = status === 0 && stdout.split("\n").at(-1);
-  // Without Python, Windows has a program of that name that only points to the Store.
-  return path || (isWindows ? undefined : found);
+  return status === 0 ? stdout.split("\n").at(-1) : undefined;
 }

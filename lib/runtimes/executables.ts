@@ -13,12 +13,8 @@ import {
   pathsIn,
   textOf,
 } from "./shared/folders.ts";
-import {
-  ProgramError,
-  shownPath,
-  staleBuild,
-  UnreadyProgram,
-} from "./shared/toolchain.ts";
+import { isOlder, staleBuild } from "./shared/stale.ts";
+import { ProgramError, shownPath, UnreadyProgram } from "./shared/toolchain.ts";
 
 /** Folders with dependencies, tests, or a build tool's own programs. */
 const SKIPPED =
@@ -54,12 +50,12 @@ export function executablesIn(
 
 /** Says whether an executable is older than its source. */
 export function staleExecutable(path: string): StaleBuild | undefined {
-  if (!isExecutable(path)) return undefined;
   const { dir, name } = parse(path);
   const check = (sources: string[], command?: string, root = dir) =>
-    sources.some((one) => changedMs(one) > builtMs(path))
+    isOlder(path, sources, builtMs(path))
       ? staleBuild(path, command, root)
       : undefined;
+  if (!isExecutable(path)) return check(listedSources(path));
   for (const { root, command, sources } of toolsFor(dir)) {
     const newer = ownFiles(root).filter((one) =>
       sources.test(one) && changedMs(one) > builtMs(path) &&
@@ -80,6 +76,15 @@ export function staleExecutable(path: string): StaleBuild | undefined {
     FOREIGN.test(one) && parse(one).name === name
   );
   return source ? check([source], compilerCommand(source)) : undefined;
+}
+
+function listedSources(path: string): string[] {
+  try {
+    const file = programFile(path, () => readFileSync(path));
+    return file.has("\0") && runtimeOf(file)?.sourcesOf?.(path, file) || [];
+  } catch {
+    return []; // it is a folder, or can't be read
+  }
 }
 
 /**

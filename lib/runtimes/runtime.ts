@@ -17,6 +17,8 @@ export interface Runtime {
   scripts?: Scripts;
   /** Finds the programs of projects that Gyre doesn't build. */
   projects?: Projects;
+  /** Returns the source files of a program that the user has built, as its compiler has listed them. */
+  sourcesOf?(path: string, file: ProgramFile): string[];
   /**
    * Adds variables to the environment. Each node gets those of all runtimes, as it may be a wrapper.
    *
@@ -155,7 +157,13 @@ export interface Scripts {
    */
   launch?(script: ScriptFile): Launch | undefined;
   /** Returns the settings that a script needs to import the modules of its project, if any. */
-  importRootOf?(path: string): ImportRoot | undefined;
+  importRootOf?(
+    path: string,
+    env: Variables,
+    interpreter?: string,
+  ): ImportRoot | undefined;
+  /** Returns the project's own copy of the usual interpreter, if it has one. */
+  interpreterOf?(path: string, env: Variables): string | undefined;
   /** The usual interpreter, and its arguments before the script. */
   interpreter: readonly [string, ...string[]];
   /** The change with which Maelstrom can start such a file. By default, that is a first line with `#!`. */
@@ -178,6 +186,8 @@ export interface ScriptFile {
   named: readonly string[];
   /** Whether the system can start it. */
   isStartable: boolean;
+  /** The variables of `--env`. */
+  env?: Variables;
   /** Returns the path of an installed interpreter. */
   locate(name: string): string | undefined;
 }
@@ -204,6 +214,8 @@ export interface StaleBuild {
   file: string;
   /** The command that builds it again, and its folder, in words. */
   step: string;
+  /** The script from which it was compiled. */
+  source?: string | undefined;
 }
 
 export interface Projects {

@@ -1,5 +1,6 @@
 /** Picks that come from a repository's own `maelstrom test` commands. */
 import { assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
 import { join, relative } from "node:path";
 import {
   programsFor,
@@ -28,7 +29,10 @@ function check(
     async (folder) => {
       prepare?.(folder);
       const ids = Object.keys(expected);
-      const { picks } = await programsFor([...ids, "6a"], ["all"], folder);
+      const { error } = console;
+      console.error = () => {};
+      const { picks } = await programsFor([...ids, "6a"], ["all"], folder)
+        .finally(() => console.error = error);
       const texts = picks.slice(0, -1).map(({ program, stated, isForAll }) =>
         [
           ...Object.entries(stated?.env ?? {}).map((pair) => pair.join("=")),
@@ -77,6 +81,66 @@ test("a command that needs more than plain variables is skipped", async () => {
     ]
   ) await check({ ...TWO, "test.sh": text }, { 1: "-" });
 });
+
+test("a command is skipped if it depends on a feature of Make that Gyre doesn't model", async () => {
+  const rule = `a:\n\t${ECHO} x.py -- $(MODE)\n`;
+  const make = (text: string, pick: string) =>
+    check({ ...TWO, Makefile: `MODE = one\n${text}` }, { 1: pick });
+  for (
+    const text of [
+      "a: MODE = two",
+      "a: export OTHER := two",
+      "%: MODE = two",
+      "c: MODE = two\nc: b\nb: a",
+      "export MODE",
+      "export",
+      ".ONESHELL:",
+      ".EXPORT_ALL_VARIABLES:",
+      "-include local.mk",
+      "MODE = two",
+      "override MODE = two",
+      "define MODE\ntwo\nendef",
+      "ifdef CI\n\texport OTHER = two\nendif",
+      "b:\n\t$(MAKE) a MODE=two",
+      "b:\n\t$(eval MODE = two)",
+    ]
+  ) {
+    await make(`${text}\n${rule}`, "-");
+    await make(rule + text, "-");
+  }
+  await make(`ifdef CI\n${rule}endif`, "-");
+  await make(`${rule}export OTHER = two`, "-");
+  await make(`export OTHER = two\n${rule}`, "OTHER=two x.py one");
+  for (
+    const text of [
+      ".PHONY: a b\nb: MODE = two",
+      "a: ## MODE=two",
+      "ifdef CI\nOTHER = two\nendif",
+      "export PATH",
+      "a: $(FILES:.c=.o)",
+    ]
+  ) await make(`${text}\n${rule}`, "x.py one");
+});
+
+test("Gyre says where it has skipped a challenge's command", () =>
+  inFolder(
+    {
+      "x.py": NODE,
+      Makefile: `a: M = 1\na:\n\t${ECHO} x.py -- $(M)\nb:\n\t${IDS} x.py -- 2`,
+    },
+    async (folder) => {
+      let said = "";
+      await withProgramFor("1", folder, () =>
+        Promise.resolve(), (text) =>
+        said += text);
+      match(said, /^skipping the command in .*Makefile:3, /);
+      const { picks } = await programsFor(["1"], ["all"], folder);
+      assertEquals(picks, [{
+        program: undefined,
+        candidates: [join(folder, "x.py")],
+      }]);
+    },
+  ));
 
 test("a command can't name a program outside the repository", () =>
   inFolder({ "far.py": NODE }, (outside) => {

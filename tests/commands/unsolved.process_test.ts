@@ -8,6 +8,7 @@ import {
 } from "../../lib/commands/challenges/table.ts";
 import { examiner } from "../../lib/runner/knowledge.ts";
 import type { Reaction } from "../../lib/runner/reaction.ts";
+import { gyre } from "../inspect/runs.ts";
 import { outcome } from "../support/outcome.ts";
 import { test } from "../support/permissions.ts";
 import { root } from "../support/root.ts";
@@ -192,6 +193,20 @@ test("unsolved: only rows that the user has not named are left out, and a usage 
       "-- ARGUMENTS",
     ]);
     match((await gyre("1")).stdout, /usage: MODE[^]*-- ARGUMENTS/);
+  }));
+
+test("the command for the details shows the table's own runs", () =>
+  inFolder({
+    "main.js": "throw Error(`id ${crypto.randomUUID()}`)",
+    "deno.json": "{}",
+  }, async (cwd) => {
+    const { stdout } = await gyre(cwd, ["test", "1", "3a", "--bin=main.js"]);
+    const [, error] = /^3a .*(id [\w-]{8})/m.exec(stdout)!;
+    const [, file] = /details of 3a: .* show ['"]?([^'"\n]+)/.exec(stdout)!;
+    match(
+      (await gyre(cwd, ["show", file!])).stdout,
+      RegExp(`== 3a\n[^]*${error}`),
+    );
   }));
 
 Deno.test("a table fits the terminal, with the details of one failure and the limits of a pass", () => {

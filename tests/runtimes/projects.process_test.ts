@@ -77,20 +77,22 @@ test({
       port: 0,
       onListen() {},
     }, () => new Response(WIRE, { headers }));
-    const imports = {
-      wire: `http://127.0.0.1:${server.addr.port}/${crypto.randomUUID()}.ts`,
-    };
-    const files = {
-      "echo.ts": 'import { serve } from "wire";\nserve();',
-      "deno.json": JSON.stringify({ imports }),
-    };
-    await inFolder(files, async (folder) => {
-      const { stdout, stderr } = await gyre(folder, [
-        ...ECHO,
-        "--virtual-time",
-      ]);
-      match(stdout + stderr, /echo: passed/);
-    });
+    for (const line of ["", "#!/usr/bin/env -S deno run -qA --seed 1\n"]) {
+      const imports = {
+        wire: `http://127.0.0.1:${server.addr.port}/${crypto.randomUUID()}.ts`,
+      };
+      const files = {
+        "echo.ts": `${line}import { serve } from "wire";\nserve();`,
+        "deno.json": JSON.stringify({ imports }),
+      };
+      await inFolder(files, async (folder) => {
+        const { stdout, stderr } = await gyre(folder, [
+          ...ECHO,
+          "--virtual-time",
+        ]);
+        match(stdout + stderr, /echo: passed/);
+      });
+    }
   },
 });
 
@@ -149,6 +151,35 @@ test("a script runs as its first line says, unless that line can't work", () =>
       assertEquals(command(line, true), executable, line);
     }
   }));
+
+test({
+  name: "a script that loads starts even if deno cache fails",
+  ignore: Deno.build.os === "windows",
+  fn: () =>
+    inFolder({
+      "a.ts": "",
+      "deno": '#!/bin/sh\necho "error: in $1" >&2; test $1 = run',
+    }, (folder) => {
+      const locate = (name: string) => join(folder, name);
+      const script = {
+        path: locate("a.ts"),
+        named: [],
+        isStartable: false,
+        locate,
+      };
+      assertEquals(launch(script)!.interpreter, "deno");
+    }),
+});
+
+test("a script that loads is not refused for a package that it doesn't need", async () => {
+  assertEquals(
+    await interpreterOf({
+      "a.js": 'try {\nrequire("gone");\n} catch {}',
+      "package.json": '{"dependencies":{"gone":"1"}}',
+    }),
+    "node",
+  );
+});
 
 test("a script that lacks something gets the command that installs it", async () => {
   match(

@@ -2,8 +2,11 @@
 import { assertEquals } from "@std/assert";
 import { match, throws } from "node:assert/strict";
 import { join, relative } from "node:path";
-import { withProgramFor } from "../../lib/commands/challenges/programs.ts";
-import { programOf } from "../../lib/commands/program.ts";
+import {
+  programsFor,
+  withProgramFor,
+} from "../../lib/commands/challenges/programs.ts";
+import { programOf, staleBuildOf } from "../../lib/commands/program.ts";
 import { launch } from "../../lib/runtimes/javascript/launch.ts";
 import { GO, inFolder, PYTHON } from "../commands/folder.ts";
 import { gyre } from "../inspect/runs.ts";
@@ -140,6 +143,53 @@ test({
       "main.rb",
     );
   },
+});
+
+test("compiled JavaScript says if it is out of date, and gives way to its source", async () => {
+  const node = "process.stdin.on();";
+  const imports = `import "./b.js";\n${node}`;
+  // The first file is the program, and the last one gets an edit.
+  const cases: [Record<string, string>, pick: string][] = [
+    [{ "build/echo.js": node, "src/echo.ts": node }, "src/echo.ts"],
+    [{ "echo.js": node, "echo.ts": node }, "echo.ts"],
+    [{
+      "js/echo.js": imports,
+      "js/b.js": "",
+      "tsconfig.json": '{"compilerOptions":{"rootDir":"ts","outDir":"js"}}',
+      "ts/echo.ts": imports,
+      "ts/b.ts": "",
+    }, "ts/echo.ts"],
+    [{ "out/echo.js": node, "echo.ts": imports, "b.ts": "" }, "echo.ts"],
+    [{
+      "echo.js": `${node}\n//# sourceMappingURL=map`,
+      "map": '{"sources":["b.ts"]}',
+      "b.ts": "",
+    }, "echo.js"],
+    [{ "echo.js": node, "echo.ts": `import "./gone.ts";\n${node}` }, "echo.js"],
+  ];
+  for (const [files, pick] of cases) {
+    await inFolder(
+      { ...files, "deno.json": "{}", "other.ts": "" },
+      async (folder) => {
+        const paths = Object.keys(files).map((name) => join(folder, name));
+        for (const path of paths) Deno.utimeSync(path, 1, 1);
+        assertEquals(staleBuildOf(paths[0]!), undefined);
+        Deno.utimeSync(paths.at(-1)!, 2, 2);
+        match(programOf(paths[0], []).warning!, /older than its source/);
+        const { picks } = await programsFor(["1"], ["all"], folder);
+        const single = await withProgramFor(
+          "1",
+          folder,
+          (one) => Promise.resolve(one),
+          () => {},
+        );
+        assertEquals(
+          [picks[0]!.program, single],
+          Array(2).fill(join(folder, pick)),
+        );
+      },
+    );
+  }
 });
 
 test("source that isn't built gets a command that can build it", async () => {

@@ -2,6 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { staleBuildOf } from "../../lib/commands/program.ts";
 import { LogErrors } from "../../lib/runner/log_errors.ts";
 import { ThreadEvidence } from "../../lib/runner/threads/evidence.ts";
 import { go } from "../../lib/runtimes/go/go.ts";
@@ -227,4 +228,57 @@ Deno.test("projects: verdicts, rows and JSON say which executable is older than 
     JSON.parse(await output("test 1 --json")).staleBuild.file,
     "echo",
   );
+});
+
+/** Whether a build counts as old while one file is newer. */
+function isStaleAfter(
+  { folder }: Project,
+  build: string,
+  file: string,
+): boolean {
+  const later = new Date(Date.now() + 60_000);
+  Deno.utimeSync(`${folder}/${file}`, later, later);
+  const stale = staleBuildOf(`${folder}/${build}`);
+  Deno.utimeSync(`${folder}/${file}`, 1, 1);
+  return stale !== undefined;
+}
+
+Deno.test("projects: a binary in Go or Rust is old only after an edit of its own files", async () => {
+  const files = {
+    "go.mod": "module app\ngo 1.21",
+    "a/main.go": 'package main\nimport "app/lib"\nfunc main() { lib.F() }',
+    "a/a_test.go": "package main",
+    "lib/lib.go": "package lib\nfunc F() { println(n) }",
+    "lib/n.go": "package lib\nconst n = 1",
+    "main.go": "package main\nfunc main() {}",
+    "Cargo.toml": '[package]\nname = "a"\nversion = "0.1.0"',
+    "src/main.rs": "mod m; fn main() {}",
+    "src/m.rs": "",
+    "src/unused.rs": "",
+  };
+  using project = new Project(files);
+  const sourcesOf = (build: string) =>
+    Object.keys(files).filter((file) => isStaleAfter(project, build, file));
+  for (const flag of ["-ldflags=-s", "-trimpath"]) {
+    await logOf(project, `go build ${flag} -o bin/a ./a`);
+    assertEquals(sourcesOf("bin/a"), ["a/main.go", "lib/lib.go", "lib/n.go"]);
+  }
+  await logOf(project, "cargo build --target-dir target");
+  assertEquals(sourcesOf("target/debug/a"), ["src/main.rs", "src/m.rs"]);
+});
+
+Deno.test("projects: a committed build is old only if its source has changed since", async () => {
+  using project = new Project({ "a.js": "", "a.ts": "" });
+  const commit =
+    "git add . && git -c user.name=a -c user.email=a@example.com commit -m a";
+  for (
+    const [command, isStale] of [
+      [`git init && ${commit}`, false],
+      ["echo 1 > a.ts", true],
+      [commit, true],
+    ] as const
+  ) {
+    await logOf(project, command);
+    assertEquals(isStaleAfter(project, "a.js", "a.ts"), isStale, command);
+  }
 });

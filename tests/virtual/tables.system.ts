@@ -1,5 +1,6 @@
 /** The tables of repositories in Go and Python whose names don't tell everything. */
 import { match } from "node:assert/strict";
+import { GYRE } from "./native/gyre.ts";
 import { Project } from "./project.ts";
 
 const ALL = "test all --bin . --time-limit 0.3";
@@ -58,4 +59,31 @@ Deno.test("tables: the folder's own program gets the open challenges that it kno
     project.write({ "main.go": `package main\nfunc main() { ${body} }` });
     match((await project.gyre(ALL)).stdout, /^1 +no program\n2 .* passed/);
   }
+});
+
+Deno.test("tables: Python gets the project's .venv, and both its own and the user's PYTHONPATH", async () => {
+  using project = new Project({
+    "shared.py": SERVE,
+    "extra/mine.py": "",
+    "1-echo/main.py":
+      "import sys\nimport mine\nimport shared\nsys.exit('in ' + sys.prefix)",
+  });
+  await project.run(["python3", "-m", "venv", "--without-pip", ".venv"]);
+  const output = async (VIRTUAL_ENV = "") =>
+    (await project.run(
+      [
+        ...GYRE,
+        "test",
+        "1",
+        "--bin=1-echo/main.py",
+        "--virtual-time",
+        `--env=PYTHONPATH=${project.folder}/extra`,
+      ],
+      { VIRTUAL_ENV, CONDA_PREFIX: "" },
+    )).stdout;
+  match(await output(), / in \/.*\.venv/);
+  match(await output("/other"), / in \/(?!.*\.venv)/);
+  Deno.removeSync(`${project.folder}/.venv/bin/python`);
+  project.write({ ".venv/bin/python": "damaged" });
+  match(await output(), / in \/(?!.*\.venv)/);
 });

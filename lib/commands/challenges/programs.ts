@@ -1,4 +1,5 @@
 /** Chooses the program for each challenge from the folder of `--bin`. */
+import { join, relative, resolve } from "node:path";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
 import { type Found, programsIn } from "../../runtimes/programs.ts";
 import {
@@ -6,7 +7,9 @@ import {
   ProgramError,
 } from "../../runtimes/shared/toolchain.ts";
 import { sourceAt } from "../../runtimes/source.ts";
+import { groupBy } from "../../util/group_by.ts";
 import { quoted } from "../../util/shell.ts";
+import { programOf, staleBuildOf } from "../program.ts";
 import {
   fits,
   type NamedFile,
@@ -39,15 +42,18 @@ export async function withProgramFor<Task>(
   const isChallenge = id !== undefined && CHALLENGES.has(id);
   const found = isChallenge || !sourceAt(bin) ? programsIn(bin) : [];
   const files = withNames(found, bin);
+  const newest = (program: string) => newestFor(program, bin, warn);
   if (isChallenge) {
     const [own] = await picksFor([id], [id], bin, found, warn);
     if (own?.program && own.stated) {
       warn(`the program for challenge ${id} is ${programText(own)}`);
-      return await prepare(own.program, own.stated);
+      return await prepare(newest(own.program), own.stated);
     }
   }
   if (files.length === 0) return await prepare(bin);
-  if (!isChallenge) return await prepare(withoutChallenge(bin, files, warn));
+  if (!isChallenge) {
+    return await prepare(newest(withoutChallenge(bin, files, warn)));
+  }
   const picked = pickNamed(id, files);
   const { program, candidates } = picked;
   // If the matching files are in a language that Gyre doesn't compile, building
@@ -76,7 +82,26 @@ export async function withProgramFor<Task>(
     );
   }
   if (program !== bin) warn(`the program for challenge ${id} is ${program}`);
-  return await prepare(program);
+  return await prepare(newest(program));
+}
+
+/** Replaces an old build that Gyre has picked with its source, if Gyre can start that. */
+function newestFor(
+  program: string,
+  bin: string,
+  warn: (text: string) => void,
+): string {
+  const found = program !== bin && staleBuildOf(resolve(program))?.source;
+  if (!found) return program;
+  const source = join(bin, relative(bin, found));
+  try {
+    programOf(source, []);
+  } catch (error) {
+    if (error instanceof ProgramError) return program;
+    throw error;
+  }
+  warn(`${program} is out of date, so Gyre tests ${source}`);
+  return source;
 }
 
 /**
@@ -133,6 +158,10 @@ export async function programsFor(
     (named.includes("all") && !offered.includes(bin) && isRunnable(file) ||
       unsolved.some((id) => fits(file, id)))
   );
+  for (const [program, same] of groupBy(picks, (one) => one.program)) {
+    const newest = program && newestFor(program, bin, warn);
+    for (const picked of same) picked.program = newest;
+  }
   return { picks, others: others.map(({ path }) => path) };
 }
 
@@ -153,8 +182,11 @@ async function picksFor(
       sourceAt(bin) && !named.includes("all"));
   const top = isBin && isProgram(files) &&
     programsOf(files).find(({ isAtTop }) => isAtTop)!.path;
-  const statements = (await statementsIn(bin, found, warn))
+  const commands = (await statementsIn(bin, found, warn))
     .map((one) => one.program === top ? { ...one, program: bin } : one);
+  const statements = commands.filter(({ isSkipped }) => !isSkipped);
+  const skippedFor = (id: string) =>
+    commands.find((one) => one.isSkipped && one.ids.includes(id));
   const main = mainProgramOf(files);
   // A first solution such as echo.py often answers any request, so it is not asked about others.
   const isAlone = main && !main.ignoresInput && main.numbers.length === 0 &&
@@ -167,8 +199,20 @@ async function picksFor(
     const isExact = files.some(({ path, ids }) =>
       path === picked.program && (id.length === 1 || ids.includes(id))
     );
-    return pickStated(id, statements, picked, isExact);
+    const stated = pickStated(id, statements, picked, isExact);
+    // A skipped command still shows that the challenge has a solution.
+    return stated.candidates.length === 0 && skippedFor(id)
+      ? { program: undefined, candidates: picked.candidates }
+      : stated;
   });
+  const skipped = ids.filter((_, i) => !picks[i]!.stated).map(skippedFor).find(
+    Boolean,
+  )?.stated.origin;
+  if (skipped) {
+    warn(
+      `skipping the command in ${skipped.file}:${skipped.line}, because only running it would tell its arguments and variables. If your program needs some, add --env NAME=VALUE or -- ARGUMENTS`,
+    );
+  }
   // Learners often solve the first challenges in the folder's own program, and add others later.
   const own = programsOf(files).find(({ isAtTop, numbers }) =>
     isAtTop && numbers.length === 0

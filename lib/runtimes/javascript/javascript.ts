@@ -4,6 +4,7 @@ import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Crash, Runtime, Variables } from "../runtime.ts";
 import { findExceptions, isException } from "../shared/stacks.ts";
+import { staleBuildOf } from "./compiled.ts";
 import { launch } from "./launch.ts";
 import { observer } from "./observer.ts";
 import { probe } from "./probe.ts";
@@ -31,7 +32,7 @@ export const javascript: Runtime = {
     interpreter: ["node"],
     launch,
   },
-  projects,
+  projects: { ...projects, staleBuildOf },
   variables: (env, virtual) =>
     virtual === undefined ? env : {
       DENO_NO_UPDATE_CHECK: "1",

@@ -1,12 +1,17 @@
 /** Starts JavaScript and TypeScript as their project does: with Deno, Bun, Node.js, tsx or ts-node. */
-import { spawnSync, type SpawnSyncReturns } from "node:child_process";
+import {
+  spawnSync,
+  type SpawnSyncOptions,
+  type SpawnSyncReturns,
+} from "node:child_process";
 import { isBuiltin } from "node:module";
+import { tmpdir } from "node:os";
 import { dirname, isAbsolute, posix } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { system } from "../../process/system/system.ts";
 import type { Launch, ScriptFile } from "../runtime.ts";
-import { ancestorsOf, hasAny, isFile } from "../shared/folders.ts";
+import { hasAny, isFile } from "../shared/folders.ts";
 import {
   ProgramError,
   shownPath,
@@ -26,15 +31,20 @@ import {
 
 /** As in Node.js, a script gets all permissions, and its imports need no extensions. */
 const DENO_ARGUMENTS = ["run", "-A", "--unstable-sloppy-imports"];
-const PERMISSION = /^(-[ARWNESIP]|--(allow-|deny-|permission-set))/;
-/** The arguments of `deno run` that `deno cache` doesn't take. */
-const ONLY_FOR_RUN =
-  /^(run$|-[ARWNESP]|--(allow-(?!import)|deny-|v8-flags|no-prompt))/;
+const PERMISSION = /^(-q?[ARWNESIP]|--(allow-|deny-|permission-set))/;
+/** The flags of `deno run` that tell where its imports come from. */
+const FOR_IMPORTS =
+  /^(-[cI]|--((no-)?(config|lock|remote|npm)|import-map|cert|cached-only|frozen|vendor|node-modules-dir|conditions|env-file|(allow|deny)-import|unstable-[\w-]+))(=|$)/;
 /** The flags with which Node.js loads a module first. The group is set for an ES module. */
 const PRELOAD = /^(?:-r|--require|(--import|--(?:experimental-)?loader))$/;
 /** A flag and its module that may teach Node.js TypeScript. */
 const LOADER = /tsx|ts-node|loader|register|import/;
 const RUNNER_NAME = /(?<![.\w])(tsx|ts-node)\b/;
+/** A script that still runs after this time has loaded, in ms. */
+const LOAD_MS = 5000;
+
+/** The errors of trial starts, by their commands. A table asks once for each row. */
+const loadErrors = new Map<string, string>();
 
 interface Script extends ScriptFile {
   isTypeScript: boolean;
@@ -74,7 +84,7 @@ export function launch(file: ScriptFile): Launch | undefined {
     own,
   );
   if (name === "deno") cacheImports(script, launched);
-  else if (name !== "bun") checkPackages(script); // Bun installs them by itself
+  else if (name !== "bun") checkPackages(script, launched); // Bun installs them by itself
   return isStartable ? undefined : launched;
 }
 
@@ -134,7 +144,7 @@ function asProject(script: Script): Launch {
   if (wanted === "deno") return withDeno(script, flags);
   if (wanted === "bun" && (needs.bun || locate("bun"))) {
     const launched = withInterpreter(script, "bun", flags.flatMap(wordsOfFlag));
-    checkPackages(script);
+    checkPackages(script, launched);
     return launched;
   }
   return wanted && withRunner(script, wanted, flags) ||
@@ -163,7 +173,6 @@ function withSubstitute(
       PRELOAD.test(name) && !RUNNER_NAME.test(value)
     );
   const withNode = () => {
-    checkPackages(script);
     const kept = wanted === "node"
       ? flags.filter(([name]) => !/-types$/.test(name))
       : [];
@@ -171,6 +180,7 @@ function withSubstitute(
       ? withRunner(script, "tsx", kept) ?? withRunner(script, "ts-node", [])
       : withRunner(script, "node", kept);
     if (launched) return launched;
+    checkPackages(script);
     throw new UnreadyProgram(
       script.path,
       missing ?? "tsx",
@@ -245,14 +255,15 @@ function withRunner(
     ? words
     : RUNNERS[name]?.(project, flags, locate(name));
   if (!args && !locate(name)) return undefined;
-  checkPackages(script);
-  return {
+  const launched = {
     ...withInterpreter(script, args ? "node" : name, args ?? words),
     ...(isTypeScript || flags.length > 0) &&
       { env: settingsOf(project, flags) },
     interpreter: name,
     firstLine: [name],
   };
+  checkPackages(script, launched);
+  return launched;
 }
 
 /**
@@ -273,7 +284,7 @@ function resolved({ path, project, locate }: Script, flag: Flag): Flag[] {
       isImport ? "import.meta" : "require"
     }.resolve(process.argv[1]))`,
     value,
-  ], project.folder);
+  ], { cwd: project.folder });
   if (status === 0) return [[name, stdout.trim()]];
   if (RUNNER_NAME.test(value)) return [];
   if (!project.packages.some((one) => value.startsWith(one))) return [flag];
@@ -306,15 +317,18 @@ function withInterpreter(
     : new UnreadyProgram(path, name, `npm install --global ${name}`);
 }
 
-/** @throws {UnreadyProgram} The script imports a package of its `package.json` that is not installed. */
-function checkPackages({ path, project, needs }: Script): void {
-  const isElsewhere = process.env["NODE_PATH"] ||
-    ancestorsOf(project.folder).some((one) => hasAny(one, [".pnp.cjs"]));
+/**
+ * @param launched The command that must confirm the lack, if there is one.
+ * @throws {UnreadyProgram} The script imports a package of its `package.json` that is not installed.
+ */
+function checkPackages(script: Script, launched?: Launch): void {
+  const { path, project, needs } = script;
   const missing = needs.packages.find((name) =>
     project.packages.includes(name) && !isBuiltin(name) &&
-    !installed(project, `${name}/package.json`)
+    !installed(project, `${name}/package.json`) &&
+    (!launched || failsWith(name, script, launched))
   );
-  if (missing === undefined || isElsewhere) return;
+  if (missing === undefined) return;
   const manager = project.hasDenoJson ? "deno" : project.manager;
   throw new UnreadyProgram(
     path,
@@ -325,27 +339,63 @@ function checkPackages({ path, project, needs }: Script): void {
 }
 
 /** Lets Deno download the imports. Virtual time has no network, and in real time `init` could time out. */
-function cacheImports(script: Script, { bin, args }: Launch): void {
+function cacheImports(script: Script, launched: Launch): void {
   const { path } = script;
-  const kept = args.map((arg) =>
-    arg.replace(/^(-A|--allow-all)$/, "--allow-import")
-  ).filter((arg) => !ONLY_FOR_RUN.test(arg));
-  const { status, stderr } = run(bin, ["cache", ...kept], dirname(path));
-  // If Deno refuses an argument of the first line, the node loads its imports itself.
-  if (!status || /^Usage: /m.test(stderr)) return;
-  checkPackages(script);
+  const args = launched.args.slice(0, -1);
+  const flags = args.flatMap((arg, i) => {
+    if (/^(-[a-zA-Z]*A[a-zA-Z]*|--allow-all)$/.test(arg)) {
+      return "--allow-import";
+    }
+    const flag = /^(-|run$)/.test(arg) ? arg : args[i - 1] ?? "";
+    return FOR_IMPORTS.test(flag) ? arg : [];
+  });
+  const { status, stderr } = run(
+    launched.bin,
+    ["cache", ...flags, path],
+    { cwd: dirname(path) },
+  );
+  // The node may not need what is missing, such as a module with types.
+  const [error] = status && /^error: .*/m.exec(stderr) || [];
+  if (!error || !failsWith(error, script, launched)) return;
+  checkPackages(script, launched);
   throw new UnbuiltProgram(
     `Deno can't load ${shownPath(path)} and its imports`,
     stderr.replace(/^Download .*\n/gm, "").trimEnd(),
   );
 }
 
+/** Starts a script without input. Returns whether it fails with an error that contains a text. */
+function failsWith(text: string, script: Script, launched: Launch): boolean {
+  const env = { ...launched.env, ...script.start?.env, ...script.env };
+  const key = JSON.stringify([launched, env]);
+  if (!loadErrors.has(key)) {
+    const { status, stderr } = run(launched.bin, launched.args, {
+      cwd: tmpdir(),
+      env,
+      timeout: LOAD_MS,
+      killSignal: "SIGKILL",
+    });
+    loadErrors.set(key, status ? stderr : "");
+  }
+  return loadErrors.get(key)!.includes(text);
+}
+
 function run(
   bin: string,
   words: readonly string[],
-  cwd?: string,
+  options: SpawnSyncOptions = {},
 ): SpawnSyncReturns<string> {
   const { file, args, ...quoting } = system.commandOf(bin, words);
-  const env = { ...process.env, NO_COLOR: "1", RUST_BACKTRACE: "0" };
-  return spawnSync(file, args, { ...quoting, cwd, env, encoding: "utf8" });
+  const env = {
+    ...process.env,
+    ...options.env,
+    NO_COLOR: "1",
+    RUST_BACKTRACE: "0",
+  };
+  return spawnSync(file, args, {
+    ...quoting,
+    ...options,
+    env,
+    encoding: "utf8",
+  });
 }

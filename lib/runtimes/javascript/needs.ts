@@ -11,6 +11,8 @@ const COMMON_JS =
 const ENDINGS = ["", ".ts", ".js", "/index.ts", "/index.js"];
 
 export interface Needs {
+  /** The script, and its own modules. */
+  files: string[];
   /** The names of the imported packages. */
   packages: string[];
   deno: boolean;
@@ -40,6 +42,7 @@ export function needsOf(script: string): Needs {
     texts.some((text) => use.test(text)) &&
     !texts.some((text) => unless.test(text));
   return {
+    files: [...files],
     packages: [
       ...new Set([...names].map((name) => /^(@[^/]*\/)?[^/]*/.exec(name)![0])),
     ],

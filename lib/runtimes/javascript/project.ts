@@ -114,7 +114,7 @@ export function installed(
   );
 }
 
-function manifestAt(path: string): Record<string, unknown> {
+export function manifestAt(path: string): Record<string, unknown> {
   try {
     return Object(JSON.parse(textOf(path).replace(JSONC, "$1")));
   } catch {

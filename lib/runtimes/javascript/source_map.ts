@@ -63,7 +63,20 @@ function unmoved({ file, code }: Script): Origin[][] {
     : [];
 }
 
-function fromMap({ file, mapUrl }: Script): Origin[][] {
+/** Returns the user's files that the source map of a file names. */
+export function mappedFiles(file: string): string[] {
+  const [, mapUrl] = /^\/\/# sourceMappingURL=(.+)/m.exec(textOf(file)) ?? [];
+  try {
+    return mapUrl ? readMap(file, mapUrl).files.filter(isOwn) : [];
+  } catch {
+    return []; // the source map is missing or damaged
+  }
+}
+
+function readMap(
+  file: string,
+  mapUrl: string,
+): { files: string[]; mappings: string } {
   const isInline = mapUrl.startsWith("data:");
   const base = new URL(isInline ? "" : mapUrl, pathToFileURL(file));
   const map: { sources: string[]; sourceRoot?: string; mappings: string } = JSON
@@ -77,8 +90,13 @@ function fromMap({ file, mapUrl }: Script): Origin[][] {
       new URL(map.sourceRoot ? `${map.sourceRoot}/${name}` : name, base),
     )
   );
+  return { files, mappings: map.mappings };
+}
+
+function fromMap({ file, mapUrl }: Script): Origin[][] {
+  const { files, mappings } = readMap(file, mapUrl);
   let [source, line] = [0, 1];
-  return map.mappings.split(";").map((segments) => {
+  return mappings.split(";").map((segments) => {
     let column = 0;
     return segments.split(",").filter(Boolean).map(numbersIn).map((steps) => {
       column += steps[0]!;

@@ -10,10 +10,10 @@ import {
   pathsIn,
   textOf,
 } from "../shared/folders.ts";
+import { isOlder, staleBuild } from "../shared/stale.ts";
 import {
   ProgramError,
   shownPath,
-  staleBuild,
   UnreadyProgram,
 } from "../shared/toolchain.ts";
 import { type Jar, readJar } from "./jar.ts";
@@ -91,8 +91,7 @@ export const projects: Projects = {
     const manifest = MANIFESTS.map((one) => textOf(join(folder, one))).join();
     const names = manifest.match(/(?<=["']:|<artifactId>)[\w.-]+/g) ?? [];
     const modules = [folder, ...names.map((name) => join(root, name))];
-    return Math.max(...modules.flatMap(sourcesIn).map(changedMs)) >
-        builtMs(file)
+    return isOlder(file, modules.flatMap(sourcesIn), builtMs(file))
       ? staleBuild(file, command, root)
       : undefined;
   },

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
-import type { ImportRoot } from "../runtime.ts";
+import type { ImportRoot, Variables } from "../runtime.ts";
 import { ancestorsOf, isFile, pathsIn, textOf } from "../shared/folders.ts";
 
 /** Captures the package of an import. A relative import has none. */
@@ -13,7 +13,11 @@ const FIND =
   "import sys, importlib.util as u; sys.exit(0 if all(map(u.find_spec, sys.argv[1:])) else 3)";
 
 /** Returns `undefined` if the script finds its imports by itself, or if they aren't in the working directory. */
-export function importRootOf(path: string): ImportRoot | undefined {
+export function importRootOf(
+  path: string,
+  env: Variables,
+  python: string = process.platform === "win32" ? "python" : "python3",
+): ImportRoot | undefined {
   const text = textOf(path);
   if (text.includes("sys.path")) return undefined;
   const [own, ...outer] = ancestorsOf(dirname(path)) as [string, ...string[]];
@@ -25,7 +29,7 @@ export function importRootOf(path: string): ImportRoot | undefined {
       sep,
       ".",
     );
-    return { env: variablesFor(root), args: ["-m", module] };
+    return { env: variablesFor(root, env), args: ["-m", module] };
   }
   const wanted = (folder: string) =>
     names.filter((name) => hasModule(folder, name) && !hasModule(own, name));
@@ -34,11 +38,11 @@ export function importRootOf(path: string): ImportRoot | undefined {
   );
   if (root === undefined) return undefined;
   // A file such as uuid.py must not hide the module that the script means.
-  const python = process.platform === "win32" ? "python" : "python3";
   const { status } = spawnSync(python, ["-c", FIND, ...wanted(root)], {
     cwd: tmpdir(),
+    env,
   });
-  return status === 3 ? { env: variablesFor(root) } : undefined;
+  return status === 3 ? { env: variablesFor(root, env) } : undefined;
 }
 
 function hasModule(folder: string, name: string): boolean {
@@ -46,9 +50,9 @@ function hasModule(folder: string, name: string): boolean {
     pathsIn(join(folder, name)).some((path) => path.endsWith(".py"));
 }
 
-function variablesFor(root: string): ImportRoot["env"] {
+function variablesFor(root: string, env: Variables): Variables {
   return {
-    PYTHONPATH: [process.env["PYTHONPATH"], root].filter(Boolean).join(
+    PYTHONPATH: [env["PYTHONPATH"], root].filter(Boolean).join(
       delimiter,
     ),
   };

@@ -4,6 +4,7 @@ import process from "node:process";
 import type { Crash, Frame, Runtime, Wait } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
 import { borderOf, findExceptions, placesOf } from "../shared/stacks.ts";
+import { interpreterOf } from "./environment.ts";
 import { importRootOf } from "./imports.ts";
 import { isLibrary } from "./libraries.ts";
 import { probe } from "./probe.ts";
@@ -30,6 +31,7 @@ export const python: Runtime = {
       /^(if __name__|for .*stdin|while |([\w.()]+\.)?(main|run|serve|start|loop)\w*\()/m,
     interpreter: ["python3"],
     importRootOf,
+    interpreterOf,
     // "python" comes first, as it respects a virtual environment. The installer puts only "py" on the PATH.
     aliases: ["python", "py", "python3"],
     printsPath:

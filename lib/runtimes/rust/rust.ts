@@ -1,6 +1,7 @@
 /** Rust. */
 import type { Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
+import { textOf } from "../shared/folders.ts";
 import { mutexSites } from "../shared/machine_code.ts";
 import { LIBRARY } from "../shared/native_frames.ts";
 import { compiler } from "./build.ts";
@@ -35,6 +36,15 @@ export const rust: Runtime = {
       : [],
   ],
   compiler,
+  sourcesOf(path) {
+    const stem = path.replace(/\.(exe|wasm)$/, "");
+    // Cargo writes a rule for Make beside each program.
+    const words = textOf(`${stem}.d`).match(/(\\ |\S)+/g) ?? [];
+    return [
+      `${stem}.rs`,
+      ...words.slice(1).map((one) => one.replaceAll("\\ ", " ")),
+    ];
+  },
   errors: {
     // Later panics mostly follow from the first, through a poisoned lock or a join.
     find(log) {

@@ -8,7 +8,7 @@ import { system } from "../../process/system/system.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { quoted } from "../../util/shell.ts";
-import type { Source, StaleBuild } from "../runtime.ts";
+import type { Source } from "../runtime.ts";
 
 /** A tool has refused the source. */
 export class BuildFailure extends Error {
@@ -56,14 +56,6 @@ export function stepOf(command: string | undefined, folder = "."): string {
   return command === undefined
     ? "Build an executable program or script, and name that with --bin"
     : `Run this${place}:\n  ${command}`;
-}
-
-export function staleBuild(
-  path: string,
-  command: string | undefined,
-  folder: string,
-): StaleBuild {
-  return { file: relative(".", path), step: stepOf(command, folder) };
 }
 
 /** Returns a path as the user would type it. */

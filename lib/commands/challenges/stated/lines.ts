@@ -1,6 +1,7 @@
 /** Turns scripts, recipes and READMEs into lines for a shell. */
 import { posix } from "node:path";
 import type { CommandFile } from "./files.ts";
+import { doubtsIn } from "./make.ts";
 
 /** Stands for a value that only running the file would tell. */
 export const UNKNOWN = "\ue000";
@@ -73,19 +74,25 @@ function* prose(lines: Iterable<Line>): Generator<Line> {
 }
 
 /** Reads the recipes of Make, just, Task or npm, and fills in the file's own variables. */
-function* recipes(lines: Iterable<Line>, file: CommandFile): Generator<Line> {
+function* recipes(given: Iterable<Line>, file: CommandFile): Generator<Line> {
+  const lines = [...given];
+  const doubts = doubtsIn(/makefile$/i.test(file.name) ? lines : []);
   const values = new Map([
     ["CURDIR", folderOf(file)],
     ["justfile_directory()", folderOf(file)],
     [".CLI_ARGS", ""],
   ]);
+  for (const name of doubts.variables) values.set(name, UNKNOWN);
   const expanded = (text: string) =>
     limited(text.replace(REFERENCE, (all, make, automatic, just) => {
       if (all === "$$") return "$";
       const fallback = make ? `\${${make}}` : UNKNOWN;
       return values.get(make ?? automatic ?? just.trim()) ?? fallback;
     }));
-  let [label, exports, isScript] = ["", "", false];
+  // The exports that the loop understands replace these.
+  let exports = [...doubts.exported].map((name) => `export ${name}=${UNKNOWN};`)
+    .join("");
+  let [label, isScript] = ["", false];
   for (const { text, number } of lines) {
     const [, isExported, name, operator, value] = DEFINITION.exec(text) ?? [];
     const [, target, needs = "", task] = TARGET.exec(text) ?? [];
@@ -105,8 +112,10 @@ function* recipes(lines: Iterable<Line>, file: CommandFile): Generator<Line> {
     } else {
       const code = json?.replaceAll('\\"', '"') ??
         text.replace(/^[\s@+-]+(cmd: )?/, "");
+      // A command is skipped if one of its variables is unknown.
+      const doubt = doubts.lines.has(number) ? `export MAKE=${UNKNOWN};` : "";
       yield {
-        text: exports + expanded(code),
+        text: doubt + exports + expanded(code),
         number,
         label: script ?? label,
         isFresh: !isScript,

@@ -10,6 +10,8 @@ export interface Statement {
   ids: string[];
   /** Whether it is in a README, where it may be copied from the challenge's page. */
   isProse: boolean;
+  /** Whether only running the file would tell its arguments or variables. */
+  isSkipped: boolean;
   stated: Stated;
 }
 

@@ -66,12 +66,11 @@ export async function statementsIn(
     const env = Object.entries({ ...step.env, ...start.env })
       .filter(([name]) => !IGNORED_VARIABLE.test(name));
     const values = [rest, env].join();
-    if (!program || values.includes(UNKNOWN) || values.includes("\0")) {
-      return [];
-    }
+    if (!program || values.includes("\0")) return [];
     return {
       program,
       ids,
+      isSkipped: values.includes(UNKNOWN),
       clues: pathCluesOf(program, folder),
       isProse: step.file.format === "prose",
       stated: {

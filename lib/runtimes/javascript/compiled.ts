@@ -1,0 +1,61 @@
+/** Finds the TypeScript from which a file of JavaScript was compiled. */
+import { dirname, join, relative, resolve } from "node:path";
+import type { StaleBuild } from "../runtime.ts";
+import { ancestorsOf, hasAny, isFile } from "../shared/folders.ts";
+import { isOlder, staleBuild } from "../shared/stale.ts";
+import { needsOf } from "./needs.ts";
+import { manifestAt, projectOf } from "./project.ts";
+import { mappedFiles } from "./source_map.ts";
+
+const OUTPUT_FOLDERS = ["dist", "build", "out"];
+
+/** Says whether a script, or a module that it imports, is older than its source. */
+export function staleBuildOf(script: string): StaleBuild | undefined {
+  if (!/\.[cm]?js$/.test(script)) return undefined;
+  const { files } = needsOf(script);
+  const isStale = files.some((file) => {
+    const source = sourceOf(file);
+    // A bundle also contains the imports of its source.
+    const imported = source && files.length === 1
+      ? needsOf(source).files.filter((one) =>
+        !isFile(join(file, relative(source, one)).replace(/ts$/, "js"))
+      )
+      : [];
+    const sources = [source ?? [], imported, mappedFiles(file)].flat();
+    return isOlder(file, sources.filter((one) => !files.includes(one)));
+  });
+  if (!isStale) return undefined;
+  const { scripts, manager, folder, hasPackageJson } = projectOf(script);
+  const run = hasPackageJson ? `${manager} run` : "deno task";
+  return {
+    ...staleBuild(script, scripts["build"] && `${run} build`, folder),
+    source: sourceOf(script),
+  };
+}
+
+function sourceOf(file: string): string | undefined {
+  if (!file.endsWith("js")) return undefined;
+  const folder =
+    ancestorsOf(dirname(file)).find((one) => hasAny(one, ["tsconfig.json"])) ??
+      projectOf(file).folder;
+  const { outDir, rootDir, noEmit } = Object(
+    manifestAt(join(folder, "tsconfig.json"))["compilerOptions"],
+  );
+  const inProject = (...names: unknown[]) =>
+    names.flatMap((name) =>
+      typeof name === "string" ? resolve(folder, name) : []
+    );
+  const output = inProject(outDir, ...OUTPUT_FOLDERS)
+    .find((one) => ancestorsOf(file).includes(one));
+  const places = output
+    ? inProject(rootDir, "src", ".").map((one) =>
+      join(one, relative(output, file))
+    )
+    : outDir || noEmit
+    ? []
+    : [file];
+  return places.flatMap((
+    one,
+  ) => [one.replace(/js$/, "ts"), one.replace(/[cm]js$/, "ts")])
+    .find((one) => one.endsWith("ts") && isFile(one));
+}
