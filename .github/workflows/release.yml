@@ -20,8 +20,8 @@ jobs:
     env:
       NO_COLOR: 1
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 22
       - name: The tag is the version in deno.json
@@ -31,7 +31,7 @@ jobs:
         run: |
           npx -y deno@2.9.6 task setup
           npx -y deno@2.9.6 run -A scripts/release.ts
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: dist/release/
@@ -54,16 +54,16 @@ jobs:
       BINARY: unpacked/gyre${{ endsWith(matrix.file, '.zip') && '.exe' || '' }}
     steps:
       # Without lib/ and Deno, the binary can use only what it contains.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           sparse-checkout: |
             examples
             scripts
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: 1.26.8 # as in ci.yml
           cache: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: release
       - name: Unpack the archive
@@ -88,7 +88,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: release
           path: release
