@@ -24,7 +24,7 @@ import {
 import { outcome } from "./support/outcome.ts";
 import { temporaryFolder } from "./support/permissions.ts";
 import { root } from "./support/root.ts";
-import { messagesIn, SAMPLES } from "./support/samples.ts";
+import { SAMPLES } from "./support/samples.ts";
 import { succeed } from "./support/succeed.ts";
 
 const deno = Deno.execPath();
@@ -60,7 +60,7 @@ async function assertPassesSamples(command: string[], env = {}) {
         ...command,
       ], { cwd: copy, input, env });
       const replies = Deno.readTextFileSync(join(copy, "replies"));
-      assertEquals(messagesIn(replies), expected);
+      assertEquals(replies, expected);
     }
   }
 }
@@ -156,21 +156,12 @@ Deno.test("the README's commands install Gyre, and test a solution", async () =>
   assertStringIncludes(await gyre("replay n0"), "echo_ok");
 });
 
-Deno.test("deno test FOLDER skips the tests that need permissions, and -A runs them", async () => {
+Deno.test("deno test FILE skips the tests that need permissions, and -A runs them", async () => {
   const totals = async (...args: string[]) =>
     /^ok \|.*/m.exec(await succeed([deno, "test", ...args], copy))![0];
-  assertStringIncludes(await totals("tests/rpc"), "| 1 ignored");
-  assertEquals((await totals("-A", "tests/rpc")).includes("ignored"), false);
-});
-
-Deno.test("deno test names deno task test in one line", async () => {
-  const output = await succeed([
-    deno,
-    "test",
-    "tests/card_test.ts",
-    "tests/zz_hint_test.ts",
-  ], copy);
-  assertEquals(output.split("deno task test").length, 2, output);
+  const file = "tests/end_to_end/memory.process_test.ts";
+  assertStringIncludes(await totals(file), "| 1 ignored");
+  assertEquals((await totals("-A", file)).includes("ignored"), false);
 });
 
 Deno.test("deno test -A tests passes", { ignore: !isFull }, async () => {

@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { runNode } from "../lib/commands/dispatcher.ts";
 import { callbacks } from "../lib/mod.ts";
 import { TestNode } from "../lib/testing/mod.ts";
-import { messagesIn, SAMPLES } from "./support/samples.ts";
+import { SAMPLES } from "./support/samples.ts";
 import { memoryStreams } from "./support/memory_streams.ts";
 
 for (const { name, input, expected } of SAMPLES) {
@@ -15,7 +15,7 @@ for (const { name, input, expected } of SAMPLES) {
       self: () => ({ typed: [], file: "", args: [] }),
     };
     const code = await runNode(["--log-level", "error"], host, streams);
-    assertEquals([code, messagesIn(output())], [0, expected]);
+    assertEquals([code, output()], [0, expected]);
   });
 }
 

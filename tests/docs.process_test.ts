@@ -6,6 +6,7 @@ import { assert, assertEquals } from "@std/assert";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { fileURLToPath } from "node:url";
 import { readFiles } from "../lib/process/files.ts";
+import { TestNode } from "../lib/testing/mod.ts";
 import { NPX_DENO, succeedTyped } from "./support/ordinary_shell.ts";
 import { root } from "./support/root.ts";
 import { test, variable } from "./support/permissions.ts";
@@ -101,8 +102,8 @@ test({
   },
 });
 
-test("the README's first 50 lines show the reaper, and link its files in reading order", () => {
-  const start = read("README.md").split("\n").slice(0, 50).join("\n");
+test("the README's first 55 lines show the reaper, and link its files in reading order", () => {
+  const start = read("README.md").split("\n").slice(0, 55).join("\n");
   assert(start.includes("reaped 1 expired callback"));
   const paths = Array.from(
     start.matchAll(/^\d\. \[.*?\]\((.*?)\)/gm),
@@ -110,7 +111,9 @@ test("the README's first 50 lines show the reaper, and link its files in reading
   );
   assertEquals(paths, [
     "main.ts",
+    "lib/stdio/serve.ts",
     "lib/workloads/callbacks.ts",
+    "lib/node/rpcs.ts",
     "lib/rpc/pending_rpcs.ts",
     "lib/rpc/reaper.ts",
     "lib/util/deadline_heap.ts",
@@ -118,8 +121,22 @@ test("the README's first 50 lines show the reaper, and link its files in reading
   for (const path of paths) assert(read(path) !== "");
 });
 
-test("README.md has at most 120 lines", () => {
-  assert(read("README.md").trimEnd().split("\n").length <= 120);
+test("the README's node answers null when its RPC times out, and keeps no callback", async () => {
+  const [, source] = /^```ts\n(.*?)^```/ms.exec(read("README.md"))!;
+  const { setUp } = await import(
+    `data:text/typescript,${encodeURIComponent(source!)}`
+  );
+  const tested = new TestNode(setUp);
+  await tested.deliver({ src: "c1", body: { type: "ask", msg_id: 7 } });
+  await tested.advance(1999);
+  assertEquals(tested.sent().map(({ dest }) => dest), ["n2"]);
+  await tested.advance(1);
+  const { type, value } = tested.sent()[0]!.body;
+  assertEquals([type, value, tested.node.pendingCount], ["ask_ok", null, 0]);
+});
+
+test("README.md has at most 145 lines", () => {
+  assert(read("README.md").trimEnd().split("\n").length <= 145);
 });
 
 test("the index lists every page, except those that keep printed links working", () => {

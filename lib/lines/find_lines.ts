@@ -129,6 +129,7 @@ export async function findLines(
     const blocks = neverRan(counted, options, {
       blamed,
       helperFiles: index.helperFiles(),
+      keepsCallback: first.symptoms.keepsCallback,
     });
     if (
       !blocks && !source &&

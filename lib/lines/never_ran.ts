@@ -1,7 +1,6 @@
 /** Chooses the blocks that never ran which are worth a look. */
 import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import type { Block } from "../report/analysis/source_lines.ts";
-import { problemsOf } from "../report/analysis/test_causes.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Observer } from "../runtimes/runtime.ts";
@@ -41,13 +40,15 @@ export interface Interests {
   blamed: readonly Place[];
   /** The files that only pass on messages. */
   helperFiles: readonly string[];
+  /** Whether a callback stayed. The reaper then matters more than the code that sent the RPC. */
+  keepsCallback?: boolean | undefined;
 }
 
 /** Returns the blocks of as many ranks as fit; `undefined` unless all processes have counted their lines. */
 export function neverRan(
   { processes, result }: ObservedRun,
   options: TestOptions,
-  { blamed, helperFiles }: Interests,
+  { blamed, helperFiles, keepsCallback }: Interests,
 ): Block[] | undefined {
   const reports = processes.map(({ report }) => report);
   if (reports.length === 0 || !reports.every((one) => one?.counts)) {
@@ -65,8 +66,7 @@ export function neverRan(
     reports.flatMap((one) => one!.counts!),
     ({ file }) => file,
   );
-  // A callback that stayed is no fault of the code that sent its RPC.
-  if (problemsOf(result)[0]?.kind === "kept-callback") {
+  if (keepsCallback) {
     const reaping = [...files].flatMap(([file, counts]) => {
       const outline = outlineOf(file);
       return blocksIn(outline, counts).filter((block) =>

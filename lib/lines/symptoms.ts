@@ -32,6 +32,8 @@ export interface Symptoms {
   isFlood?: boolean;
   /** Whether something has failed to happen. */
   isOmission?: boolean;
+  /** Whether that is the removal of a callback. */
+  keepsCallback?: boolean;
   /** The node that has stopped answering. */
   silent?: string;
   /** The route of the slowest value, if that has missed a limit. */
@@ -78,6 +80,7 @@ export function symptomsOf(
   return {
     key: `${problem.kind} ${cause} ${natureOf(result)}`,
     isOmission,
+    keepsCallback: problem.kind === "kept-callback",
     ...stuck && !silent && { silent: stuck.node },
   };
 }

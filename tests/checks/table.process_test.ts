@@ -1,5 +1,6 @@
 /** The table of checks, and the run of all its rows. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import config from "../../deno.json" with { type: "json" };
 import { filesLike } from "../support/files.ts";
 import { test } from "../support/permissions.ts";
 import { root } from "../support/root.ts";
@@ -64,6 +65,15 @@ test("a file whose tests need permissions has the name *.process_test.ts", () =>
   );
 });
 
+test("a plain deno test has no test that it would ignore", () => {
+  const files = filesLike(/_test\.ts$/, "tests/").filter((file) =>
+    config.test.include.some((path) => file.startsWith(path))
+  );
+  assert(files.includes("tests/rpc/reaper_test.ts"));
+  const mayIgnore = /permissions\.ts"|test\.ignore|(?<!const )\bignore:/;
+  assertEquals(files.filter((file) => mayIgnore.test(read(file))), []);
+});
+
 /** Returns a check that prints a line, and exits with a code. */
 function fake(stage: Check["stage"], line: string, code = 0): Check {
   const script = `console.log(atob("${btoa(line)}"));Deno.exit(${code})`;
@@ -100,10 +110,10 @@ test("a check gets no permission that its command doesn't name", async () => {
     unit: {
       does: "",
       stage: "builds",
-      full: "test --no-check tests/zz_hint_test.ts",
+      full: "test --no-check tests/end_to_end/memory.process_test.ts",
     },
   });
-  assertStringIncludes(stdout, "too: deno task test");
+  assertStringIncludes(stdout, "(needs permissions)");
 });
 
 test("a run of all checks stops after the first stage if that fails", async () => {

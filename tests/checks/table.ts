@@ -69,10 +69,13 @@ function script(command: string, short: string, sample?: string) {
 const AS_TYPED = "run -A tests/checks/as_typed.ts";
 
 const END_TO_END = [
-  "stdio/binary.process_test",
-  "stdio/process_faults.process_test",
+  "end_to_end/binary.process_test",
+  "end_to_end/process_faults.process_test",
 ];
-const STREAMS = ["stdio/console.process_test", "stdio/sockets.process_test"];
+const STREAMS = [
+  "end_to_end/console.process_test",
+  "end_to_end/sockets.process_test",
+];
 const BASICS = [
   "pending",
   "unanswered RPC",
@@ -145,11 +148,18 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   },
 
   "unit": {
-    does:
-      "a plain deno test; the full form has all tests that need no permission",
+    does: "a plain deno test, which runs the core's tests",
+    stage: "builds",
+    full: `${AS_TYPED} deno test`,
+    isPortable: true,
+  },
+  "no-permissions": {
+    does: "the other unit tests, on a terminal and without permissions",
     stage: "builds",
     full: `${AS_TYPED} deno test ./tests`,
-    short: `${AS_TYPED} deno test`,
+    // These format tables and verdicts, which must not read TERM.
+    short:
+      `${AS_TYPED} deno test --no-check tests/commands/rows_test.ts tests/exercise/verdicts_test.ts`,
     isPortable: true,
   },
   "binary": {
@@ -195,6 +205,13 @@ export const CHECKS: Readonly<Record<string, Check>> = {
       "virtual/wasi.system",
       "virtual/leaks/python_probe.system",
     ),
+    reuses: BINARY,
+  },
+  "exercise": {
+    does:
+      "whether gyre test or gyre leaks fails each mutant of four reapers in Python",
+    stage: "systems",
+    full: tests("exercise/mutants.system"),
     reuses: BINARY,
   },
   "guide": {
@@ -326,7 +343,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     does: "a node with mutated conversations",
     stage: "systems",
     ...script(
-      "-A --v8-flags=--expose-gc tests/stdio/fuzz.ts",
+      "-A --v8-flags=--expose-gc tests/end_to_end/fuzz.ts",
       "--lines 20000 --seed 1",
       "--lines 200000",
     ),
@@ -357,7 +374,11 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   "soak": {
     does: "memory and counters after millions of RPCs",
     stage: "quiet",
-    ...script("-A tests/stdio/soak.ts", "--rpcs 1000000", "--rpcs 1000000"),
+    ...script(
+      "-A tests/end_to_end/soak.ts",
+      "--rpcs 1000000",
+      "--rpcs 1000000",
+    ),
     reuses: BINARY,
   },
   "programs": {
@@ -368,7 +389,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   "callbacks": {
     does: "gyre test -w callbacks with right and wrong solutions in Python",
     stage: "quiet",
-    full: tests("runner/callbacks.system"),
+    full: tests("exercise/real_time.system"),
   },
   "figures": {
     does: "deno task bench check, which fails only on counts",
@@ -403,10 +424,10 @@ export const CHECKS: Readonly<Record<string, Check>> = {
 export const UPDATES: Readonly<Record<string, Pick<Check, "does" | "full">>> = {
   runs: {
     does: "draws the runs that the docs show",
-    full: "run --allow-read --allow-write=docs/runs tests/diagrams/main.ts",
+    full: "run --allow-read --allow-write=docs/runs tests/doc_pictures/main.ts",
   },
   picture: {
     does: "takes the README's picture of a report",
-    full: "run -A tests/diagrams/report_picture.ts",
+    full: "run -A tests/doc_pictures/report_picture.ts",
   },
 };

@@ -840,8 +840,8 @@ Deno.test("all fields of a body are sent, even __proto__, with and without Objec
       assertEquals(
         sent.slice(1).map((line) => line.match(/"body":(.*)}$/)![1]),
         [
-          `{"__proto__":{"a":1},"constructor":2,"value":3,"type":"odd_ok","in_reply_to":2,"msg_id":1}`,
-          `{"value":3,"type":"plain_ok","in_reply_to":3,"msg_id":2}`,
+          `{"type":"odd_ok","__proto__":{"a":1},"constructor":2,"value":3,"in_reply_to":2,"msg_id":1}`,
+          `{"type":"plain_ok","value":3,"in_reply_to":3,"msg_id":2}`,
           `{"__proto__":{"a":1},"constructor":2,"value":3,"type":"x"}`,
         ],
       );

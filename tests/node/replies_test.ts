@@ -301,3 +301,23 @@ Deno.test("the transport's sendReply gets the expiry time, and its `droppedRepli
   assertEquals([sent.length, sent[2]!.length], [3, 1]);
   assertEquals(node.stats().dropped_replies, 3);
 });
+
+Deno.test("a reply starts with its type and ends with its ids, whatever order its handler chose", async () => {
+  const bodies = [
+    { a: 1, b: 2 },
+    { a: 1, type: "other", b: 2 },
+    { msg_id: 9, a: 1, b: 2, type: "x" },
+    { in_reply_to: 9, a: 1, b: 2 },
+  ];
+  for (const body of bodies) {
+    const test = new TestNode((node) => node.on("x", () => body));
+    await test.deliver({ src: "c1", body: { type: "x", msg_id: 7 } });
+    assertEquals(Object.keys(lastBody(test)!), [
+      "type",
+      "a",
+      "b",
+      "in_reply_to",
+      "msg_id",
+    ]);
+  }
+});

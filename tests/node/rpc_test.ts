@@ -576,3 +576,40 @@ Deno.test("a request's `deadline_ms` limits the RPCs that its handler sends with
   }
   assertEquals(test.node.pendingCount, 0);
 });
+
+Deno.test("an RPC that doesn't fit into a Map or a Set gets error 11, and leaves nothing behind", () => {
+  // Filling one would take 16 million RPCs.
+  for (
+    const [prototype, name] of [[Map.prototype, "set"], [
+      Set.prototype,
+      "add",
+    ]] as const
+  ) {
+    const { node } = setUp({ maxPending: 1e9 });
+    const { signal } = new AbortController();
+    const send = () => node.rpc("n2", { type: "x" }, ignore, { signal });
+    const first = send();
+    const original = Reflect.get(prototype, name);
+    Reflect.set(prototype, name, () => {
+      throw new RangeError("maximum size exceeded");
+    });
+    try {
+      assertEquals(assertThrows(send, RpcError, "1 RPC is pending").code, 11);
+    } finally {
+      Reflect.set(prototype, name, original);
+    }
+    assertEquals([node.pendingCount, send()], [1, first + 1]);
+  }
+});
+
+Deno.test("an RPC passes through a replaced send, and only the RPC gets a msg_id", () => {
+  const { node, test } = setUp();
+  const send = node.send.bind(node);
+  node.send = (dest: string) => send(dest, { type: "replaced" });
+  const msg_id = node.rpc("n2", { type: "x" }, ignore);
+  node.send("n2", { type: "x" });
+  assertEquals(test.sent().map(({ body }) => body), [{
+    type: "replaced",
+    msg_id,
+  }, { type: "replaced" }]);
+});

@@ -8,9 +8,9 @@ import config from "../../deno.json" with { type: "json" };
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const dir = join(root, "dist/node");
 const PROGRAMS = [
-  "tests/stdio/faulty_node.ts",
-  "tests/stdio/journal_node.ts",
-  "tests/stdio/talkative_node.ts",
+  "tests/end_to_end/faulty_node.ts",
+  "tests/end_to_end/journal_node.ts",
+  "tests/end_to_end/talkative_node.ts",
 ];
 /** Stands in for the parts of Deno's API that the programs use. */
 const PRELUDE = `import process from "node:process";

@@ -1,4 +1,4 @@
-/** Lets every test file load in a plain `deno test`, which grants no permissions. */
+/** Lets every test file load in `deno test tests`, which grants no permissions. */
 
 const NEEDED: readonly Deno.PermissionDescriptor[] = [
   { name: "run" },

@@ -304,9 +304,12 @@ function describeMissing(
   const who = read?.final === false
     ? `no final read succeeded, so the last other one counts: operation ${read.index}, a read of ${read.node},`
     : nodes![0];
-  return `${who} is missing ${values.length} of ${
-    plural(adds.length, "acknowledged message")
-  }, for example ${canonical(values[0])}`;
+  const acknowledged = new Set(adds.map(({ value }) => canonical(value)));
+  // A value also counts once a read has returned it.
+  const what = values.every((value) => acknowledged.has(canonical(value)))
+    ? `${values.length} of ${plural(adds.length, "acknowledged message")}`
+    : `${plural(values.length, "message")} that had been acknowledged or read`;
+  return `${who} is missing ${what}, for example ${canonical(values[0])}`;
 }
 
 function costOf({ figures, durationMs, virtualMs }: Summary): string {

@@ -2,10 +2,10 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { root } from "../support/root.ts";
-import { gyreTest } from "./program.ts";
+import { gyreTest } from "../runner/program.ts";
 
 const PYTHON = fileURLToPath(
-  new URL("solutions/callbacks.py", import.meta.url),
+  new URL("solutions/mistakes.py", import.meta.url),
 );
 const MAIN = fileURLToPath(new URL("main.ts", root));
 

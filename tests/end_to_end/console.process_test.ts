@@ -4,7 +4,7 @@ import { test } from "../support/permissions.ts";
 
 /** Runs a node that uses all of console; returns its messages, and its stderr without the log. */
 async function talk(...args: string[]): Promise<[Json[], string[]]> {
-  const node = new NodeProcess("tests/stdio/talkative_node.ts", ...args);
+  const node = new NodeProcess("tests/end_to_end/talkative_node.ts", ...args);
   const init = { type: "init", msg_id: 1, node_id: "n1", node_ids: ["n1"] };
   await node.request(init);
   await node.request({ type: "talk", msg_id: 2 });

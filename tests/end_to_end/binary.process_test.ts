@@ -12,7 +12,7 @@ import {
   NodeProcess,
 } from "../support/node_process.ts";
 import { root } from "../support/root.ts";
-import { SAMPLES } from "../support/samples.ts";
+import { messagesIn, SAMPLES } from "../support/samples.ts";
 import { test } from "../support/permissions.ts";
 
 const posix = Deno.build.os !== "windows";
@@ -22,7 +22,7 @@ for (const { name, input, expected } of SAMPLES) {
     const node = new NodeProcess();
     await node.write(input);
     const { code, rest } = await node.end();
-    assertEquals([code, rest], [0, expected]);
+    assertEquals([code, rest], [0, messagesIn(expected)]);
   });
 }
 

@@ -3,7 +3,7 @@ import { test } from "../support/permissions.ts";
 
 test("the table releases callbacks and destinations after use, and bodies after sending", async () => {
   const { stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "--v8-flags=--expose-gc", "tests/rpc/leak_check.ts"],
+    args: ["run", "--v8-flags=--expose-gc", "tests/end_to_end/leak_check.ts"],
     cwd: new URL("../../", import.meta.url),
     stderr: "inherit",
   }).output();

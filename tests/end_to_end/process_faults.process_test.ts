@@ -15,7 +15,7 @@ import { stoppedBeyond } from "../support/stopped.ts";
 import { byForm } from "../support/form.ts";
 import { test } from "../support/permissions.ts";
 
-const FAULTY = "tests/stdio/faulty_node.ts";
+const FAULTY = "tests/end_to_end/faulty_node.ts";
 const posix = Deno.build.os !== "windows";
 
 test("RPCs expire while stdout is blocked, and sent messages arrive once it is read", async () => {
@@ -355,7 +355,7 @@ Deno.test("a change of the wall clock by a year doesn't affect timeouts", async 
 test("a node with a journal keeps its state when it is killed", async () => {
   const dir = await Deno.makeTempDir();
   for (let value = 0; value < 3; value++) {
-    const node = new NodeProcess("tests/stdio/journal_node.ts", dir);
+    const node = new NodeProcess("tests/end_to_end/journal_node.ts", dir);
     await node.init("n1");
     let body: Json;
     do { // on a busy machine, there may be no leader in time
