@@ -52,7 +52,9 @@ export const jvm: Runtime = {
     const { JAVA_TOOL_OPTIONS = "-XX:-UsePerfData -XX:-UseContainerSupport" } =
       env;
     const heap = virtual.collectsEarly ? "-Xms16m -Xmn4m " : "";
-    return { ...env, JAVA_TOOL_OPTIONS: heap + JAVA_TOOL_OPTIONS };
+    // The JVM ignores TMPDIR.
+    const folder = env["TMPDIR"] ? `"-Djava.io.tmpdir=${env["TMPDIR"]}" ` : "";
+    return { ...env, JAVA_TOOL_OPTIONS: heap + folder + JAVA_TOOL_OPTIONS };
   },
   errors: {
     // A message may have several lines, and other threads may log before the stack.
