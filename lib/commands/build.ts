@@ -37,7 +37,8 @@ const TARGETS: Readonly<Record<Purpose, readonly [Target, Target?]>> = {
 /**
  * Builds a program, and says so on stderr.
  *
- * @returns Its absolute path.
+ * @returns Its absolute path. If virtual time needs WebAssembly and the source
+ * doesn't allow that, the program is native, and must run in real time.
  * @throws {ProgramError} It can't be built.
  */
 export type Build = (
@@ -71,24 +72,31 @@ export async function build(
   const { compiler } = source;
   const [native, wasm] = TARGETS[purpose];
   const lack = compiler.wasmCommand && wasm ? await lackOfNative() : undefined;
-  const needsWasm = lack !== undefined;
-  const target = needsWasm ? wasm! : native;
   const timer = setTimeout(
     () => note(`Building ${source.typed} …`),
     LONG_BUILD_MS,
   );
-  let command = "";
-  try {
+  const buildFor = async (target: Target, reason = ""): Promise<string> => {
+    let command = "";
     const path = await keepProgram(async (output) => {
       command = await compiler.build(source, target, output, isProbed);
     });
-    const reason = lack
-      ? `, as ${lack.reason}. A native build shows more: ${lack.step}`
-      : "";
     note(`Built ${source.typed} with ${command}${reason}.`);
     return path;
+  };
+  try {
+    if (!lack) return await buildFor(native);
+    return await buildFor(
+      wasm!,
+      `, as ${lack.reason}. A native build shows more: ${lack.step}`,
+    ).catch((error) => {
+      // The repeat that finds lines can't run in real time.
+      if (!(error instanceof BuildFailure) || purpose === "lines") throw error;
+      const [reason] = /^[^#\n].*/m.exec(error.output) ?? [error.message];
+      return buildFor(native, `, as it can't run as WebAssembly (${reason})`);
+    });
   } catch (error) {
-    throw explained(error as Error, source, needsWasm);
+    throw explained(error as Error, source);
   } finally {
     clearTimeout(timer);
   }
@@ -107,12 +115,12 @@ export function unlessInterrupted(
   });
 }
 
-function explained(error: Error, { typed }: Source, needsWasm: boolean): Error {
+function explained(error: Error, { typed }: Source): Error {
   if (error instanceof BuildFailure) {
-    const how = needsWasm
-      ? "for WebAssembly, which virtual time needs here. If it builds for this system, use gyre test in real time, or add --real-time"
-      : `with ${error.message}`;
-    return new UnbuiltProgram(`${typed} can't be built ${how}`, error.output);
+    return new UnbuiltProgram(
+      `${typed} can't be built with ${error.message}`,
+      error.output,
+    );
   }
   return "code" in error
     ? new ProgramError(

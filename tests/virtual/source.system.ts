@@ -140,7 +140,7 @@ Deno.test("source: a compiler's error and a missing compiler are wrong arguments
   match(stderr, /^#.*\n\.\/main.go:2:15: undefined: missing\ngyre sim: .*\n$/);
   await assertRefuses(project, "rust", /error\[E0425\][^]*src\/main.rs:1:13/);
   const wasm = await project.gyre("sim 1 --bin go", { GYRE_NATIVE: "off" });
-  match(wasm.stderr, /undefined: missing\n.*can't be built for WebAssembly/);
+  match(wasm.stderr, /undefined: missing\n.*can't be built with go/);
   const bare = await project.gyre(`${ECHO} --bin go`, { PATH: project.folder });
   match(bare.stderr, /^gyre test: .*, but go is not in the PATH: .*\n$/);
   assertEquals(bare.code, 254);

@@ -39,11 +39,13 @@ export interface ProgramSearch {
  * Checks the flags that depend on each other or on files.
  *
  * @param lack The reason why virtual time can't run native programs, if any.
+ * @param built The program that was built from the source, once there is one.
  * @throws {UsageError} An argument is wrong.
  */
 export function programSearchOf(
   request: SimRequest,
   lack?: Lack,
+  built?: string,
 ): ProgramSearch {
   const { parsed } = request;
   const { values, given } = parsed;
@@ -70,8 +72,11 @@ export function programSearchOf(
       "--real-time can't run WebAssembly: name the source or a native build with --bin",
     );
   }
+  const isWasm = built
+    ? isWebAssembly(built)
+    : isWasmFile || source?.compiler.wasmCommand;
   const isRealTime = values["real-time"] ||
-    lack !== undefined && !isWasmFile && !source?.compiler.wasmCommand;
+    lack !== undefined && !isWasm;
   const lacking = isRealTime ? NOT_IN_REAL_TIME : [];
   const possible = SCRIPT_FAULTS.filter((kind) => !lacking.includes(kind));
   const added = addedFaults(parsed, SCRIPT_FAULTS, possible) ?? [];

@@ -52,17 +52,18 @@ export async function forProgram(
   workshop: Workshop,
 ): Promise<Prepared> {
   const lack = await lackOfNative();
-  const { plan, space, source, warnings, isRealTime } = programSearchOf(
-    request,
-    lack,
-  );
-  const { test } = space;
-  if (source) {
-    test.bin = await workshop.build(
-      source,
-      isRealTime ? "real-time-search" : "search",
+  const asked = programSearchOf(request, lack);
+  const built = asked.source &&
+    await workshop.build(
+      asked.source,
+      asked.isRealTime ? "real-time-search" : "search",
     );
-  }
+  // Only the build shows whether a source can run as WebAssembly.
+  const { plan, space, source, warnings, isRealTime } = built && lack
+    ? programSearchOf(request, lack, built)
+    : asked;
+  const { test } = space;
+  if (built) test.bin = built;
   for (const line of warnings) workshop.warn(line);
   if (isRealTime) {
     const workers = { size: MAX_RUNS, end() {} };

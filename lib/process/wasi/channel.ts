@@ -7,6 +7,7 @@ export interface Launch {
   module: WebAssembly.Module;
   args: readonly string[];
   env?: Readonly<Record<string, string | undefined>> | undefined;
+  pid: number;
   /** The seed of its random bytes and its holds. */
   seed: number;
   pace: Pace | undefined;
@@ -73,7 +74,7 @@ const VALUE_COUNT = Object.keys(Value).length;
 const WALL_OFFSET_AT = 8;
 const VALUES_AT = 16;
 const PIPES_AT = VALUES_AT + VALUE_COUNT * Float64Array.BYTES_PER_ELEMENT;
-const PIPE_COUNT = 4;
+const PIPE_COUNT = 5;
 
 /** One thread's view of the shared memory. Only the owner of the turn may change it. */
 export class Channel {
@@ -86,6 +87,8 @@ export class Channel {
   readonly stderr: Pipe;
   /** The action that could not be simulated. */
   readonly unsupported: Pipe;
+  /** The address that the program tries to reach. */
+  readonly dialled: Pipe;
   readonly #turn: Int32Array;
 
   constructor(
@@ -102,6 +105,7 @@ export class Channel {
     this.stdout = pipe(1);
     this.stderr = pipe(2);
     this.unsupported = pipe(3);
+    this.dialled = pipe(4);
   }
 
   get turn(): Turn {

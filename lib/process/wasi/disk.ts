@@ -1,5 +1,6 @@
 /** The files of a node, in memory. */
 import { Unsupported } from "../guest.ts";
+import { HostEntries } from "./host_files.ts";
 import {
   Directory,
   type Fd,
@@ -13,23 +14,26 @@ import {
 const MAX_DISK_MIB = 256;
 const MAX_DISK_BYTES = MAX_DISK_MIB * 2 ** 20;
 
-/** A file system with a size limit. At first it has only empty directories. */
+/** A file system with a size limit. */
 export class Disk {
   readonly root: PreopenDirectory;
+  /** The variables that name its empty working directory. */
+  readonly env: Readonly<Record<string, string>>;
   /** An upper bound of the size of all files. */
   #bytes = 0;
 
-  constructor() {
+  /** @param copiesHost Whether it starts with the machine's files, or only with empty directories. */
+  constructor(copiesHost: boolean) {
     // The library numbers files across disks, so a run would depend on earlier ones.
     Object.assign(Inode, { next_ino: 1n });
-    const log = new Directory([]);
-    this.root = new PreopenDirectory(
-      "/",
-      new Map([
-        ["tmp", new Directory([])],
-        ["var", new Directory([["log", log]])],
-      ]),
-    );
+    const empty = (name: string): [string, Inode] => [name, new Directory([])];
+    const entries = copiesHost
+      ? new HostEntries("", ["gyre-run", "proc", "sys"].map(empty))
+      : new Map([empty("tmp"), ["var", new Directory([empty("log")])]]);
+    if (!entries.get("tmp")) entries.set(...empty("tmp")); // Windows has none
+    this.root = new PreopenDirectory("/", entries);
+    const folder = copiesHost ? "/gyre-run" : "/tmp";
+    this.env = { PWD: folder, TMPDIR: folder };
   }
 
   /** Returns the descriptor to use in place of one that the library has opened. */

@@ -3,6 +3,7 @@ import { readFileSync, statSync } from "node:fs";
 import { HOLD_IMPORT } from "../../runtimes/runtime.ts";
 import { allAdvice } from "../../runtimes/runtimes.ts";
 import { MachineError } from "../machine.ts";
+import { HOST_CALLS } from "./host_calls.ts";
 
 /** This byte of the header is 0 in a module, and 1 in a component. */
 const LAYER_AT = 6;
@@ -63,10 +64,10 @@ function problemWith(module: WebAssembly.Module): string | undefined {
     if (imports.some((name) => pattern.test(name))) return problem;
   }
   const isWasi = (name: string) => name.startsWith("wasi_snapshot_preview1.");
-  const foreign = imports.find((name) =>
-    !isWasi(name) &&
-    name !== `${HOLD_IMPORT.module}.${HOLD_IMPORT.name}`
+  const own = [HOLD_IMPORT.name, ...HOST_CALLS].map((name) =>
+    `${HOLD_IMPORT.module}.${name}`
   );
+  const foreign = imports.find((name) => !isWasi(name) && !own.includes(name));
   if (foreign !== undefined) {
     const fix = imports.some(isWasi) ? "" : ": build it for wasip1";
     return `imports ${foreign}, which is not part of WASI preview 1${fix}`;

@@ -67,6 +67,12 @@ export class Scheduler {
     while ((bytes = pipe.write(bytes)).length > 0) this.#block(Turn.full);
   }
 
+  /** Reports an address at once, so that the test knows which output came after it. */
+  dial(address: Uint8Array): void {
+    this.channel.dialled.write(address);
+    this.#block(Turn.full);
+  }
+
   #block(reason: Turn): void {
     const { channel } = this;
     // A program with exception handlers can catch `Killed`, and call again.

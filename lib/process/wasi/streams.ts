@@ -12,7 +12,7 @@ const MAX_YIELDS = 1000;
 export class EndlessYield extends Unsupported {}
 
 /** One end of a pipe. WASI has no file type for pipes. */
-abstract class Stream extends Fd {
+export abstract class Stream extends Fd {
   protected flags = 0;
 
   override fd_fdstat_get(): ReturnType<Fd["fd_fdstat_get"]> {

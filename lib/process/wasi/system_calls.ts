@@ -6,6 +6,8 @@ import { Unsupported } from "../guest.ts";
 import { HOLD_AT_LOCK_ONE_IN, Holds } from "../holds.ts";
 import { type Launch, Value } from "./channel.ts";
 import type { Disk } from "./disk.ts";
+import { hostCalls } from "./host_calls.ts";
+import { devices } from "./host_files.ts";
 import { poll } from "./poll.ts";
 import type { Scheduler } from "./scheduler.ts";
 import { WASI, wasi, WASIProcExit } from "./shim.ts";
@@ -16,7 +18,7 @@ type Calls = WASI["wasiImport"];
 const MAX_MEMORY_MIB = 1024;
 /** The name and the environment are constant, so that runs don't depend on a path or a shell. */
 const PROGRAM_NAME = "node.wasm";
-const ENVIRONMENT = { HOME: "/tmp", PWD: "/tmp", TMPDIR: "/tmp" };
+const ENVIRONMENT = { HOME: "/tmp" };
 /** The positions of two arguments of `path_open`. */
 const OPEN_ARGUMENT = { flags: 7, result: 8 };
 /** The calls that change the number of open files. */
@@ -37,8 +39,9 @@ export function runProgram(
   disk: Disk,
   observe?: (calls: Calls, system: WASI) => () => void,
 ): number {
-  const { module, args, seed } = launch;
-  const env = Object.entries({ ...ENVIRONMENT, ...launch.env }).map((pair) =>
+  const { module, args, pid, seed } = launch;
+  const own = { ...disk.env, ...launch.env };
+  const env = Object.entries({ ...ENVIRONMENT, ...own }).map((pair) =>
     pair.join("=")
   );
   const { stdout, stderr } = scheduler.channel;
@@ -48,6 +51,10 @@ export function runProgram(
     new Output(scheduler, stderr),
     disk.root,
   ], { debug: false });
+  disk.root.dir.contents.set(
+    "dev",
+    devices(system.fds, new Random(seed, "devices")),
+  );
   const calls = {
     ...system.wasiImport,
     ...clockCalls(system, scheduler),
@@ -62,7 +69,10 @@ export function runProgram(
   const endObservation = observe?.(calls, system);
   const instance = new WebAssembly.Instance(module, {
     wasi_snapshot_preview1: metered(calls, system, scheduler),
-    [HOLD_IMPORT.module]: { [HOLD_IMPORT.name]: holdCall(launch, scheduler) },
+    [HOLD_IMPORT.module]: {
+      [HOLD_IMPORT.name]: holdCall(launch, scheduler),
+      ...hostCalls(pid, own, scheduler, () => memoryOf(system).buffer),
+    },
   });
   try {
     return system.start(instance as unknown as Parameters<WASI["start"]>[0]);

@@ -133,7 +133,7 @@ export class WasiGuest implements Guest {
   }
 
   #resume(): Turn {
-    const { stdout, stderr } = this.#thread.channel;
+    const { stdout, stderr, dialled } = this.#thread.channel;
     this.#fillStdin();
     try {
       return this.#thread.resume(this.#runtime?.stacks !== undefined);
@@ -141,6 +141,10 @@ export class WasiGuest implements Guest {
       // Text decoders don't accept shared memory.
       if (stderr.length > 0) this.#host.log(stderr.read().slice());
       if (stdout.length > 0) this.#host.output(stdout.read().slice());
+      if (dialled.length > 0) {
+        const name = new TextDecoder().decode(dialled.read().slice());
+        this.#host.refused({ kind: "address", name, isProbe: false });
+      }
     }
   }
 

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { programFile, runtimeOf } from "../../runtimes/runtimes.ts";
 import type { Guests } from "../guest.ts";
 import type { Pace } from "../machine.ts";
+import { firstProcessId } from "../process_ids.ts";
 import { loadModule } from "./load_module.ts";
 import { Thread } from "./thread.ts";
 import { WasiGuest } from "./wasi_guest.ts";
@@ -33,7 +34,17 @@ export async function openWasiGuests(
       const seed = host.random("bytes").int(SEEDS);
       const asksAtLocks = host.experiment !== undefined;
       const observed = reports ? { path, reports } : undefined;
-      const launch = { module, args, env, seed, pace, asksAtLocks, observed };
+      const pid = firstProcessId(host.index);
+      const launch = {
+        module,
+        args,
+        env,
+        pid,
+        seed,
+        pace,
+        asksAtLocks,
+        observed,
+      };
       return new WasiGuest(thread, launch, host, file, runtime);
     },
     close() {

@@ -3,6 +3,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { Unsupported } from "../guest.ts";
 import { Channel, type Launch, TRAPPED, Turn, Value } from "./channel.ts";
 import { Disk } from "./disk.ts";
+import { replacesNative } from "./host_calls.ts";
 import { Killed, Scheduler } from "./scheduler.ts";
 import { EndlessYield } from "./streams.ts";
 import { runProgram } from "./system_calls.ts";
@@ -17,7 +18,9 @@ parentPort!.on("message", async (launch: Launch) => {
   const observe = launch.observed &&
     (await import("./observation.ts")).observe.bind(null, launch.observed);
   channel.waitWhile(Turn.idle);
-  if (!channel.values[Value.keepsFiles]) disk = new Disk();
+  if (!channel.values[Value.keepsFiles]) {
+    disk = new Disk(replacesNative(launch.module));
+  }
   try {
     channel.values[Value.exitCode] = runProgram(
       launch,

@@ -12,6 +12,11 @@ import {
 import { filesWithCounters } from "./counters.ts";
 import { withOverlay } from "./overlay.ts";
 import { filesWithSwitches } from "./switches.ts";
+import {
+  libraryFiles,
+  missingFunction,
+  replaceableRoot,
+} from "./wasm_library.ts";
 
 const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
 const WASM_COMMAND = "GOOS=wasip1 GOARCH=wasm go build";
@@ -25,6 +30,7 @@ const SETTINGS = [
   "GOHOSTARCH",
   "GOMOD",
   "GOMODCACHE",
+  "GOROOT",
   "GOWORK",
 ] as const;
 
@@ -38,8 +44,36 @@ export const compiler: Compiler = {
   build,
 };
 
-/** The target "race" falls back to "plain", and "wasm-with-switches" to "wasm". */
+/** A program that doesn't build with the probe goes without. */
 async function build(
+  source: Source,
+  target: Target,
+  output: string,
+  isProbed: boolean,
+): Promise<string> {
+  const command = await buildTarget(source, target, output, isProbed).catch(
+    async (error) => {
+      if (!isProbed || !(error instanceof BuildFailure)) throw error;
+      const plain = await buildTarget(source, target, output, false);
+      return `${plain} but without a probe (adding it failed: ${
+        reasonOf(error)
+      })`;
+    },
+  );
+  const missing = target.startsWith("wasm") && missingFunction(output);
+  if (!missing) return command;
+  throw new BuildFailure(
+    "go",
+    `it uses ${missing}, which needs a native build`,
+  );
+}
+
+function reasonOf({ output }: BuildFailure): string | undefined {
+  return output.split("\n").find((line) => line[0] !== "#");
+}
+
+/** The target "race" falls back to "plain", and "wasm-with-switches" to "wasm". */
+async function buildTarget(
   source: Source,
   target: Target,
   output: string,
@@ -56,16 +90,28 @@ async function build(
     ...await isOutsideWorkspace(source, settings) && { GOWORK: "off" },
   };
   const choices = await inputsOf(source, env, isManifest(settings.GOMOD));
+  const root = isWasm
+    ? replaceableRoot(settings.GOROOT, settings.GOMODCACHE)
+    : settings.GOROOT;
+  const library = isWasm ? libraryFiles(root) : new Map<string, string>();
+  // A change of toolchain would reset GOROOT.
+  const linked = root !== settings.GOROOT &&
+    { GOROOT: root, GOTOOLCHAIN: "local" };
   const compile = (kind?: Target) =>
     withFirstThatBuilds(choices, async (inputs) => {
       const isList = inputs[0]!.endsWith(".go");
       const folder = isList ? dirname(inputs[0]!) : inputs[0]!;
       const probe = `${folder}/gyre_probe.go`;
       const files = kind === "wasm-with-switches"
-        ? await filesWithSwitches(source, inputs, {
-          host,
-          target: env,
-        })
+        // With the same library as the build, Go compiles that only once.
+        ? await withOverlay(
+          library,
+          (flags) =>
+            filesWithSwitches(source, [...flags, ...inputs], {
+              host,
+              target: env,
+            }),
+        )
         : target.endsWith("observed")
         ? await filesWithCounters(source, inputs, env)
         : new Map<string, string>();
@@ -76,19 +122,22 @@ async function build(
         );
       }
       // A build that is killed leaves its temporary files, so they go where Gyre removes them.
-      await withOverlay(files, (overlay) =>
-        runTool(source, [
-          "go",
-          "build",
-          ...kind === "race" ? ["-race"] : [],
-          ...target === "debug" ? DEBUG_FLAGS : [],
-          ...overlay,
-          // The probe tells libraries by their paths.
-          ...isProbed ? ["-trimpath=false"] : [],
-          // The state of the repository would change the program, and so its runs.
-          ...["-buildvcs=false", "-o", output, ...inputs],
-          ...isProbed && isList ? [probe] : [],
-        ], { ...env, GOTMPDIR: dirname(output) }));
+      await withOverlay(
+        new Map([...files, ...library]),
+        (overlay) =>
+          runTool(source, [
+            linked ? join(root, "bin", "go") : "go",
+            "build",
+            ...kind === "race" ? ["-race"] : [],
+            ...target === "debug" ? DEBUG_FLAGS : [],
+            ...overlay,
+            // The probe tells libraries by their paths.
+            ...isProbed ? ["-trimpath=false"] : [],
+            // The state of the repository would change the program, and so its runs.
+            ...["-buildvcs=false", "-o", output, ...inputs],
+            ...isProbed && isList ? [probe] : [],
+          ], { ...env, ...linked, GOTMPDIR: dirname(output) }),
+      );
     });
   const command = isWasm ? WASM_COMMAND : "go build";
   if (target !== "race" && target !== "wasm-with-switches") {
@@ -101,7 +150,7 @@ async function build(
   } catch (error) {
     if (!(error instanceof BuildFailure)) throw error;
     await compile();
-    const reason = error.output.split("\n").find((line) => line[0] !== "#");
+    const reason = reasonOf(error);
     return isWasm
       ? `${command} but without switches at locks (adding them failed: ${reason})`
       : `${command}, as -race failed (${reason})`;

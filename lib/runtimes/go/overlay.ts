@@ -8,11 +8,11 @@ import { join } from "node:path";
  *
  * @param files The texts, by the absolute paths at which the compiler sees them.
  */
-export async function withOverlay(
+export async function withOverlay<T>(
   files: ReadonlyMap<string, string>,
-  build: (flags: string[]) => Promise<unknown>,
-): Promise<void> {
-  if (files.size === 0) return void await build([]);
+  build: (flags: string[]) => Promise<T>,
+): Promise<T> {
+  if (files.size === 0) return await build([]);
   const folder = mkdtempSync(join(tmpdir(), "gyre-overlay-"));
   try {
     const entries = [...files].map(([path, text], i) => {
@@ -24,7 +24,7 @@ export async function withOverlay(
       index,
       JSON.stringify({ Replace: Object.fromEntries(entries) }),
     );
-    await build(["-overlay", index]);
+    return await build(["-overlay", index]);
   } finally {
     rmSync(folder, { recursive: true });
   }
