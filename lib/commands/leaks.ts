@@ -159,6 +159,7 @@ async function prepare(
   const invocation = {
     gyre,
     program: parsed.values.bin,
+    scriptEnv: request.scriptEnv,
     startedMs: Date.now(),
   };
   const flags = { ...givenValues(parsed), "virtual-time": true };

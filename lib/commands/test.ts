@@ -6,6 +6,7 @@ import { needsLines } from "../lines/find_lines.ts";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { staysFree } from "../process/capacity.ts";
 import type { Machine } from "../process/machine.ts";
+import { lackOfNative } from "../process/native/open.ts";
 import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
 import { system } from "../process/system/system.ts";
@@ -117,6 +118,12 @@ async function prepare(
   for (const text of warningsOf(command, args)) warn(text);
   if (source) {
     test.bin = await build(source, test.pace ? "virtual-time" : "real-time");
+    const lack = test.pace && source.compiler.wasmCommand &&
+      !isWebAssembly(test.bin) && await lackOfNative();
+    if (lack) {
+      warn(`running in real time, as ${lack.reason}.`);
+      test.pace = undefined;
+    }
   }
   const canPause = system.hasSignals || test.pace || isWebAssembly(test.bin);
   if (test.nemesis.includes("pause") && !canPause) {
