@@ -1,7 +1,11 @@
 /** Corrects a result if Gyre has started an old build, or a runner that isn't the project's. */
 import { execFile } from "node:child_process";
-import { tmpdir } from "node:os";
 import process from "node:process";
+import {
+  createRunFolder,
+  placeIn,
+  removeRunFolder,
+} from "../../process/run_folder.ts";
 import { system } from "../../process/system/system.ts";
 import { plainText } from "../../report/text/event_words.ts";
 import type { NodeCommand, StaleBuild } from "../../runtimes/runtime.ts";
@@ -63,20 +67,22 @@ function loadError(command: NodeCommand): Promise<string | undefined> {
     command.bin,
     command.args,
   );
-  const env = { ...process.env, ...command.env, NO_COLOR: "1" };
-  return new Promise((resolve) =>
+  const folder = createRunFolder();
+  const place = placeIn(folder);
+  const env = { ...process.env, ...place.env, ...command.env, NO_COLOR: "1" };
+  return new Promise<string | undefined>((resolve) =>
     execFile(
       file,
       args,
       {
         ...quoting,
         env,
-        cwd: tmpdir(),
+        cwd: place.cwd,
         timeout: LOAD_MS,
         killSignal: "SIGKILL",
       },
       (error, _, stderr) =>
         resolve(error?.code && !error.killed ? stderr.trim() : undefined),
     )
-  );
+  ).finally(() => removeRunFolder(folder));
 }

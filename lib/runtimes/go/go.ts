@@ -5,6 +5,7 @@ import { compiler } from "./build.ts";
 import { leakyLibrary } from "./leaky_library.ts";
 import { observer } from "./observer.ts";
 import { lockSites, ownFunctions } from "./locks.ts";
+import { sourcesOf } from "./sources.ts";
 import { errors, races, stacks } from "./stacks.ts";
 import { canPollInput } from "./stdin.ts";
 
@@ -21,6 +22,7 @@ export const go: Runtime = {
     ...atLocks(search),
   ],
   compiler,
+  sourcesOf,
   variables: (env, virtual) =>
     virtual === undefined ? env : {
       // Each further processor spins and sleeps, which costs stops.
