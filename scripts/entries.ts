@@ -8,6 +8,7 @@ export const ENTRIES: readonly string[] = [
   "commands/challenges/worker",
   "commands/challenges/stated/shell_words",
   "report/pages/formatter",
+  "report/terminal/safe_console",
   "search/programs/worker",
   "search/nodes/translate",
   "search/nodes/worker",

@@ -35,8 +35,15 @@ export async function runCommandIn(
   if (refusal !== undefined) return refusal;
   // The path is computed on purpose. With literal imports, Deno would read
   // every command and download its packages whenever a node starts.
-  const file = `lib/commands/${name}${host.main.slice(-".ts".length)}`;
-  const module: { main: Command } = await import(new URL(file, host.main).href);
+  const load = (path: string) =>
+    import(
+      new URL(`lib/${path}${host.main.slice(-".ts".length)}`, host.main).href
+    );
+  const module: { main: Command } = await load(`commands/${name}`);
+  const terminal: { guardConsole(): void } = await load(
+    "report/terminal/safe_console",
+  );
+  terminal.guardConsole();
   return await module.main(rest, { ...host.self(), version: host.version });
 }
 

@@ -21,6 +21,7 @@ import {
   runCommand,
   UsageError,
 } from "../util/command_line.ts";
+import { harmless } from "../util/harmless.ts";
 import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
 import { quoted } from "../util/shell.ts";
@@ -121,7 +122,8 @@ async function show(
       nowMs = event.t;
       if (!values.json) return listing.add(event);
       if (filter.matches(event) && filter.overlaps(event.t, endOf(event))) {
-        output.add(withoutControls(withSender(line, event, run)));
+        // JSON permits tabs and carriage returns between its tokens.
+        output.add(withSender(line, event, run).replace(/[\t\r]/g, " "));
       }
     }, async () => await output.flush() && !filter.isOver(nowMs));
     listing.flush(Infinity);
@@ -158,17 +160,6 @@ function withSender(
 function endOf(event: StoredEvent): number {
   if (event.e === "fault") return event.until ?? Infinity;
   return event.e === "send" ? event.arrived.at(-1) ?? event.t : event.t;
-}
-
-/**
- * Replaces or escapes the control characters that JSON permits, so that they
- * can't affect the terminal.
- */
-function withoutControls(json: string): string {
-  return json.replace(
-    /\p{Cc}/gu,
-    (code) => code < " " ? " " : `\\u00${code.charCodeAt(0).toString(16)}`,
-  );
 }
 
 /** Tells the user which messages and log lines were not stored. */
@@ -212,7 +203,7 @@ class Output {
 
   /** Returns whether stdout is still open. */
   async flush(): Promise<boolean> {
-    const text = this.#batch;
+    const text = harmless(this.#batch);
     this.#batch = "";
     if (text !== "" && !this.error) {
       const error = await new Promise<Error | null | undefined>((resolve) =>

@@ -5,6 +5,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
+import { guardConsole } from "../../report/terminal/safe_console.ts";
 import { sim } from "../sim.ts";
 
 const hasTask = existsSync("deno.json") &&
@@ -13,4 +14,5 @@ const typed = !("Deno" in globalThis) ? ["npx", "gyre", "sim"] : [
   "deno",
   ...hasTask ? ["task", "sim"] : ["run", "-A", "@gyre/node/sim/cli"],
 ];
+guardConsole();
 process.exit(await sim(process.argv.slice(2), typed));

@@ -1,5 +1,6 @@
 /** The HTML skeleton and styles that all pages share. */
 import { EMBEDDED } from "../../util/embedded.ts";
+import { harmless } from "../../util/harmless.ts";
 import { escape } from "./html.ts";
 
 /** The playground's logo. */
@@ -20,7 +21,7 @@ export function page(title: string, body: string, style = ""): string {
 <style>${EMBEDDED["pages/theme.css"]}${
     EMBEDDED["pages/page.css"]
   }${style}</style>
-${body}
+${harmless(body)}
 </html>
 `;
 }

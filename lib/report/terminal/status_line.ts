@@ -1,5 +1,6 @@
 /** Shows progress on stderr. */
 import process from "node:process";
+import { harmless } from "../../util/harmless.ts";
 
 /** Moves to the start of the line, and clears it. */
 const CLEAR = "\r\x1b[K";
@@ -44,7 +45,8 @@ export class StatusLine {
     else if (this.#unshown !== undefined) this.#print(this.#unshown);
   }
 
-  #print(text: string): void {
+  #print(raw: string): void {
+    const text = harmless(raw);
     const { isTTY, columns } = process.stderr;
     // A line that wraps can't be overwritten.
     const line = isTTY

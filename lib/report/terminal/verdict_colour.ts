@@ -1,5 +1,6 @@
 /** The colour of a verdict on a terminal. */
 import type { Grade } from "./command_result.ts";
+import { coloured } from "./safe_console.ts";
 
 /** ANSI codes: green, red and yellow. */
 const CODES: Readonly<Record<Grade, number>> = {
@@ -22,5 +23,5 @@ export function paintFor(
   env: Readonly<Record<string, string | undefined>>,
 ): Paint {
   if (!output.isTTY || env["NO_COLOR"] || env["TERM"] === "dumb") return PLAIN;
-  return (text, grade) => `\x1b[${CODES[grade]}m${text}\x1b[0m`;
+  return (text, grade) => coloured(text, CODES[grade]);
 }

@@ -1,5 +1,6 @@
 /** The simulator's worker: loads nodes and runs simulations, one after the other. */
 import { LOG_LEVELS } from "../../node/options.ts";
+import { guardConsole } from "../../report/terminal/safe_console.ts";
 import { requestCount, sizeText } from "../../report/text/short_run.ts";
 import type { LogLine } from "../../report/text/timeline.ts";
 import { type LogEntry, shrink, Simulation } from "../../sim/mod.ts";
@@ -21,6 +22,8 @@ import { EMPTY_RESULT, testResultOf } from "./test_result.ts";
 
 /** The maximum number of lines of the trace, and of the log, that are kept to explain a failure. */
 const MAX_EXPLAINED = 500_000;
+
+guardConsole();
 
 const say = joinParent<Task, Answer>(async (task) => {
   try {
