@@ -8,6 +8,7 @@ import type { Machine } from "../process/machine.ts";
 import type { SourceLines } from "../report/analysis/source_lines.ts";
 import { type EndedTest, saveLines } from "../report/store/save.ts";
 import { progressText } from "../report/terminal/progress.ts";
+import { isWorthAdding } from "../report/text/added_lines.ts";
 import { placeLines } from "../report/text/place_lines.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -82,7 +83,9 @@ async function addLines(
     return build(source, "lines", () => {});
   }, signal);
   clearInterval(timer);
-  const text = placeLines(found.lines);
+  const text = isWorthAdding(found.lines, result)
+    ? placeLines(found.lines)
+    : [];
   try {
     if (!signal.aborted) await saveLines(directory, test, found, text);
   } catch (error) {

@@ -40,6 +40,9 @@ const NOT_REPEATED = Object.fromEntries(
   withTrait(SIM.flags, "not-repeated").map((name) => [name, undefined]),
 );
 
+/** The time between progress lines if stderr is not a terminal, in ms. A quick search prints none. */
+const LOG_MS = 15_000;
+
 /** A search, and the command line that asked for it. */
 interface SimOptions extends Prepared {
   args: readonly string[];
@@ -73,6 +76,7 @@ export function sim(
         gyre: workshop.gyre,
         program: bin ?? node,
         startedMs: Date.now(),
+        scriptEnv: request.scriptEnv,
       };
       const prepared = request.parsed.given.includes("bin")
         ? await forProgram(request, workshop)
@@ -110,7 +114,7 @@ async function search(
   program: string,
   context: RunContext,
 ): Promise<TaskResult<SimOptions>> {
-  const { signal, progress, isRow } = context;
+  const { signal, isRow } = context;
   const cleanUps = [() => workers.end(), onAbort(signal, () => workers.end())];
   const commandWith = (flags: Record<string, string | undefined>) =>
     `${program} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
@@ -134,7 +138,7 @@ async function search(
       commandWith,
       invocation,
       signal,
-      progress,
+      progress: progressOf(context),
       isRow,
       directory: process.cwd(),
     });
@@ -161,6 +165,16 @@ async function search(
   } finally {
     for (const cleanUp of cleanUps) cleanUp();
   }
+}
+
+function progressOf({ progress, note }: RunContext): (text: string) => void {
+  if (process.stderr.isTTY) return progress;
+  let loggedMs = performance.now();
+  return (text) => {
+    if (performance.now() - loggedMs < LOG_MS) return;
+    loggedMs = performance.now();
+    note(text);
+  };
 }
 
 /** @param program The words before the arguments in the command that repeats the run. */

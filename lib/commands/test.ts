@@ -109,6 +109,7 @@ async function prepare(
     gyre,
     program: parsed.values.bin,
     startedMs: Date.now(),
+    scriptEnv: request.scriptEnv,
   };
   if (parsed.values.date !== undefined && !parsed.values["virtual-time"]) {
     throw new UsageError("--date needs --virtual-time");

@@ -4,6 +4,7 @@ import { MODEL_NAMES } from "../maelstrom/consistency_names.ts";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { DISTRIBUTIONS } from "../maelstrom/latency.ts";
 import { TOPOLOGY_SHAPES } from "../maelstrom/topology.ts";
+import { HIDDEN } from "../report/pages/secrets.ts";
 import {
   type CommandLine,
   type Flags,
@@ -41,6 +42,11 @@ const IGNORED = { traits: ["ignored", "neutral", "needs-bin"] } as const;
 
 function variable(text: string): readonly [name: string, value: string] {
   const [, name, value] = /^([a-z_]\w*)=(.*)$/is.exec(text) ?? [];
+  if (value === HIDDEN) {
+    throw new UsageError(
+      `--env ${name}: replace ${HIDDEN} with the value from your script`,
+    );
+  }
   if (name !== undefined) return [name, value!];
   throw new UsageError(`--env must have the form NAME=VALUE, got '${text}'`);
 }

@@ -60,7 +60,8 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
     headline: first as string,
     notes: sentences.length > 0 ? [...notes, evidence] : notes,
   };
-  const code = await codeOf(lists, run, roomBelow(top));
+  const excerpts = new Excerpts({ ...options, ...invocation });
+  const code = await codeOf(lists, result, excerpts, roomBelow(top));
   const charts = chartsOf(result);
   const growth = charts.length > 0 &&
     pane("growth", markup`<h2>Growth</h2>`, charts);
@@ -68,6 +69,7 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
   const where = code && pane("code", markup`<h2>Your code</h2>`, code);
   return reportHtml({
     ...top,
+    invocation,
     facts: [
       ...namesOf(stored.challenge, options.workload, invocation),
       "gyre leaks",
@@ -82,7 +84,10 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
           (await loadFormatter()).formatted(library.details),
         )}</div>`,
       "Text and logs": [
-        folded("The verdict", stored.text.join("\n")),
+        folded(
+          "The verdict",
+          excerpts.withoutForeignCode(stored.text).join("\n"),
+        ),
         folded(`The log of ${options.nodeIds[0]}`, log.join("\n")),
       ],
     },
@@ -92,10 +97,10 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
 /** Shows the source of a crash, and of each list of sites. */
 async function codeOf(
   lists: readonly SiteList[],
-  { result, options, invocation }: EndedExperiment,
+  result: LeakResult,
+  excerpts: Excerpts,
   room: number,
 ): Promise<Content> {
-  const excerpts = new Excerpts({ ...options, ...invocation });
   const { crash, threadError } = result.errors ?? {};
   const isLeak = result.verdict.verdict === "leak";
   const parts: Html[] = [];

@@ -9,6 +9,7 @@ import {
   readOwnSource,
   type RunProgram,
 } from "../../lib/report/pages/own_source.ts";
+import { placeLines } from "../../lib/report/text/place_lines.ts";
 import { leakyLibrary } from "../../lib/runtimes/go/leaky_library.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
 import { root } from "../support/root.ts";
@@ -16,7 +17,7 @@ import { lostValue, reportOf, SOURCE } from "./reports.ts";
 
 const folder = temporaryFolder();
 const HOUR_MS = 3_600_000;
-const SCRIPT: RunProgram = { bin: "python3", startedMs: Infinity };
+const SCRIPT: RunProgram = { bin: folder, startedMs: Infinity };
 
 function write(name: string, text: string, ageMs = 0): string {
   const path = join(folder, name);
@@ -112,6 +113,7 @@ test("a file is not quoted if it is newer than the program that ran", () => {
 });
 
 test("Rust's relative paths start at the workspace", () => {
+  write("rust/Cargo.toml", "[workspace]\n");
   write("rust/counter/src/main.rs", "fn main() {}\n");
   const bin = write("rust/target/debug/counter", "\0", -HOUR_MS);
   assertEquals(kindOf("counter/src/main.rs", { bin }), "quoted");
@@ -200,4 +202,73 @@ test("the fix of a leak is formatted", () => {
     /<h3>A fix[^]*<li>Save the code as <code>call\.go<[^]*hljs-keyword/,
   );
   doesNotMatch(html, /```/);
+});
+
+test("a project is a repository, a folder with a manifest, or the program's folder", () => {
+  write("repo/.git/HEAD", "");
+  write("module/go.mod", "");
+  const kindsIn = (project: string) => {
+    const bin = write(`${project}/echo/main.py`, "1");
+    return ["/echo/util/a.py", "/shared/a.py", "-other/a.py"].map((name) =>
+      kindOf(write(project + name, "1"), { bin })
+    );
+  };
+  assertEquals(kindsIn("repo"), ["quoted", "quoted", "foreign"]);
+  assertEquals(kindsIn("module"), ["quoted", "quoted", "foreign"]);
+  assertEquals(kindsIn("plain"), ["quoted", "foreign", "foreign"]);
+});
+
+test("a link doesn't bring a folder into the project", () => {
+  const bin = write("linked/main.py", "1");
+  Deno.symlinkSync(
+    dirname(write("private/a.py", "1")),
+    join(folder, "linked/lib"),
+    { type: "junction" },
+  );
+  assertEquals(kindOf(join(folder, "linked/lib/a.py"), { bin }), "foreign");
+});
+
+test("a report omits the lines from outside the project that the terminal quotes", async () => {
+  const { tested, found } = await lostValue(write("inside/main.py", SOURCE));
+  const place = {
+    file: write("outside/a.py", SOURCE),
+    line: 5,
+    code: "sesame()",
+  };
+  const lines = {
+    ...found.lines,
+    sent: [{ ...found.lines.sent[0]!, stack: [place] }],
+    neverRan: [{
+      ...place,
+      lastLine: 5,
+      opener: { ...place, code: "if sesame:" },
+    }],
+  };
+  const html = await reportOf(tested, {
+    found: { lines },
+    text: placeLines(lines),
+  });
+  match(html, /Sent by +a\.py:5/);
+  doesNotMatch(html, /sesame|node\.peers/);
+});
+
+test("beside the lines of a data race, a report doesn't say that there are none", async () => {
+  const file = write("race.py", SOURCE);
+  const { tested, found } = await lostValue(file);
+  const lines = {
+    ...found.lines,
+    sent: [],
+    neverRan: [],
+    lack: { kind: "passed" as const },
+  };
+  match(await reportOf(tested, { found: { lines } }), /No lines of your code/);
+  const access = {
+    frame: { file, line: 5, name: "f", isOwn: true },
+    isWrite: true,
+  };
+  tested.result.races = [{ node: "n0", accesses: [access, access] }];
+  doesNotMatch(
+    await reportOf(tested, { found: { lines } }),
+    /No lines of your code/,
+  );
 });

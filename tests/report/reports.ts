@@ -101,5 +101,12 @@ export async function lostValue(file: string, type = "tell", fields = {}) {
     },
     senders: { stacks: [[at(5)], [at(6)], [at(16)]], byMessage },
   };
-  return { tested: { result, options, summary }, found };
+  return {
+    tested: {
+      result,
+      options: { ...options, named: { bin: file, args: [] } },
+      summary,
+    },
+    found,
+  };
 }

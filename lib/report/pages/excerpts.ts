@@ -3,6 +3,7 @@ import type { Stack } from "../../runtimes/shared/observer.ts";
 import type { Place } from "../../runtimes/shared/place.ts";
 import { plainText } from "../text/event_words.ts";
 import { placeNamer } from "../text/place_lines.ts";
+import { sourceLine } from "../text/source_line.ts";
 import { fileAndLine } from "../text/thread_lines.ts";
 import { type Window, windowsOf } from "./excerpt_windows.ts";
 import { type Content, Html, markup } from "./html.ts";
@@ -19,7 +20,7 @@ const MAX_CALLS = 3;
 
 const NO_SOURCE: Readonly<Record<NoSource, string>> = {
   missing: "Gyre didn't find this file.",
-  foreign: "A report quotes only your own source files.",
+  foreign: "A report quotes only the source files of your project.",
   changed:
     "This file is newer than the program that ran, so its lines may have moved.",
 };
@@ -30,6 +31,8 @@ const MAY_DIFFER =
 /** A named line, or a block of lines. */
 export interface Mark extends Place {
   lastLine?: number;
+  /** The line that opens the block. */
+  opener?: Place | undefined;
   /** Whether the lines after it matter more, as those that hold a lock do. */
   looksAhead?: boolean;
   tone: "blamed" | "related" | "unused";
@@ -60,6 +63,8 @@ export class Excerpts {
   readonly #program: RunProgram;
   readonly #files = new Map<string, SourceFile | NoSource>();
   readonly #coloured = new Map<SourceFile, string[]>();
+  /** The marks so far whose files must not be quoted. */
+  readonly #foreign: Mark[] = [];
 
   constructor(program: RunProgram) {
     this.#program = program;
@@ -71,6 +76,9 @@ export class Excerpts {
    * @param room The number of rows that fit on the screen.
    */
   async show(marks: readonly Mark[], room: number): Promise<Html> {
+    this.#foreign.push(
+      ...marks.filter((mark) => this.#sourceOf(mark) === "foreign"),
+    );
     const nameOf = placeNamer(marks);
     const parts: Html[] = [];
     const linesAt = (mark: Mark) => {
@@ -83,7 +91,7 @@ export class Excerpts {
       const name = first.file && first.line ? nameOf(first) : first.name ?? "?";
       const lines = typeof source === "string"
         ? markup`${remarkOf(first)}${
-          first.code &&
+          source !== "foreign" && first.code &&
           markup`<div class="line"><code>${first.code}</code></div>`
         }<p class="soft">${
           first.line ? NO_SOURCE[source] : "Gyre knows no line for this place."
@@ -100,6 +108,24 @@ export class Excerpts {
       );
     }
     return markup`${parts}`;
+  }
+
+  /** Removes the code of the foreign marks so far from the terminal's text, which quotes any file. */
+  withoutForeignCode(text: readonly string[]): string[] {
+    const quotes = this.#foreign.flatMap(({ file, line, code, opener }) => [
+      code ?? sourceLine(file, line),
+      // A heading quotes its block's first line without the braces.
+      opener?.code?.replace(/^\} | ?[{:]$/g, ""),
+    ]);
+    return text.map((line) =>
+      quotes.reduce<string>(
+        (rest, quote) =>
+          quote
+            ? rest.replace(`  ${quote}`, "  …").replace(`\`${quote}\``, "…")
+            : rest,
+        line,
+      )
+    );
   }
 
   #sourceOf({ file, line, lack }: Mark): SourceFile | NoSource {

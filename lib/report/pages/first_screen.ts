@@ -1,12 +1,14 @@
 /** The top of every report: what failed, why, and where. It needs no JavaScript. */
 import { basename, resolve } from "node:path";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
+import type { NodeCommand } from "../../runtimes/runtime.ts";
 import { EMBEDDED } from "../../util/embedded.ts";
 import type { ChosenChallenge } from "../analysis/summary.ts";
 import { plainText } from "../text/event_words.ts";
 import type { Note } from "../text/note.ts";
-import { type Content, Html, markup } from "./html.ts";
+import { type Content, Html, mapText, markup } from "./html.ts";
 import { LOGO, page } from "./page.ts";
+import { hiderOf } from "./secrets.ts";
 
 /** The facts about a command that its run doesn't have. */
 export interface Invocation {
@@ -16,6 +18,8 @@ export interface Invocation {
   program: string | undefined;
   /** The time at which the command started, before any build, in ms since 1970. */
   startedMs: number;
+  /** The variables that Gyre took from a script. A report hides their values. */
+  scriptEnv?: NodeCommand["env"];
 }
 
 export interface Verdict {
@@ -28,6 +32,7 @@ export interface Verdict {
 }
 
 export interface Report extends Verdict {
+  invocation: Invocation;
   /** The challenge, the program, the seed, and so on. */
   facts: readonly (string | undefined)[];
   /** At most two results of {@linkcode pane}. */
@@ -107,9 +112,11 @@ ${
       markup`<section class="card more"><h2>${title}</h2>\n${content}</section>\n`
     )
   }<script>${new Html(EMBEDDED["pages/report.js"])}</script>`;
+  const title = plainText(word ? `${word}: ${headline}` : headline);
+  const hide = hiderOf(report.invocation);
   return page(
-    plainText(word ? `${word}: ${headline}` : headline),
-    body.text,
+    hide?.(title) ?? title,
+    hide ? mapText(body.text, hide) : body.text,
     EMBEDDED["pages/report.css"] + style,
   );
 }

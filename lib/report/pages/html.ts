@@ -6,6 +6,26 @@ export function escape(text: string): string {
     .replaceAll('"', "&quot;");
 }
 
+/** Matches a script, a text between tags, or the text of a label. */
+const TEXT = /<script[^]*?<\/script>|(?<=>)[^<]+|(?<= aria-label=")[^"]+/g;
+
+/** Changes all the text of a page's body, but not its tags and scripts. */
+export function mapText(
+  html: string,
+  change: (text: string) => string,
+): string {
+  return html.replace(TEXT, (part) => {
+    if (part.startsWith("<")) return part;
+    const text = part.replaceAll("&lt;", "<").replaceAll("&gt;", ">")
+      .replaceAll("&quot;", '"').replaceAll("&#x27;", "'").replaceAll(
+        "&amp;",
+        "&",
+      );
+    const changed = change(text);
+    return changed === text ? part : escape(changed);
+  });
+}
+
 /** HTML that {@linkcode markup} inserts as it is. */
 export class Html {
   readonly text: string;

@@ -1,6 +1,6 @@
 /**
  * Reads the source files that a report may quote. People share reports, and a
- * node's log can name any path, so only the user's own source counts.
+ * node's log can name any path, so only the project's own source counts.
  */
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, isAbsolute, join, resolve } from "node:path";
@@ -15,6 +15,7 @@ import {
 } from "../../runtimes/shared/folders.ts";
 import { sourceAt } from "../../runtimes/source.ts";
 import { LIB } from "../../util/installation.ts";
+import { isInProject } from "./project_folders.ts";
 
 const MAX_BYTES = 1_000_000;
 /** A longer line is cut, in characters. */
@@ -53,8 +54,10 @@ export function readOwnSource(
   try {
     const path = realpathSync(locate(file, program));
     const stats = statSync(path);
+    const { named, bin } = program;
     const isOwn = SOURCE.test(path) && !INSTALLED.test(path) &&
-      !path.startsWith(fileURLToPath(LIB));
+      !path.startsWith(fileURLToPath(LIB)) &&
+      isInProject(path, named?.bin ?? bin);
     if (!isOwn || !stats.isFile() || stats.size > MAX_BYTES) return "foreign";
     const builtMs = builtMsOf(path, program);
     const { mtimeMs } = stats;

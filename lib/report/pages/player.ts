@@ -6,6 +6,7 @@ import type { TestResult } from "../../runner/result.ts";
 import { thousands } from "../../util/thousands.ts";
 import { logText } from "../text/event_words.ts";
 import type { Focus } from "./focus.ts";
+import type { Hide } from "./secrets.ts";
 import { MAX_LINE } from "../analysis/hints.ts";
 import type { LogLine } from "../text/timeline.ts";
 
@@ -24,6 +25,7 @@ export function playerPart(
   nodeIds: readonly string[],
   focus: Focus,
   logs: readonly LogLine[] = [],
+  hide?: Hide,
 ): string {
   if (messages.length === 0) return "<p>No messages were sent.</p>";
   const page = readPlayer();
@@ -38,12 +40,22 @@ export function playerPart(
     messages: part.map((
       { sentUs, arrivedUs, againUs, lost, src, dest, line },
     ) => (
-      { sentUs, arrivedUs, againUs, lost, src, dest, line }
+      {
+        sentUs,
+        arrivedUs,
+        againUs,
+        lost,
+        src,
+        dest,
+        line: hide ? hiddenIn(line, hide) : line,
+      }
     )),
     faults: causedFaults,
     startMs,
     involved: focus.lanes,
-    logs: logsDuring(part, logs, part.length === messageCount),
+    logs: logsDuring(part, logs, part.length === messageCount).map((log) =>
+      hide ? { ...log, text: hide(log.text) } : log
+    ),
   })
     .replaceAll("<", "\\u003c"); // it becomes part of a script element
   const data = gzipSync(new TextEncoder().encode(recording), { level: LEVEL })
@@ -59,6 +71,15 @@ export function playerPart(
 <iframe id="player" title="Player" data-start-ms="${startMs}"></iframe>
 <script type="text/plain" id="player-page">${page}</script>
 <script type="text/plain" id="recording">${data}</script>`;
+}
+
+/** Hides secrets in the strings and numbers of a message, so that it stays JSON. */
+function hiddenIn(json: string, hide: Hide): string {
+  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) => {
+    const text: string = token.startsWith('"') ? JSON.parse(token) : token;
+    const hidden = hide(text);
+    return hidden === text ? token : JSON.stringify(hidden);
+  });
 }
 
 /** A long test's last messages were not kept, so the focus may be after them. */

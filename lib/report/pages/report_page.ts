@@ -7,6 +7,7 @@ import type { Summary } from "../analysis/summary.ts";
 import { causesOfTest } from "../analysis/test_causes.ts";
 import { conflictChart } from "../diagram/conflict_chart.ts";
 import { sequence } from "../diagram/sequence.ts";
+import { isWorthAdding } from "../text/added_lines.ts";
 import { plainText } from "../text/event_words.ts";
 import { lineCaveats } from "../text/place_lines.ts";
 import { requestCount, sizeText } from "../text/short_run.ts";
@@ -30,6 +31,7 @@ import { type Focus, focusOf } from "./focus.ts";
 import { type Content, Html, markup } from "./html.ts";
 import { marksOf } from "./marks.ts";
 import { playerPart } from "./player.ts";
+import { hiderOf } from "./secrets.ts";
 import { selectionOf } from "./selection.ts";
 import { uncheckedOf, verdictOf } from "./test_verdict.ts";
 import { trafficParts } from "./traffic_part.ts";
@@ -80,6 +82,7 @@ export async function reportPage(
   const code = await excerpts.show(marks, room - caveats.length);
   return reportHtml({
     ...verdict,
+    invocation,
     facts: factsOf(result, context),
     panes: isPass ? [figuresPane(summary), uncheckedPane(unchecked)] : [
       codePane(code, caveats, views, found),
@@ -93,14 +96,20 @@ export async function reportPage(
       "The lines of the hints": isPass && marks.length > 0 && code,
       "The operations that conflict": conflictPart(result),
       "All messages": new Html(
-        playerPart(result, options.nodeIds, focus, context.logLines),
+        playerPart(
+          result,
+          options.nodeIds,
+          focus,
+          context.logLines,
+          hiderOf(invocation),
+        ),
       ),
       ...trafficParts(summary.traffic),
       ...chartsOf(result),
       "Text and logs": [
         folded(
           result.isShort ? "The verdict and the timeline" : "The verdict",
-          context.text.join("\n"),
+          excerpts.withoutForeignCode(context.text).join("\n"),
         ),
         options.nodeIds.filter((node) => Object.hasOwn(logs, node))
           .map((node) => folded(`The log of ${node}`, logs[node]!)),
@@ -150,13 +159,17 @@ function codePane(
 
 /** Says why there are no lines, or what limits they have. */
 function caveatsOf(
-  { threadSwitch, races = [] }: TestResult,
+  result: TestResult,
   marks: readonly Mark[],
   { found, needsRepeat }: ReportContext,
 ): string[] {
+  const { threadSwitch, races = [] } = result;
   const forLines = races.find(({ forLines }) => forLines)?.forLines;
   const caveats = [
-    ...found ? lineCaveats(found.lines) : needsRepeat ? [NO_REPEAT] : [],
+    ...found && isWorthAdding(found.lines, result)
+      ? lineCaveats(found.lines)
+      : [],
+    ...!found && needsRepeat ? [NO_REPEAT] : [],
     ...threadSwitch?.place && !threadSwitch.place.frames[0]?.line
       ? [FOR_SWITCH_LINE]
       : [],
