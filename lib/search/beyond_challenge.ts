@@ -1,4 +1,4 @@
-/** Tells whether a failure needs something that its challenge never does. */
+/** Tries seeds within the limits of a challenge, after a failure beyond them. */
 import type { HistoryEntry } from "../checkers/history.ts";
 import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
 import type { ChosenChallenge } from "../report/analysis/summary.ts";
@@ -11,6 +11,8 @@ import { Seeds } from "./seeds.ts";
 /** The limits of the search that stays within the challenge. */
 const SEEDS = 60;
 const MAX_MS = 10_000;
+/** A seed that has started may take until this time, in ms. */
+const END_MS = 15_000;
 
 /** The challenge of a search. */
 export interface SearchedChallenge extends ChosenChallenge {
@@ -21,8 +23,8 @@ export interface SearchedChallenge extends ChosenChallenge {
 
 /**
  * Returns a line if a run has more clients or faults than its challenge, and runs
- * without them pass. The smallest run alone proves nothing: a race between two clients
- * of one node may also happen between two nodes.
+ * without them break no check. It only states what was tried, because a rare failure may
+ * still happen within the challenge.
  *
  * @param width The number of seeds that run at once.
  */
@@ -36,7 +38,6 @@ export async function beyondChallenge(
     const flags = listed(changed.map((name) => `--${name}`));
     return [`This run differs from the official challenge in ${flags}.`];
   }
-  // Maelstrom overlooks a data race in any case.
   if (hasOnlyRaces(result) || !engine.withinChallenge) return [];
   const clients = mostAtOnce(result.history);
   const faults = addedFaults.filter((kind) =>
@@ -47,18 +48,21 @@ export async function beyondChallenge(
   const limits = { firstSeed: 1, seeds: SEEDS, maxMs: MAX_MS, playsAll: false };
   const plan = { ...limits, demands, cut: undefined };
   const seeds = new Seeds(plan, engine.withinChallenge());
-  const last = await seeds.run(width, () => {});
-  const passed = seeds.passed + seeds.onlyRaced;
-  if (passed < seeds.passed + seeds.failed.length) return [];
-  if (last.result.outcome !== "valid" && !hasOnlyRaces(last.result)) return [];
-  const needs = isCrowded ? [`${clients} clients on one node`] : [];
+  const timeout = AbortSignal.timeout(END_MS);
+  await seeds.run(width, () => {}, timeout);
+  const { passed, failed, onlyRaced } = seeds;
+  if (timeout.aborted || failed.length > onlyRaced) return [];
+  const extra = isCrowded ? [`${clients} clients on one node`] : [];
   const has = isCrowded ? [`${plural(clientsPerNode, "client")} per node`] : [];
+  const outcome = onlyRaced > 0
+    ? `${onlyRaced} of ${plural(passed + onlyRaced, "seed")} had a data race`
+    : `${plural(passed, "seed")} passed`;
   return [
-    `This failure needs ${listed([...needs, ...faults])}. Challenge ${id} has ${
+    `This run has ${
+      listed([...extra, ...faults.map((kind) => `the fault ${kind}`)])
+    }. Challenge ${id} has ${
       listed([...has, ...faults.map((kind) => `no ${kind}`)])
-    }, and ${plural(passed, "seed")} passed that way. ${
-      faults.length === 0 ? "It is a bug, but " : ""
-    }Maelstrom will probably pass it.`,
+    }, and ${outcome} that way.`,
   ];
 }
 

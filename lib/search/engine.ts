@@ -30,13 +30,15 @@ export interface Trial {
 export interface Played extends Trial, ShortRun {
   /** Whether it was stopped because a node hung. Playing it again would only cost time. */
   hangs?: boolean;
+  /** Whether it took so much real time that only smaller runs are worth playing. */
+  isSlow?: boolean;
   /** In real time: how many further runs of a failure failed in the same way. */
   repeats?: { failed: number; of: number };
   /** In real time: a failure of the same trial that did not happen again. */
   unconfirmed?: TestResult;
 }
 
-/** Whether a run is still of use. An engine in real time keeps asking, before and after its start. */
+/** Whether a run is still of use. An engine for programs keeps asking, before and after its start. */
 export type IsWanted = (hasStarted: boolean) => boolean;
 
 /** A run was not played to its end, as it was no longer wanted. */
@@ -76,6 +78,14 @@ export interface WarmUp {
   failure?: string | undefined;
 }
 
+/** The state of a run that is being played. */
+export interface RunProgress {
+  seed: number;
+  /** The virtual time since the first request, in ms. */
+  nowMs: number;
+  messages: number;
+}
+
 /** Runs nodes: programs in virtual or real time, or Gyre's nodes in the simulator. */
 export interface Engine {
   /** The types of requests that need not ever succeed. */
@@ -84,6 +94,8 @@ export interface Engine {
   readonly isRealTime?: boolean;
   /** Calls may overlap. */
   play(trial: Trial, isWanted?: IsWanted): Promise<Played>;
+  /** Returns the state of the oldest run that is being played, if it is slow. */
+  slowRun?(): RunProgress | undefined;
   /** Finds out how long the nodes need before they serve. */
   warmUp?(): Promise<WarmUp>;
   shrink(found: Played, limits: ShrinkLimits): Promise<Smallest>;

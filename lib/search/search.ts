@@ -22,14 +22,19 @@ import {
   failureRemarks,
   noVerdictLine,
   noVerdictLines,
+  noWriteText,
   passLines,
   progressText,
   realTimeLine,
+  stepText,
   uncheckedOf,
 } from "./words.ts";
 
 /** The time in which runs with a race detector start, after a search without one. */
 const RACES_MS = 3000;
+
+/** The time between updates of the progress line, in ms. */
+const PROGRESS_MS = 500;
 
 /** The surroundings of a {@linkcode Search}. */
 export interface SearchContext {
@@ -70,6 +75,7 @@ export class Search {
   /** The lines so far, and the index of the verdict among them. */
   readonly #text: string[] = [];
   #headline = 0;
+  #step = "";
   #record: RunRecord | undefined;
 
   constructor(plan: SearchPlan, context: SearchContext) {
@@ -85,7 +91,8 @@ export class Search {
 
   /** @throws {LateError} */
   async run(): Promise<SearchResult> {
-    const verdict = await this.#search();
+    const timer = setInterval(() => this.#progress(this.#step), PROGRESS_MS);
+    const verdict = await this.#search().finally(() => clearInterval(timer));
     try {
       return this.#result(
         verdict,
@@ -129,10 +136,10 @@ export class Search {
   }
 
   async #search(): Promise<TestResult["outcome"]> {
-    const { engine, width, signal, progress } = this.#context;
+    const { engine, width, signal } = this.#context;
     const seeds = this.#seeds;
-    const showProgress = () => progress(progressText(seeds, this.#plan));
-    progress("Starting the nodes");
+    const showProgress = () => this.#progress(progressText(seeds, this.#plan));
+    showProgress();
     const first = await this.#unlessInterrupted(seeds.run(width, showProgress));
     const found = first?.result.outcome === "valid"
       ? await this.#unlessInterrupted(this.#searchRaces(first))
@@ -147,6 +154,10 @@ export class Search {
     if (statistics) this.#text.push(...statistics.lines);
     const { outcome } = found.result;
     if (outcome === "valid") {
+      if (seeds.withoutWrites === seeds.passed) {
+        this.#noWrite(found);
+        return "unknown";
+      }
       if (statistics) return statistics.passes ? "valid" : "invalid";
       this.#passed(found);
       return outcome;
@@ -178,8 +189,9 @@ export class Search {
     signal.throwIfAborted();
     const { coverage, races } = this.#seeds;
     if (coverage && seeds.coverage?.detectsRaces) coverage.detectsRaces = true;
-    if (found.result.outcome === "valid") return passed;
+    if (!found || found.result.outcome === "valid") return passed;
     for (const [key, race] of seeds.races) races.set(key, race);
+    this.#seeds.revoke(seeds.failed);
     this.#context = { ...this.#context, engine };
     return found;
   }
@@ -194,6 +206,15 @@ export class Search {
     this.#show(last, { linesOf: () => lines, unchecked });
   }
 
+  #noWrite(last: Played): void {
+    const failure = noWriteText(this.#seeds);
+    const run: Played = {
+      ...last,
+      result: { ...last.result, outcome: "unknown", failure },
+    };
+    this.#show(run, { linesOf: (steps) => noVerdictLines(run, steps) });
+  }
+
   #noVerdict(run: Played): void {
     if (!isWorthShowing(run.result)) this.#conclude([noVerdictLine(run)]);
     else this.#show(run, { linesOf: (steps) => noVerdictLines(run, steps) });
@@ -201,10 +222,12 @@ export class Search {
 
   async #failed(found: Played): Promise<void> {
     const { cut, shrinkMs } = this.#plan;
+    this.#progress(`Seed ${found.seed} fails. Playing it again`);
     const second = await this.#again(found);
-    const shrinks = !cut && shrinkMs > 0 && (this.#context.engine.isRealTime ||
-      second !== undefined &&
-        failureKind(second) === failureKind(found.result));
+    const shrinks = !cut && shrinkMs > 0 &&
+      (this.#context.engine.isRealTime || found.isSlow ||
+        second !== undefined &&
+          failureKind(second) === failureKind(found.result));
     const { small, isCutShort } = shrinks && await this.#shrink(found) ||
       { small: found, isCutShort: false };
     const again = small === found ? second : await this.#again(small);
@@ -218,41 +241,47 @@ export class Search {
     });
   }
 
-  /** Plays a run a second time, unless it hangs, differs anyway, or the user has interrupted. */
+  /** Plays a run a second time, unless it hangs, is slow, differs anyway, or the user has interrupted. */
   async #again(run: Played): Promise<TestResult | undefined> {
     const { engine, signal } = this.#context;
-    const { seed, cut, demands, hangs } = run;
-    if (hangs || engine.isRealTime || signal.aborted) return undefined;
+    const { seed, cut, demands, hangs, isSlow } = run;
+    if (hangs || isSlow || engine.isRealTime || signal.aborted) {
+      return undefined;
+    }
     const playing = engine.play({ seed, cut, demands });
     return (await this.#unlessInterrupted(playing))?.result;
   }
 
   #shrink(found: Played): Promise<Smallest | undefined> {
-    const { engine, signal, progress } = this.#context;
+    const { engine, signal } = this.#context;
+    this.#progress(`Seed ${found.seed} fails. Shrinking`);
     const shrinking = engine.shrink(found, {
       maxMs: this.#plan.shrinkMs,
       signal,
       onAttempt: (size) =>
-        progress(`Seed ${found.seed} fails. Shrinking: ${size}`),
+        this.#progress(`Seed ${found.seed} fails. Shrinking: ${size}`),
     });
     return this.#unlessInterrupted(shrinking);
   }
 
-  /** A data race has its lines already. */
+  /** A data race has its lines already, and so has a crash beside one. */
   async #findSwitch(run: Played): Promise<Played | undefined> {
-    const { engine, signal, progress } = this.#context;
-    if (!engine.findSwitch || hasOnlyRaces(run.result)) return undefined;
-    progress(
+    const { engine, signal } = this.#context;
+    const { races = [], crash } = run.result;
+    const hasLines = hasOnlyRaces(run.result) ||
+      races.length > 0 && crash?.stack?.length;
+    if (!engine.findSwitch || hasLines) return undefined;
+    this.#progress(
       `Seed ${run.seed} fails. Testing whether it needs a thread switch`,
     );
     return await this.#unlessInterrupted(engine.findSwitch(run, signal));
   }
 
   async #beyondChallenge(run: Played): Promise<string[]> {
-    const { engine, width, signal, progress } = this.#context;
+    const { engine, width, signal } = this.#context;
     const { challenge } = this.#plan;
     if (challenge === undefined || signal.aborted) return [];
-    progress(`Seed ${run.seed} fails. Comparing it with the challenge`);
+    this.#progress(`Seed ${run.seed} fails. Comparing it with the challenge`);
     // An error in those runs is no reason to lose the failure.
     return await beyondChallenge(run, challenge, engine, width)
       .catch(() => []);
@@ -279,6 +308,12 @@ export class Search {
       ...words,
     });
     this.#conclude(this.#record.results.text);
+  }
+
+  #progress(step: string): void {
+    const { engine, progress } = this.#context;
+    this.#step = step;
+    progress(stepText(step, this.#elapsedMs(), engine.slowRun?.()));
   }
 
   /** Adds lines, of which the first is the verdict. */

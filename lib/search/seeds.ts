@@ -1,4 +1,5 @@
 /** Tries seeds on all cores. */
+import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { joinCoverage } from "../report/text/blind_spots.ts";
 import type { Coverage } from "../runtimes/runtime.ts";
 import { cautionsOf, type Hint } from "../report/analysis/hints.ts";
@@ -16,13 +17,10 @@ import {
   type WarmUp,
 } from "./engine.ts";
 import { type Demands, hasOnlyRaces } from "./judge.ts";
-import { isServed, mayBeTooEarly } from "./programs/warm_up.ts";
+import { mayBeTooEarly } from "./programs/warm_up.ts";
+import { Successes } from "./successes.ts";
 import { WorkerError } from "./watched_worker.ts";
 
-/** It is a failure if this many requests of one type all fail. Fewer may be bad luck. */
-const ENOUGH_REQUESTS = 100;
-/** With this many, further seeds would only cost time. */
-const HOPELESS_REQUESTS = 300;
 /** One of this many seeds doesn't wait until the nodes serve, because their start may have bugs, too. */
 const EARLY_EVERY = 10;
 
@@ -42,23 +40,15 @@ export interface SeedPlan {
   cut: Cut | undefined;
 }
 
-/** The number of requests of one type, and of those that succeeded. */
-interface Tally {
-  sent: number;
-  ok: number;
-  /** Whether any got an answer, even one such as "key does not exist". */
-  isServed?: true;
-  /** The lowest seed with such a request. */
-  firstSeed: number;
-}
-
 /** The state of a search. */
 export class Seeds {
   passed = 0;
   /** The seeds that did not pass. */
   readonly failed: number[] = [];
-  /** The requests of the seeds that broke no check, by type. */
-  readonly tallies: Map<string, Tally> = new Map();
+  /** The number of requests of the seeds that broke no check, and of those that succeeded. */
+  readonly requests = { sent: 0, ok: 0 };
+  /** The number of those seeds in which no write succeeded. */
+  withoutWrites = 0;
   /** The number of seeds that broke no check, but had a data race. */
   onlyRaced = 0;
   /** For each kind of hint, that of the lowest seed. */
@@ -88,8 +78,13 @@ export class Seeds {
    *
    * @param width The number of seeds that run at once.
    * @param onEnded Called after each seed.
+   * @param stop Drops the seeds that are running. Then there may be no result.
    */
-  async run(width: number, onEnded: () => void): Promise<Played> {
+  async run(
+    width: number,
+    onEnded: () => void,
+    stop?: AbortSignal,
+  ): Promise<Played | undefined> {
     const { firstSeed, seeds, maxMs, playsAll, step = 1 } = this.#plan;
     const untilMs = performance.now() + maxMs;
     let found: Played | undefined;
@@ -97,12 +92,15 @@ export class Seeds {
     let last: Played | undefined;
     let next = firstSeed;
     const isWanted = (seed: number, hasStarted: boolean) =>
-      (playsAll || found === undefined) && seed < firstSeed + seeds * step &&
-      this.#alwaysFailing(HOPELESS_REQUESTS).length === 0 &&
+      !stop?.aborted && (playsAll || found === undefined ||
+        // In virtual time, the lowest failing seed must not depend on the speed of the runs.
+        !this.#engine.isRealTime && seed < found.seed) &&
+      seed < firstSeed + seeds * step &&
       (hasStarted || seed === firstSeed || performance.now() < untilMs);
     // Among all seeds, a failure matters more than a missing verdict.
     const rank = ({ result }: Played) =>
       Number(playsAll && result.outcome === "unknown");
+    const successes = this.#successes(width);
     const firstPlayed = deferred<void>();
     await Promise.all(Array.from({ length: width }, async (_, lane) => {
       // The first seed decides whether the others wait. That must not depend on the number of cores.
@@ -112,24 +110,26 @@ export class Seeds {
         const seed = next;
         next += step;
         const played = await unlessDropped(
-          this.#playWhenServed(
+          this.#playSeed(
             seed,
+            successes,
             (hasStarted) => isWanted(seed, hasStarted),
           ),
         );
         firstPlayed.resolve();
         if (played === undefined) return;
-        last = played;
-        this.#noteRaces(last);
-        if (last.result.outcome === "valid") this.passed++;
-        else this.failed.push(last.seed);
-        if (last.result.outcome === "valid") this.#count(last);
-        else if (hasOnlyRaces(last.result)) {
-          this.#count(last);
+        if (played.seed > (last?.seed ?? -Infinity)) last = played;
+        const { result } = played;
+        this.#noteRaces(played);
+        if (result.outcome === "valid") this.passed++;
+        else this.failed.push(played.seed);
+        if (result.outcome === "valid") this.#count(played);
+        else if (hasOnlyRaces(result)) {
+          this.#count(played);
           this.onlyRaced++;
-          if (last.seed < (raced?.seed ?? Infinity)) raced = last;
+          if (played.seed < (raced?.seed ?? Infinity)) raced = played;
         } else {
-          [found] = [last, found ?? last]
+          [found] = [played, found ?? played]
             .sort((a, b) => rank(a) - rank(b) || a.seed - b.seed);
         }
         onEnded();
@@ -137,13 +137,52 @@ export class Seeds {
     }));
     this.failed.sort((a, b) => a - b);
     if (found?.result.outcome === "unknown") return raced ?? found;
-    return found ?? await this.#neverSucceeded() ?? raced ?? last!;
+    return found ?? raced ?? last;
+  }
+
+  /** Counts seeds as failed, after all have passed in an engine without a race detector. */
+  revoke(raced: readonly number[]): void {
+    const { firstSeed } = this.#plan;
+    const { length } = raced.filter((seed) =>
+      seed >= firstSeed && seed < firstSeed + this.passed
+    );
+    this.passed -= length;
+    this.onlyRaced += length;
+    this.failed.push(...raced);
   }
 
   #noteRaces({ seed, result: { races = [] } }: Played): void {
     for (const race of races) {
       keepLowest(this.races, raceKey(race), { ...race, seed });
     }
+  }
+
+  #successes(width: number): Successes {
+    return new Successes(this.#engine.optional, {
+      width,
+      warmUp: async () => (await this.#warmUp())?.succeeded ?? [],
+      play: (seed, isWanted) => {
+        const cut = { waitMs: this.warmUp?.waitMs };
+        return this.#play({ seed, cut, demands: { strict: false } }, isWanted);
+      },
+    });
+  }
+
+  /** Plays a seed. It also fails if it has a type of request that never succeeds. */
+  async #playSeed(
+    seed: number,
+    successes: Successes,
+    isWanted: IsWanted,
+  ): Promise<Played> {
+    const played = await this.#playWhenServed(seed, isWanted);
+    const { result, cut, demands } = played;
+    const isBroken = result.outcome !== "valid" && !hasOnlyRaces(result);
+    if (isBroken || !needsSuccesses(this.#plan)) return played;
+    const mustSucceed = await successes.findHopeless(result.history);
+    return mustSucceed === undefined ? played : this.#play(
+      { seed, cut, demands: { ...demands, mustSucceed } },
+      () => isWanted(true),
+    );
   }
 
   /** Plays a seed. If it passes, but came before the nodes served, it is played again after a wait. */
@@ -182,7 +221,7 @@ export class Seeds {
     }
   }
 
-  #count({ seed, result, unconfirmed }: Played): void {
+  #count({ seed, result, options, unconfirmed }: Played): void {
     if (unconfirmed) {
       const text =
         `one run failed, but not again with few other runs. The cause is a busy machine or a rare bug: ${
@@ -193,55 +232,28 @@ export class Seeds {
     this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
     this.exercised.add(result);
     for (const { check, text } of result.hints) {
-      const hint = `${text}. Maelstrom accepts that, but --strict doesn't`;
+      const hint = `${text}. That fails only with --strict`;
       keepLowest(this.hints, check, { seed, lines: hint.split("\n") });
     }
     for (const [kind, lines] of cautionsOf(result)) {
       keepLowest(this.hints, kind, { seed, lines });
     }
-    for (const entry of result.history) {
-      const { request, status } = entry;
-      const { type } = request!;
-      const tally = this.tallies.get(type) ??
-        { sent: 0, ok: 0, firstSeed: seed };
-      this.tallies.set(type, tally);
-      tally.sent++;
-      tally.firstSeed = Math.min(tally.firstSeed, seed);
-      if (status === "ok") tally.ok++;
-      if (isServed(entry)) tally.isServed = true;
-    }
+    const { history } = result;
+    const ok = history.filter(({ status }) => status === "ok").length;
+    this.requests.sent += history.length;
+    this.requests.ok += ok;
+    // Without a challenge, the simulator makes this check itself, and returns no history.
+    if (history.length === 0 || !needsSuccesses(this.#plan)) return;
+    const gap = WORKLOADS[options.workload]?.create(options).missingEvidence?.(
+      history,
+    );
+    if (ok === 0 || gap === "no-write") this.withoutWrites++;
   }
+}
 
-  /** Returns the types of which at least `least` requests were sent and none succeeded: the refused ones first, then the earliest. */
-  #alwaysFailing(least: number): [string, Tally][] {
-    const excused = [...this.#engine.optional, ...this.warmUp?.succeeded ?? []];
-    return [...this.tallies]
-      .filter(([type, { ok, sent }]) =>
-        ok === 0 && sent >= least && !excused.includes(type)
-      )
-      // Reads fail, too, if all writes are refused.
-      .sort(([, a], [, b]) =>
-        Number(!b.isServed) - Number(!a.isServed) || a.firstSeed - b.firstSeed
-      );
-  }
-
-  /** Makes Maelstrom's check that each type of request succeeds, on all seeds and the warm-up together. */
-  async #neverSucceeded(): Promise<Played | undefined> {
-    const { demands, cut } = this.#plan;
-    if (cut !== undefined) return undefined; // it may have only requests that must fail
-    const isDead = [...this.tallies.values()].every(({ ok }) => ok === 0);
-    if (this.#alwaysFailing(isDead ? 1 : ENOUGH_REQUESTS).length === 0) return;
-    const { succeeded = [], waitMs } = await this.#warmUp() ?? {};
-    const least = isDead && succeeded.length === 0 ? 1 : ENOUGH_REQUESTS;
-    const [first] = this.#alwaysFailing(least);
-    if (first === undefined) return undefined;
-    const [mustSucceed, { firstSeed: seed }] = first;
-    return await this.#play({
-      seed,
-      cut: waitMs ? { waitMs } : {},
-      demands: { ...demands, mustSucceed },
-    });
-  }
+/** A part of a run may have only reads, or only requests that must fail. */
+function needsSuccesses({ cut, demands }: SeedPlan): boolean {
+  return !cut?.requests && !cut?.nodes && !demands.onlyRaces;
 }
 
 function keepLowest<T extends { seed: number }>(

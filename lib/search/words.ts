@@ -13,7 +13,7 @@ import type { TestResult } from "../runner/result.ts";
 import { raceKey } from "../runner/threads/races.ts";
 import { plural } from "../util/plural.ts";
 import { problemsOf } from "../report/analysis/test_causes.ts";
-import type { Played } from "./engine.ts";
+import type { Played, RunProgress } from "./engine.ts";
 import { hasOnlyRaces } from "./judge.ts";
 import type { Seeds } from "./seeds.ts";
 import type { SearchPlan } from "./plan.ts";
@@ -33,7 +33,7 @@ export interface Failure {
   isCutShort: boolean;
   /** The result of playing `small` a second time, if that was done. */
   again: TestResult | undefined;
-  /** Notes on whether the failure needs more than the challenge tests. */
+  /** Notes on the differences between the run and the challenge. */
   beyond: readonly string[];
 }
 
@@ -45,6 +45,20 @@ export function progressText(
   return `${passed}${ofTotal(plan)} seeds passed${others}`;
 }
 
+/** Adds the time to a step, so that the progress line moves while one run takes long. */
+export function stepText(
+  step: string,
+  elapsedMs: number,
+  slow: RunProgress | undefined,
+): string {
+  const seconds = `${Math.floor(elapsedMs / 1000)} s`;
+  return slow
+    ? `${step} (${seconds}; seed ${slow.seed} is at ${
+      (slow.nowMs / 1000).toFixed(1)
+    } s, ${plural(slow.messages, "message")})`
+    : `${step} (${seconds})`;
+}
+
 /** Describes a search in which all seeds passed. */
 export function passLines(
   last: Played,
@@ -52,16 +66,14 @@ export function passLines(
   plan: SearchPlan,
   elapsedMs: number,
 ): string[] {
-  const { passed, tallies, hints, exercised } = seeds;
-  const sum = (field: "ok" | "sent") =>
-    [...tallies.values()].reduce((sum, tally) => sum + tally[field], 0);
+  const { passed, requests, hints, exercised } = seeds;
   const seconds = (elapsedMs / 1000).toFixed(1);
   const { waitMs = 0 } = seeds.warmUp ?? {};
   const unchecked = uncheckedOf(last, seeds, plan);
   const who = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
   return [
-    `${who} passed in ${seconds} s. ${sum("ok")} of ${
-      plural(sum("sent"), "request")
+    `${who} passed in ${seconds} s. ${requests.ok} of ${
+      plural(requests.sent, "request")
     } succeeded.`,
     ...plan.maxMs === Infinity ? [] : fewSeedsLines(passed, elapsedMs),
     ...waitMs > 0
@@ -100,6 +112,11 @@ function fewSeedsLines(passed: number, elapsedMs: number): string[] {
   return [
     `That is little for rare bugs, which can need ${ENOUGH_SEEDS} seeds or more. For ${ENOUGH_SEEDS}, add --minutes ${minutes}.`,
   ];
+}
+
+export function noWriteText({ passed }: Seeds): string {
+  const others = passed > 1 ? ` or in ${plural(passed - 1, "other seed")}` : "";
+  return `no write succeeded in it${others}, so there was nothing to check`;
 }
 
 export function noVerdictLine({ seed, result }: Played): string {

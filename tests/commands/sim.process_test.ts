@@ -718,6 +718,21 @@ test("sim: --node takes -w, and a challenge with Maelstrom's checks and faults",
   assertEquals(JSON.parse(again.stdout).text[0], stdout.split("\n")[0]);
 });
 
+test("sim: --node fails a node that never answers a write, with any number of seeds", async () => {
+  const file = write(
+    "never_answers",
+    `export function setUp(node: any) {
+      node.on("add", () => {});
+      node.on("read", () => ({ value: 0 }));
+    }`,
+  );
+  for (const seeds of ["1", "2", "20"]) {
+    const { code, stdout } = await sim("4", "--node", file, "--seeds", seeds);
+    assert(/^Seed 1 .*fails: none of 1 "add" succeeded/.test(stdout), stdout);
+    assertEquals(code, 1);
+  }
+});
+
 test("sim: --node with a challenge says if a failure needs more clients on a node", async () => {
   const file = write(
     "own key",
@@ -735,7 +750,7 @@ test("sim: --node with a challenge says if a failure needs more clients on a nod
     }`,
   );
   const { stdout } = await sim("4", "--node", file, "--ops", "20");
-  assertStringIncludes(stdout, "This failure needs 2 clients on one node.");
+  assertStringIncludes(stdout, "This run has 2 clients on one node.");
 });
 
 test("sim: a user's node has a low maxPending only with that fault, and a failure names its settings", async () => {

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { shortVerdict } from "../../lib/report/text/verdict.ts";
 import type { Step } from "../checkers/history.ts";
-import { assertMatch, sim } from "../commands/fake_sim.ts";
+import { assertMatch, sim } from "../search/fake_sim.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 import { test } from "../support/permissions.ts";

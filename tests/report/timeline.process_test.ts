@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { changeLines } from "../../lib/report/text/short_run.ts";
 import { timelineOf } from "../../lib/report/text/timeline.ts";
-import { assertMatch, sim } from "../commands/fake_sim.ts";
+import { assertMatch, sim } from "../search/fake_sim.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { test } from "../support/permissions.ts";
 import { testOn } from "./test_on.ts";
@@ -226,10 +226,10 @@ test("a failure that needs more clients than the challenge has says so, and no o
   );
   assertMatch(
     own.text,
-    /\nThis failure needs 2 clients on one node\. Challenge 4 has 1 client per node, .* It is a bug/,
+    /\nThis run has 2 clients on one node\. Challenge 4 has 1 client per node, and \d+ seeds passed that way\.\n/,
   );
   assertStringIncludes(shared.text, "run: 1 node, 2 requests");
-  assert(!shared.text.includes("This failure needs"), shared.text);
+  assert(!shared.text.includes("This run has"), shared.text);
   const { text } = await sim("4 --bin BIN --concurrency 2n", racy(false));
   assertMatch(
     text,
@@ -245,7 +245,7 @@ test("a failure that needs an added fault says so", async () => {
   });
   assertMatch(
     text,
-    /\nThis failure needs crash\. Challenge 3a has no crash, and \d+ seeds passed that way\. Maelstrom/,
+    /\nThis run has the fault crash\. Challenge 3a has no crash, and \d+ seeds passed that way\.\n/,
   );
 });
 

@@ -1,6 +1,6 @@
 /** Requests that hang for good, and correct nodes that only seem to hang. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { assertMatch, sim } from "../commands/fake_sim.ts";
+import { assertMatch, sim } from "../search/fake_sim.ts";
 import { test } from "../support/permissions.ts";
 import type { FakeNode, FakeProgram } from "./fake_machine.ts";
 import { testProgram } from "./test_program.ts";

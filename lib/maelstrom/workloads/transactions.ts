@@ -106,6 +106,10 @@ export function transactionsTest(
     },
     missingEvidence(history) {
       if (consistencyModels.length === 0) return "no-rules";
+      const hasWritten = history.some(({ status, value }) =>
+        status === "ok" && (value as unknown[][]).some(([f]) => f === write)
+      );
+      if (!hasWritten) return "no-write";
       const reads = transactionReads(history);
       return reads.some(({ writers }) => writers.length > 0)
         ? undefined

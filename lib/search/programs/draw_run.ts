@@ -11,6 +11,7 @@ import type {
   ScriptedRequest,
   ScriptFaultKind,
 } from "../../runner/script.ts";
+import type { LiveRun } from "./live_run.ts";
 
 /** The runs that seeds may choose from. */
 export interface RunSpace {
@@ -34,6 +35,7 @@ export interface ScriptedRun extends TestOptions {
   maxStallMs?: number;
   /** It replaces the thread switches that the seed would choose. */
   experiment?: ExperimentPlan;
+  live?: LiveRun;
 }
 
 /** A kind of run. The seed picks one value of each list. */

@@ -4,23 +4,33 @@ import { sizeText } from "../../report/text/short_run.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
 import {
   type Cut,
+  Dropped,
   type Engine,
+  type IsWanted,
   type Played,
   rangesText,
+  type RunProgress,
   type ShrinkLimits,
   type Smallest,
   type Trial,
+  unlessDropped,
   type WarmUp,
 } from "../engine.ts";
-import { failureKind } from "../judge.ts";
+import { type Demands, failureKind } from "../judge.ts";
 import { WorkerError } from "../watched_worker.ts";
 import { cutRun, partsOf } from "./cut_run.ts";
 import { drawRun, type RunSpace, type ScriptedRun } from "./draw_run.ts";
 import { Experiments, NoSwitch } from "./experiments.ts";
 import { type BuildWithLines, findSwitch } from "./find_switch.ts";
+import { createLiveRun, LIVE, type LiveRun } from "./live_run.ts";
 import type { Play, PlayedRun } from "./play_run.ts";
 import { shrinkRun } from "./shrink_run.ts";
 import { warmUp } from "./warm_up.ts";
+
+/** A run is slow after this much real time, in ms. */
+const SLOW_MS = 10_000;
+/** The interval at which the engine asks whether a run is still wanted, in ms. */
+const POLL_MS = 100;
 
 /** The flag of each field of a cut. */
 export const CUT_FLAGS = {
@@ -39,6 +49,9 @@ export class ProgramEngine implements Engine {
   readonly #space: RunSpace;
   readonly #play: Play;
   readonly #buildWithLines: BuildWithLines | undefined;
+  readonly #running = new Set<
+    { seed: number; live: LiveRun; isSlow(): boolean }
+  >();
 
   constructor(space: RunSpace, play: Play, buildWithLines?: BuildWithLines) {
     this.#buildWithLines = buildWithLines;
@@ -47,8 +60,21 @@ export class ProgramEngine implements Engine {
     this.#play = play;
   }
 
-  play(trial: Trial): Promise<Played & PlayedRun> {
-    return this.#playTrial(trial, false);
+  play(
+    trial: Trial,
+    isWanted: IsWanted = () => true,
+  ): Promise<Played & PlayedRun> {
+    return this.#playTrial(trial, false, isWanted);
+  }
+
+  slowRun(): RunProgress | undefined {
+    const [oldest] = this.#running;
+    if (!oldest?.isSlow()) return undefined;
+    return {
+      seed: oldest.seed,
+      nowMs: Atomics.load(oldest.live, LIVE.nowMs),
+      messages: Atomics.load(oldest.live, LIVE.messages),
+    };
   }
 
   warmUp(): Promise<WarmUp> {
@@ -58,10 +84,39 @@ export class ProgramEngine implements Engine {
   async #playTrial(
     { seed, cut, demands }: Trial,
     skipsStacks: boolean,
+    isWanted: IsWanted,
   ): Promise<Played & PlayedRun> {
     const options = cutRun(drawRun(this.#space, seed), cut);
-    const played = await this.#play({ ...options, skipsStacks }, demands);
+    const played = await this.#playWhile(
+      { ...options, skipsStacks },
+      demands,
+      isWanted,
+    );
     return { ...played, seed, cut, demands, options };
+  }
+
+  /** @throws {Dropped} */
+  async #playWhile(
+    run: ScriptedRun,
+    demands: Demands,
+    isWanted: IsWanted,
+  ): Promise<PlayedRun & { isSlow: boolean }> {
+    const startMs = performance.now();
+    const isSlow = () => performance.now() - startMs > SLOW_MS;
+    const live = createLiveRun();
+    const running = { seed: run.seed, live, isSlow };
+    const timer = setInterval(() => {
+      if (!isWanted(true)) Atomics.store(live, LIVE.isDropped, 1);
+    }, POLL_MS);
+    this.#running.add(running);
+    try {
+      const played = await this.#play({ ...run, live }, demands);
+      if (Atomics.load(live, LIVE.isDropped)) throw new Dropped();
+      return { ...played, isSlow: isSlow() };
+    } finally {
+      clearInterval(timer);
+      this.#running.delete(running);
+    }
   }
 
   async shrink(
@@ -73,7 +128,10 @@ export class ProgramEngine implements Engine {
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
     const run = async (cut: Cut, skipsStacks = true) => {
-      const played = await this.#playTrial({ ...found, cut }, skipsStacks)
+      const isWanted = () => !skipsStacks || !isLate();
+      const played = await unlessDropped(
+        this.#playTrial({ ...found, cut }, skipsStacks, isWanted),
+      )
         .catch((error: WorkerError) => {
           // A smaller run that stalls is no reason to lose the failure.
           if (error.kind !== "stalled" && !signal.aborted) throw error;
@@ -85,6 +143,7 @@ export class ProgramEngine implements Engine {
       { cut: found.cut, failure: found },
       {
         run,
+        isSlow: found.isSlow,
         isOver: () => isLate() || signal.aborted,
         onAttempt(cut) {
           const { nodes, requests, faults } = partsOf(whole, cut);
@@ -94,9 +153,10 @@ export class ProgramEngine implements Engine {
     );
     const options = cutRun(whole, cut);
     // Only the smallest run gets the stacks of its stuck nodes.
-    const full = found.result.stacks?.length && !signal.aborted
-      ? await run(cut, false)
-      : undefined;
+    const full =
+      failure !== found && found.result.stacks?.length && !signal.aborted
+        ? await run(cut, false)
+        : undefined;
     const small = {
       ...found,
       ...full ?? failure,

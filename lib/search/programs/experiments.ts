@@ -67,7 +67,9 @@ export class Experiments {
     for (let i = 0; i < variants.length; i += BATCH) {
       if (this.#spentMs > MAX_MS) throw new NoSwitch();
       const startMs = performance.now();
-      const batch = variants.slice(i, i + BATCH).map((one) => this.play(one));
+      const batch = variants.slice(i, i + BATCH).map((one) =>
+        this.#playOne(one)
+      );
       await Promise.allSettled(batch); // no run may outlive the search
       outcomes.push(...await Promise.all(batch));
       this.#spentMs += performance.now() - startMs;
@@ -75,8 +77,13 @@ export class Experiments {
     return outcomes;
   }
 
-  /** @throws {NoSwitch} The run has failed although no thread was held up. */
+  /** @throws {NoSwitch} */
   async play(variant: Variant): Promise<Outcome> {
+    return (await this.playAll([variant]))[0]!;
+  }
+
+  /** @throws {NoSwitch} The run has failed although no thread was held up. */
+  async #playOne(variant: Variant): Promise<Outcome> {
     const { timing, isCrowded, hasSlowNetwork, wantsStacks, ...plan } = variant;
     const { cut, demands, result: original } = this.#failing;
     const options = cutRun(this.#whole, {

@@ -4,6 +4,7 @@ import type { Machine } from "../../process/machine.ts";
 import { countFrom } from "../../report/store/timed_logs.ts";
 import type { LogLine } from "../../report/text/timeline.ts";
 import type { ScriptedRun } from "./draw_run.ts";
+import { LIVE } from "./live_run.ts";
 import { type Demands, judged } from "../judge.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { TestRun } from "../../runner/run.ts";
@@ -14,6 +15,8 @@ const MAX_MESSAGES = 5000;
 const MAX_MESSAGES_PER_SECOND = 2000;
 /** The interval of that check, in µs. */
 const CHECK_US = 50_000;
+/** A run may take this many times as long as a stall, or else this many ms of real time. */
+const TIME_LIMIT = { factor: 10, leastMs: 300_000 };
 /** The number of log lines that are kept for each node, at least. */
 const KEPT_LINES = 10_000;
 
@@ -48,12 +51,25 @@ export async function playRun(
   const logs: LogLine[] = [];
   const kept = KEPT_LINES * run.nodeIds.length;
   const resends = !demands.onlyRaces;
+  const maxMs = Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * stallMs);
   let checkedMs = performance.now();
+  /** The real time from the first request to the last check. */
+  let spentMs = 0;
+  let overtime: string | undefined;
+  const report = () => {
+    onProgress(test);
+    if (run.live === undefined) return;
+    const { nowMs, messages } = test.progress;
+    Atomics.store(run.live, LIVE.nowMs, nowMs);
+    Atomics.store(run.live, LIVE.messages, messages);
+    if (Atomics.load(run.live, LIVE.isDropped)) test.abandon("it was dropped");
+  };
   const test: TestRun = new TestRun({ resends, ...run }, machine, {
     print() {},
+    // The whole run counts, because loops in many nodes let virtual time creep on for minutes.
     isStalled() {
-      onProgress(test);
-      return performance.now() - checkedMs > stallMs;
+      report();
+      return spentMs + performance.now() - checkedMs > stallMs;
     },
     onLog(node, text, isDump) {
       if (isDump) onProgress(test); // stacks are printed after time has stopped
@@ -70,12 +86,26 @@ export async function playRun(
     if (messages > perNode * run.nodeIds.length) {
       return test.cutShort(tooManyText(messages, seconds * 1000));
     }
-    onProgress(test);
-    checkedMs = performance.now();
+    // A longer gap means that the whole process was stopped, as by Ctrl-Z.
+    const gapMs = performance.now() - checkedMs;
+    if (requests > 0 && gapMs < stallMs) spentMs += gapMs;
+    checkedMs += gapMs;
+    if (spentMs > maxMs) {
+      overtime = `the run had not ended after ${
+        maxMs / 1000
+      } s of real time. Look for a loop that never ends. If the nodes are only slow, raise --stall-seconds`;
+      return test.cutShort(overtime);
+    }
+    report();
     time.schedule(time.nowUs() + CHECK_US, check);
   };
   time.schedule(CHECK_US, check);
   const result = judged(await test.run(), demands);
+  // The time may end while unanswered requests are sent again, which proves nothing.
+  if (overtime && result.outcome === "valid") {
+    result.outcome = "unknown";
+    result.failure = overtime;
+  }
   countFrom(result, logs);
   const suspects = namedOperations(result)
     .flatMap((index) => test.originOf(index) ?? [])

@@ -28,6 +28,8 @@ export interface Failing {
 export interface ShrinkContext {
   /** Runs a cut. Returns its failure if that is of the original kind. Calls may overlap. */
   run(cut: Cut): Promise<PlayedRun | undefined>;
+  /** Whether the failing run is slow, so that there is no time for another one of its size. */
+  isSlow?: boolean | undefined;
   /** Whether the time for shrinking is over. */
   isOver(): boolean;
   /** Called after each attempt, with the smallest cut so far. */
@@ -41,6 +43,10 @@ export async function shrinkRun(
   context: ShrinkContext,
 ): Promise<Failing> {
   const shrinker = new RunShrinker(run, first, context);
+  if (context.isSlow) {
+    await shrinker.nearSuspects(NEIGHBOURS.length);
+    await shrinker.fewer("nodes");
+  }
   // Most bugs don't need faults, and a run without them is easiest to read.
   await shrinker.first([{ faults: [] }]);
   const isRace = first.failure.suspects.length > 1;

@@ -85,7 +85,7 @@ function byType(history: readonly HistoryEntry[]): HistoryEntry[][] {
   return [...groupBy(history, typeOf).values()];
 }
 
-function typeOf({ request }: HistoryEntry): string {
+export function typeOf({ request }: HistoryEntry): string {
   return request!.type;
 }
 

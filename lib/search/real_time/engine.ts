@@ -12,7 +12,7 @@ import {
   type WarmUp,
 } from "../engine.ts";
 import { mayBeDelay } from "../delays.ts";
-import { failureKind, hasOnlyRaces } from "../judge.ts";
+import { failureKind, hasOnlyRaces, judged } from "../judge.ts";
 import { cutRun, partsOf } from "../programs/cut_run.ts";
 import { drawRun, type RunSpace } from "../programs/draw_run.ts";
 import { cutFlags, optionalTypes, shortest } from "../programs/engine.ts";
@@ -91,7 +91,15 @@ export class RealTimeEngine implements Engine {
     if (failed) return counted(again.find(failsLike(run)) ?? failed, again);
     const fewer = Math.max(nodes / 2, FEW_NODES);
     this.#runs.maxNodes = Math.min(this.#runs.maxNodes, fewer);
-    return { ...again[0]!, unconfirmed: run.result };
+    // No delay explains a data race.
+    const raced = [...again, run].find(({ result }) => result.races?.length);
+    const result = raced &&
+      judged(raced.result, { strict: false, onlyRaces: true });
+    return {
+      ...raced ?? again[0]!,
+      ...result && { result },
+      unconfirmed: run.result,
+    };
   }
 
   async shrink(

@@ -11,7 +11,7 @@ import { Seeds } from "../../lib/search/seeds.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 import { test } from "../support/permissions.ts";
-import { assertMatch, read, ROOMY, sim } from "./fake_sim.ts";
+import { assertMatch, racing, read, ROOMY, sim } from "./fake_sim.ts";
 
 const REAL = "--bin BIN --real-time";
 const DEMANDS = { strict: false };
@@ -67,6 +67,16 @@ test("real time: a failure that a delay could explain is only a hint if it doesn
   assertMatch(text, /^All 5 seeds passed.*\nHint: in seed 1, one run failed/);
 });
 
+test("real time: a data race counts although its run's failure doesn't come again", async () => {
+  const once = stalling((start) => start === 0);
+  let starts = 0;
+  const { text } = await sim(
+    `3a ${REAL} --seed 1 --shrink-seconds 0`,
+    (node) => (starts++ === 0 ? racing(once) : once)(node),
+  );
+  assertMatch(text, /^Seed 1 fails: n0 has a data race/);
+});
+
 test("real time: a failure without evidence of a delay counts at once", async () => {
   const once = single((start) => start === 0);
   const { text } = await sim(`3a ${REAL} --seeds 5 --shrink-seconds 0`, once);
@@ -101,7 +111,7 @@ test("real time: the other runs stop when one fails, before it is repeated", asy
     return isLast ? fakeMachine(stalling(() => true)) : endless();
   }, NEVER);
   const seeds = new Seeds(plan, new RealTimeEngine(space, runs));
-  assertEquals((await seeds.run(30, () => {})).seed, 30);
+  assertEquals((await seeds.run(30, () => {}))?.seed, 30);
   assertEquals([nodesAtStarts[29], runs.nodes], [30, 0]);
   assert(Math.max(...nodesAtStarts.slice(30)) <= 20);
 });

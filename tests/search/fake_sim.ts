@@ -34,6 +34,23 @@ export const ROOMY: Capacity = {
   load: () => new Promise((resolve) => setTimeout(resolve, 0, "free")),
 };
 
+/** Makes a program report a data race at its start, in a line that depends on its node. */
+export const racing = (program: FakeProgram): FakeProgram => (node) => {
+  const access = (verb: string) => [
+    `${verb} at 0x1 by goroutine 9:`,
+    "main.f()",
+    `\t/a.go:${node.options.node === "n0" ? 7 : 8} +0x1`,
+  ];
+  [
+    "WARNING: DATA RACE",
+    ...access("Read"),
+    ...access("Previous write"),
+    "=".repeat(18),
+  ]
+    .forEach((line) => node.options.onLog!(line));
+  return program(node);
+};
+
 export function assertMatch(text: string, pattern: RegExp): void {
   assert(pattern.test(text), `${pattern} does not match:\n${text}`);
 }

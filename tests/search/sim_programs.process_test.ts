@@ -6,7 +6,7 @@ import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { test } from "../support/permissions.ts";
-import { assertMatch, read, sim } from "./fake_sim.ts";
+import { assertMatch, racing, read, sim } from "./fake_sim.ts";
 
 /** A counter in lin-kv. Without `cas`, it loses additions. */
 const counter =
@@ -184,23 +184,6 @@ test("sim --bin: a search that passes says if a message was held back until init
   assertEquals(code, 0);
 });
 
-/** Makes a program report a data race at its start, in a line that depends on its node. */
-const racing = (program: FakeProgram): FakeProgram => (node) => {
-  const access = (verb: string) => [
-    `${verb} at 0x1 by goroutine 9:`,
-    "main.f()",
-    `\t/a.go:${node.options.node === "n0" ? 7 : 8} +0x1`,
-  ];
-  [
-    "WARNING: DATA RACE",
-    ...access("Read"),
-    ...access("Previous write"),
-    "=".repeat(18),
-  ]
-    .forEach((line) => node.options.onLog!(line));
-  return program(node);
-};
-
 test("sim --bin: a data race hides no failed check, and fails on its own", async () => {
   const races = (text: string) => text.match(/a\.go:\d(?= .* read)/g);
   const worse = await sim("4 --bin BIN --seeds 50", racing(counter("write")));
@@ -214,6 +197,45 @@ test("sim --bin: a data race hides no failed check, and fails on its own", async
   );
   assertEquals(races(alone.text), ["a.go:7", "a.go:8"]);
   assertEquals([worse.code, alone.code], [1, 1]);
+});
+
+test("sim --bin: within the challenge, too, a seed with a data race has not passed", async () => {
+  const { text } = await sim(
+    "1 --bin BIN --seed 2 --ops 8",
+    racing((node) => {
+      let latest: unknown;
+      return async ({ echo }) => {
+        latest = echo;
+        await node.sleep(20);
+        return { echo: latest };
+      };
+    }),
+  );
+  assertMatch(
+    text,
+    /per node, and (\d+) of \1 seeds had a data race that way\.\n/,
+  );
+});
+
+test("sim --bin: a crash beside a data race needs no experiments for its line", async () => {
+  const { text, failed } = await sim(
+    "1 --bin BIN --seed 1 --shrink-seconds 0",
+    racing((node) => () => {
+      for (
+        const line of [
+          "fatal error: concurrent map writes",
+          "",
+          "goroutine 9 [running]:",
+          "main.f()",
+          "\t/a.go:7 +0x1",
+        ]
+      ) node.options.onLog!(line);
+      node.options.onExit!({ code: 2, signal: null });
+      return new Promise(() => {});
+    }),
+  );
+  assertMatch(text, /^Seed 1 fails: n0 crashed/);
+  assertEquals(failed.length, 2);
 });
 
 test("sim --bin: a search that time has ended after few seeds says so", async () => {
