@@ -11,6 +11,7 @@ import {
 import { isClient } from "../explain/traffic.ts";
 import { SERVICES } from "../node/reply_limits.ts";
 import type { StoredEvent } from "../report/store/messages_file.ts";
+import { readTable } from "../report/store/tables.ts";
 import {
   type Arguments,
   type CommandLine,
@@ -72,7 +73,7 @@ const SHOW: CommandLine<typeof FLAGS> = {
   name: "gyre show",
   does: COMMANDS.show,
   about:
-    "RUN is the directory of a run of gyre test or gyre sim, a copy of its messages.jsonl, or a challenge such as 3d for its latest run. The default is store/latest.",
+    "RUN is the directory of a run of gyre test or gyre sim, a copy of its messages.jsonl, or a challenge such as 3d for its latest run. The default is store/latest. For a file in store/tables, it prints that table with all its details.",
   usage: ["[RUN] [options]", "--node n1 --from 2.5 --to 3"],
   flags: FLAGS,
   positionals: true,
@@ -87,10 +88,18 @@ export function main(args: readonly string[]): Promise<number> {
 }
 
 async function show(
-  { values, positionals, rest }: Arguments<typeof FLAGS>,
+  { values, given, positionals, rest }: Arguments<typeof FLAGS>,
 ): Promise<number> {
   const [path, extra] = [...positionals, ...rest];
   if (extra !== undefined) throw new UsageError("name only one run");
+  const table = readTable(path);
+  if (table !== undefined) {
+    if (given.length > 0) {
+      throw new UsageError("a stored table takes no options");
+    }
+    console.log(table);
+    return 0;
+  }
   if (/^n\d+$/.test(path ?? "")) {
     throw new UsageError(`did you mean --node ${path}?`);
   }

@@ -159,6 +159,12 @@ test("compiled JavaScript says if it is out of date, and gives way to its source
       "ts/echo.ts": imports,
       "ts/b.ts": "",
     }, "ts/echo.ts"],
+    [{
+      "echo.js": `wrap(require("./b"));\n${node}`,
+      "echo.ts": imports,
+      "b.js": "",
+      "b.ts": "",
+    }, "echo.ts"],
     [{ "out/echo.js": node, "echo.ts": imports, "b.ts": "" }, "echo.ts"],
     [{
       "echo.js": `${node}\n//# sourceMappingURL=map`,

@@ -3,12 +3,18 @@ import { dirname, isAbsolute, join } from "node:path";
 import type { ProgramFile } from "../runtime.ts";
 import { ancestorsOf, isFile, pathsIn, textOf } from "../shared/folders.ts";
 
-const FILE = /(?<=\0)[^\0\n]{1,500}\.go(?=\0)/g;
 const IN_RUNTIME = "runtime/proc.go";
 
 export function sourcesOf(path: string, file: ProgramFile): string[] {
-  const text = file.bytes().toString();
-  const names: string[] = text.match(FILE) ?? [];
+  const bytes = file.bytes();
+  const text = bytes.toString("latin1");
+  const names = [...text.matchAll(/\.go\0/g)].map(({ index }) =>
+    bytes.toString(
+      "utf8",
+      text.lastIndexOf("\0", index) + 1,
+      index + ".go".length,
+    )
+  );
   const [, module] = /path\t.*\nmod\t(\S+)/.exec(text) ?? [];
   // With -trimpath, the standard library has no folder.
   const standard = names.find((name) => name.endsWith(IN_RUNTIME))

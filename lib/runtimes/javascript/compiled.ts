@@ -1,18 +1,20 @@
 /** Finds the TypeScript from which a file of JavaScript was compiled. */
 import { dirname, join, relative, resolve } from "node:path";
 import type { StaleBuild } from "../runtime.ts";
-import { ancestorsOf, hasAny, isFile } from "../shared/folders.ts";
+import { ancestorsOf, hasAny, isFile, textOf } from "../shared/folders.ts";
 import { isOlder, staleBuild } from "../shared/stale.ts";
 import { needsOf } from "./needs.ts";
 import { manifestAt, projectOf } from "./project.ts";
 import { mappedFiles } from "./source_map.ts";
 
 const OUTPUT_FOLDERS = ["dist", "build", "out"];
+/** A relative import anywhere in a line, because compilers wrap and minify them. */
+const IMPORT = /\b(?:from|import|require)[ (]*["'](\.[^"'\n]*)/g;
 
 /** Says whether a script, or a module that it imports, is older than its source. */
 export function staleBuildOf(script: string): StaleBuild | undefined {
   if (!/\.[cm]?js$/.test(script)) return undefined;
-  const { files } = needsOf(script);
+  const files = modulesOf(script);
   const isStale = files.some((file) => {
     const source = sourceOf(file);
     // A bundle also contains the imports of its source.
@@ -31,6 +33,21 @@ export function staleBuildOf(script: string): StaleBuild | undefined {
     ...staleBuild(script, scripts["build"] && `${run} build`, folder),
     source: sourceOf(script),
   };
+}
+
+/** Returns a script and its own modules, as Node.js finds them. */
+function modulesOf(script: string): string[] {
+  const files = new Set([script]);
+  // The loop also visits the files that it adds.
+  for (const file of files) {
+    for (const [, name] of textOf(file).matchAll(IMPORT)) {
+      const found = ["", ".js", "/index.js"].map((ending) =>
+        resolve(dirname(file), name + ending)
+      ).find(isFile);
+      if (found) files.add(found);
+    }
+  }
+  return [...files];
 }
 
 function sourceOf(file: string): string | undefined {
