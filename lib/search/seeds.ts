@@ -33,7 +33,7 @@ export interface SeedPlan {
   seeds: number;
   /** The time after which no further seed starts; `Infinity` without a limit. */
   maxMs: number;
-  /** Whether seeds go on after one has not passed. */
+  /** Whether seeds go on after one has not passed, unless a flood or an endless loop has ended it. */
   playsAll: boolean;
   demands: Demands;
   /** The part of the only seed's run that is played. */
@@ -91,11 +91,9 @@ export class Seeds {
     let raced: Played | undefined;
     let last: Played | undefined;
     let next = firstSeed;
+    let endSeed = firstSeed + seeds * step;
     const isWanted = (seed: number, hasStarted: boolean) =>
-      !stop?.aborted && (playsAll || found === undefined ||
-        // In virtual time, the lowest failing seed must not depend on the speed of the runs.
-        !this.#engine.isRealTime && seed < found.seed) &&
-      seed < firstSeed + seeds * step &&
+      !stop?.aborted && seed < endSeed &&
       (hasStarted || seed === firstSeed || performance.now() < untilMs);
     // Among all seeds, a failure matters more than a missing verdict.
     const rank = ({ result }: Played) =>
@@ -131,6 +129,10 @@ export class Seeds {
         } else {
           [found] = [played, found ?? played]
             .sort((a, b) => rank(a) - rank(b) || a.seed - b.seed);
+          if (!playsAll || result.failure !== undefined) {
+            // In virtual time, lower seeds go on, so that every machine reports the same one.
+            endSeed = Math.min(endSeed, isRealTime ? firstSeed : seed);
+          }
         }
         onEnded();
       }

@@ -733,6 +733,37 @@ test("sim: --node fails a node that never answers a write, with any number of se
   }
 });
 
+test("sim: --node ends without a verdict if messages multiply", async () => {
+  const file = write(
+    "multiplies",
+    `export function setUp(node: any) {
+      node.on("echo", () => {
+        for (let i = 0; i < 2; i++) node.send(node.nodeId, { type: "echo" });
+      });
+    }`,
+  );
+  const { code, stdout } = await sim("1", "--node", file, "--seed", "1");
+  assert(
+    /^No verdict for seed 1: .* too many to simulate/.test(stdout),
+    stdout,
+  );
+  assertEquals(code, 3);
+  const all = await sim(
+    "-w",
+    "echo",
+    "--node",
+    file,
+    "--nodes",
+    "1",
+    "--seed",
+    "1",
+    "--seeds",
+    "1000",
+    "--json",
+  );
+  assert(JSON.parse(all.stdout).seeds.failed.length < 1000);
+});
+
 test("sim: --node with a challenge says if a failure needs more clients on a node", async () => {
   const file = write(
     "own key",

@@ -11,6 +11,7 @@ import {
 } from "../../sim/mod.ts";
 import { byImportance } from "../../sim/shrink.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
+import { FLOOD } from "./flood_limit.ts";
 
 /** The result of a run that ended before anything was recorded. */
 export const EMPTY_RESULT: TestResult = {
@@ -34,7 +35,9 @@ export function testResultOf(
 ): TestResult {
   const { outcome, history, counts, simulatedMs } = result;
   const events: TraceEvent[] = trace.map((line) => JSON.parse(line));
-  const findings = findingsOf(result);
+  const [first] = result.violations;
+  const failure = first?.check === FLOOD ? first.text : undefined;
+  const findings = failure ? [] : findingsOf(result);
   const messages = messagesOf(events);
   const isTruncated = trace.length < result.events;
   const faults = result.faults.filter(({ at }, i) =>
@@ -43,6 +46,7 @@ export function testResultOf(
   return {
     ...EMPTY_RESULT,
     outcome: OUTCOMES[outcome],
+    failure,
     findings,
     // Only the trace has the order of events that happen at the same time.
     causes: outcome === "pass"

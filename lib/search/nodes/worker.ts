@@ -7,6 +7,7 @@ import { type LogEntry, shrink, Simulation } from "../../sim/mod.ts";
 import { nextTurn } from "../../testing/macrotask.ts";
 import { joinParent } from "../threads.ts";
 import type { Answer } from "../watched_worker.ts";
+import { FLOOD, withFloodLimit } from "./flood_limit.ts";
 import { beating, followed } from "./followed_node.ts";
 import { errorText, forbidProcess, framesOf, usageText } from "./load.ts";
 import {
@@ -60,7 +61,10 @@ async function planFollowed({ choices, task }: Task): Promise<Planned> {
   const nodeClass = task === "follow"
     ? followed((what) => say({ alive: what }))
     : beating(() => say({ alive: undefined }));
-  return { ...planned, options: { ...options, nodeClass } };
+  const limited = choices.node === undefined
+    ? options
+    : withFloodLimit(options);
+  return { ...planned, options: { ...limited, nodeClass } };
 }
 
 async function run(task: Task & { task: "run" }): Promise<Ran> {
@@ -84,8 +88,11 @@ async function run(task: Task & { task: "run" }): Promise<Ran> {
     },
   });
   const { workload, options } = planned;
+  const isFlood = simulated.violations[0]?.check === FLOOD;
   // A challenge's run passes even if it had nothing to check.
-  const outcome = choices.challenge && simulated.outcome === "undecided"
+  const outcome = isFlood
+    ? "undecided"
+    : choices.challenge && simulated.outcome === "undecided"
     ? "pass"
     : simulated.outcome;
   const result = { ...simulated, outcome };
