@@ -8,12 +8,13 @@ import { stringifyExact } from "../util/exact_json.ts";
 import { USAGE } from "./log_errors.ts";
 import { type Ask, hasSucceeded, type Reaction } from "./reaction.ts";
 
+const TOPOLOGY = { type: "topology", topology: { n0: [] } };
 /** For the workload of each challenge, the requests that those of the other challenges don't have. */
 const OWN_REQUESTS: Readonly<Record<string, readonly SendBody[]>> = {
   "echo": [{ type: "echo", echo: "Please echo 1" }],
   "unique-ids": [{ type: "generate" }],
   "broadcast": [
-    { type: "topology", topology: { n0: [] } },
+    TOPOLOGY,
     { type: "broadcast", message: 1 },
   ],
   "g-counter": [{ type: "add", delta: 1 }],
@@ -55,11 +56,7 @@ export function examiner(ask: Ask): (workload: string) => Promise<Knowledge> {
     }
     const known = await Promise.all([
       ...requests.map((request) => knows(request, ask, askOnce)),
-      // Broadcast has "read", too, but only a counter answers with a number.
-      workload === "g-counter" && ask({ type: "read" })
-        .then(({ reply }) =>
-          reply?.type === "read_ok" && typeof reply["value"] === "number"
-        ),
+      workload === "g-counter" && readsCounter(ask, askOnce),
     ]);
     if (known.includes(true)) return { kind: "known" };
     const isRefused = !isUnanswered(first) ||
@@ -82,6 +79,8 @@ async function knows(
       ask(disguised(request)),
     ]);
     if (hasSucceeded(pair[0])) return true;
+    // A failed start leaves nothing to compare, so the test must decide.
+    if (pair.some(({ type }) => type === "init")) return true;
     const [real, madeUp] = [traitsOf(pair[0]), traitsOf(pair[1])];
     const differences = [
       ...without(real, madeUp).map((trait) => `+${trait}`),
@@ -93,6 +92,16 @@ async function knows(
       return true;
     }
   }
+}
+
+/** Broadcast has `read`, too. That of a counter returns a number, or fails because a service has none yet. */
+async function readsCounter(ask: Ask, askOnce: Ask): Promise<boolean> {
+  const read = { type: "read" };
+  const reaction = await askOnce(read);
+  return hasSucceeded(reaction)
+    ? typeof reaction.reply!["value"] === "number"
+    : reaction.sent.size > 0 && !hasSucceeded(await askOnce(TOPOLOGY)) &&
+      await knows(read, ask, askOnce);
 }
 
 /** Whether a program logs something for a made-up type that it doesn't log for a request that it handles. */

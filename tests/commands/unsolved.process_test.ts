@@ -126,6 +126,7 @@ Deno.test("unsolved: one handler of a workload, or one other word, is enough to 
   const reads = (fields: object) => () => ({
     reply: { type: "read_ok", ...fields },
   });
+  const lacksKey = () => ({ ...error(20), sent: new Set(["read"]) });
   const cases: [string, Record<string, Handler>, string][] = [
     ["broadcast", { topology: ok, brodcast: ok }, "known"],
     ["kafka", { list_committed_offsets: ok }, "known"],
@@ -133,6 +134,8 @@ Deno.test("unsolved: one handler of a workload, or one other word, is enough to 
     ["g-counter", { add: (_, json) => unknown("delta", json) }, "known"],
     ["g-counter", { read: reads({ value: 0 }) }, "known"],
     ["g-counter", { read: reads({ messages: [] }) }, "refused"],
+    ["g-counter", { read: lacksKey }, "known"],
+    ["g-counter", { read: lacksKey, topology: ok }, "refused"],
     ["broadcast", { read: reads({ value: 0 }) }, "refused"],
   ];
   for (const [workload, handlers, kind] of cases) {
