@@ -1,4 +1,5 @@
 /** Controls the run: the worker simulates, and the page shows its frames. */
+import { deferred } from "../../lib/util/deferred.ts";
 import type { Intervention, LinkedRun } from "../../lib/sim/mod.ts";
 import type { Failure } from "../failure.ts";
 import type { Frame } from "../frame.ts";
@@ -57,7 +58,8 @@ let advancedAt = 0;
 let run = 0;
 let wordsAt = 0;
 let panelsAt = 0;
-let panelsPending = false;
+/** Resolves when the current update of the panels has ended. */
+let panelsPending: Promise<void> | undefined;
 /** Whether the panels have changed since the pending call. */
 let panelsStale = false;
 let preparing = false;
@@ -288,6 +290,10 @@ export async function togglePlay(): Promise<void> {
   isHeld = false;
   if (playing.value) return pause();
   if (frame.value === undefined) await loading;
+  // After a failure, the panels may still take the run back to its first wrong answer.
+  while (panelsPending && frame.value?.ended && violations.value.length > 0) {
+    await panelsPending;
+  }
   if (frame.value?.ended) {
     const end = endOf(frame.value);
     if (!end.ended) {
@@ -457,9 +463,10 @@ export async function goToFirstViolation(forMs: number): Promise<boolean> {
  * @param mayBeLong Whether the workload's checker may run even if it takes long.
  */
 export async function refreshPanels(mayBeLong = false): Promise<void> {
-  panelsStale = panelsPending;
+  panelsStale = panelsPending !== undefined;
   if (panelsPending || frame.value === undefined) return;
-  panelsPending = true;
+  const update = deferred<void>();
+  panelsPending = update.promise;
   panelsAt = performance.now();
   const mine = run;
   const { step } = frame.value;
@@ -479,7 +486,8 @@ export async function refreshPanels(mayBeLong = false): Promise<void> {
     panelsStale = false;
     if (mine === run) await failed(error);
   }
-  panelsPending = false;
+  panelsPending = undefined;
+  update.resolve();
   if (playing.value) return;
   if (panelsStale || frame.value?.step !== step) refreshPanels();
   else await prepare(mine);

@@ -558,6 +558,25 @@ inPage(
 );
 
 inPage(
+  "Play is not lost while the page looks for the first wrong answer",
+  async (playground) => {
+    const { page } = playground;
+    await playground.openEditor("g-set");
+    // Playwright's own click would usually come too late.
+    await page.evaluate(`new MutationObserver((_, observer) => {
+      if (!document.body.innerText.includes("Looking for the first wrong")) return;
+      observer.disconnect();
+      const button = document.querySelector(".play");
+      new MutationObserver(() => button.dataset.played = "")
+        .observe(button, { subtree: true, characterData: true });
+      button.click();
+    }).observe(document.body, { subtree: true, childList: true, characterData: true })`);
+    await playground.button("Run").click();
+    await page.locator(".play[data-played]").waitFor();
+  },
+);
+
+inPage(
   "a missing handler is reported at the first request for it",
   async (playground) => {
     const { page } = playground;
