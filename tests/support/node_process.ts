@@ -60,6 +60,9 @@ export class NodeProcess {
     this.child = new Deno.Command(program, {
       args: all,
       cwd: root,
+      // Some tests stop the node. If it were in our process group when the shell
+      // that started the tests exits, the system would send it SIGHUP.
+      detached: Deno.build.os !== "windows",
       stdin: "piped",
       stdout: "piped",
       stderr: "piped",
