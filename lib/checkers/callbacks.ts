@@ -98,8 +98,7 @@ const CASES: Readonly<Record<string, (count: Count) => boolean>> = {
   "whether callbacks stay for 2 s": ({ entry, certain: [oldest] }) =>
     oldest !== undefined &&
     entry.invokedAt > oldest.fire.completedAt + CLEARLY_EARLY_MS,
-  "whether a reply removes its callback": ({ entry, answered }) =>
-    answered.some(({ fire }) => entry.completedAt < fire.invokedAt + KEPT_MS),
+  "whether a reply removes its callback": showsRemovalByReply,
   "late replies": ({ answered }) =>
     answered.some(({ fire, repliedAt }) =>
       repliedAt[0]! > fire.invokedAt + GONE_MS
@@ -107,6 +106,14 @@ const CASES: Readonly<Record<string, (count: Count) => boolean>> = {
   "repeated replies": ({ answered }) =>
     answered.some(({ repliedAt }) => repliedAt.length > 1),
 };
+
+/** Whether a count leaves out an answered RPC that was too young to expire. */
+function showsRemovalByReply(count: Count): boolean {
+  return excessOf(count) <= 0 &&
+    count.answered.some(({ fire }) =>
+      count.entry.completedAt < fire.invokedAt + KEPT_MS
+    );
+}
 
 function rpcsOf(
   entries: readonly HistoryEntry[],
@@ -245,6 +252,9 @@ function tooHigh(first: Count, counts: readonly Count[]): Problem {
   }
   if (expired.length === 0) {
     return kept(first, answered, `${fact}: answered RPCs are not removed`);
+  }
+  if (excessOf(first) <= answered.length && !counts.some(showsRemovalByReply)) {
+    return wrongValue(first, `${fact}: it keeps answered or expired callbacks`);
   }
   const last = counts.at(-1)!;
   const worst = counts.reduce((a, b) => excessOf(b) > excessOf(a) ? b : a);

@@ -90,7 +90,8 @@ export function neverRan(
         block,
         rank: rankOf(block, outline, starts, callees),
       }));
-  }).sort((a, b) => a.rank - b.rank);
+  }).filter(({ rank }) => !keepsCallback || rank === RANK.wholeFunction)
+    .sort((a, b) => a.rank - b.rank);
   const tooMany = ranked[MAX_BLOCKS]?.rank ?? Infinity;
   return ranked.filter(({ rank }) => rank < tooMany).map(({ block }) => block);
 }

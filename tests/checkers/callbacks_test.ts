@@ -4,17 +4,18 @@ import { checkCallbacks } from "../../lib/checkers/callbacks.ts";
 import type { HistoryEntry } from "../../lib/checkers/history.ts";
 import { testCommand } from "../support/test_command.ts";
 
+const entry = (
+  index: number,
+  f: string,
+  at: number,
+  result: number,
+): HistoryEntry => ({
+  ...{ index, f, result, process: "c1.0", node: "n1", final: false },
+  ...{ invokedAt: at, completedAt: at + 1, status: "ok" },
+});
+
 /** Checks one RPC that is sent at 0 ms, and a count at another time. */
 function check(repliedAt: number[], atMs: number, count: number) {
-  const entry = (
-    index: number,
-    f: string,
-    at: number,
-    result: number,
-  ): HistoryEntry => ({
-    ...{ index, f, result, process: "c1.0", node: "n1", final: false },
-    ...{ invokedAt: at, completedAt: at + 1, status: "ok" },
-  });
   const history = [entry(0, "fire", 0, 1), entry(1, "pending", atMs, count)];
   return checkCallbacks(history, new Map([[0, { msgId: 1, repliedAt }]]))[0]!;
 }
@@ -47,6 +48,25 @@ Deno.test("callbacks: a finding names the mistake and its operation", () => {
     assertStringIncludes(found.text, text);
     assertEquals(found.operations, [1]);
   }
+});
+
+Deno.test("callbacks: a lost RPC is blamed only if an answered one can't explain the count", () => {
+  const seen = new Map([[0, { msgId: 1, repliedAt: [] }], [1, {
+    msgId: 3,
+    repliedAt: [20],
+  }]]);
+  const blamed = (...counts: HistoryEntry[]) => {
+    const fires = [entry(0, "fire", 0, 1), entry(1, "fire", 10, 2)];
+    const { outcome, keys } = checkCallbacks([...fires, ...counts], seen)[0]!;
+    assertEquals(outcome, "fail");
+    return keys;
+  };
+  assertEquals(blamed(entry(2, "pending", 4000, 1)), undefined);
+  assertEquals(blamed(entry(2, "pending", 4000, 2)), [1]);
+  assertEquals(
+    blamed(entry(2, "pending", 500, 1), entry(3, "pending", 4000, 1)),
+    [1],
+  );
 });
 
 Deno.test("callbacks: the test has defaults of its own, and refuses faults", () => {

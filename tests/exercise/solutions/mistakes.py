@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """A solution of the callback exercise. Its argument names a mistake to make."""
+
 import json
 import sys
 import threading
@@ -40,7 +41,9 @@ class Node:
         if body["type"] == "pending_count":
             return {"count": self.count()}
         if MISTAKE != "sends-nothing":
-            self.registered_at[self.send(body["target"], body["payload"])] = time.monotonic()
+            self.registered_at[self.send(body["target"], body["payload"])] = (
+                time.monotonic()
+            )
         return {"pending": self.count() - (MISTAKE == "counts-before")}
 
     def receive(self, message):
@@ -56,7 +59,9 @@ class Node:
             time.sleep(INTERVAL_S)
             with self.lock:
                 oldest = time.monotonic() - THRESHOLD_S
-                self.registered_at = {i: at for i, at in self.registered_at.items() if at > oldest}
+                self.registered_at = {
+                    i: at for i, at in self.registered_at.items() if at > oldest
+                }
 
 
 node = Node()
