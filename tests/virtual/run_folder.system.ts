@@ -1,5 +1,6 @@
-/** The temporary folder of each run. Needs Python. */
+/** The temporary folder of each run. Needs Python and Java. */
 import { assert, assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { GYRE } from "./native/gyre.ts";
 import { Project } from "./project.ts";
@@ -82,4 +83,17 @@ Deno.test("run folder: Ctrl-C removes it", async () => {
     await gyre.status;
     assertEquals(readdirSync(TMPDIR), ["mine"], line);
   }
+});
+
+Deno.test("run folder: Java uses it in virtual time", async () => {
+  using project = new Project({
+    "node.sh": "#!/bin/sh\nexec java -XshowSettings:properties -version",
+  });
+  await project.gyre("test 1 --bin node.sh --virtual-time", {
+    TMPDIR: project.folder,
+  });
+  match(
+    project.read("store/latest/node-logs/n0.log"),
+    /java.io.tmpdir = .*my node\/gyre-run-/,
+  );
 });
