@@ -1,7 +1,8 @@
 /** The folder of one run. Nodes name files after ids that other runs have too, so runs must not share one. */
+import { Buffer } from "node:buffer";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import type { Variables } from "../runtimes/runtime.ts";
 import { MachineError } from "./machine.ts";
 
@@ -30,6 +31,17 @@ export function createRunFolder(): string {
 export function placeIn(folder: string): { cwd: string; env: Variables } {
   const cwd = join(folder, NODES);
   return { cwd, env: { TMPDIR: cwd, TMP: cwd, TEMP: cwd } };
+}
+
+/** Hides the random part of the folder's name in a log, so that the log repeats. The JVM prints it at each start. */
+export function masked(log: Uint8Array, folder: string): Uint8Array {
+  const text = Buffer.from(log.buffer, log.byteOffset, log.length).toString(
+    "latin1",
+  );
+  const name = basename(folder);
+  return text.includes(name)
+    ? Buffer.from(text.replaceAll(name, "gyre-run-XXXXXX"), "latin1")
+    : log;
 }
 
 export function removeRunFolder(folder: string): void {

@@ -5,7 +5,12 @@ import { Random } from "../../util/random.ts";
 import type { Guests } from "../guest.ts";
 import type { Pace } from "../machine.ts";
 import { NodeClock } from "../node_clock.ts";
-import { createRunFolder, placeIn, removeRunFolder } from "../run_folder.ts";
+import {
+  createRunFolder,
+  masked,
+  placeIn,
+  removeRunFolder,
+} from "../run_folder.ts";
 import { pinToCore } from "./affinity.ts";
 import { Forks } from "./forks.ts";
 import { libc, syscall } from "./libc.ts";
@@ -50,7 +55,8 @@ export function tracedGuests(
     create: ({ file, args = [], env: added, probe, reports }, host) => {
       const own = { ...settings.env, ...added };
       const env = probe?.variables(own) ?? own;
-      return new TracedProgram([file, ...args], host, {
+      const log = (bytes: Uint8Array) => host.log(masked(bytes, directory));
+      return new TracedProgram([file, ...args], { ...host, log }, {
         ...settings,
         env,
         reports,
