@@ -98,6 +98,8 @@ const CASES: Readonly<Record<string, (count: Count) => boolean>> = {
   "whether callbacks stay for 2 s": ({ entry, certain: [oldest] }) =>
     oldest !== undefined &&
     entry.invokedAt > oldest.fire.completedAt + CLEARLY_EARLY_MS,
+  "whether callbacks always go within 3 s": ({ entry, expired }) =>
+    !entry.final && expired.length > 0,
   "whether a reply removes its callback": showsRemovalByReply,
   "late replies": ({ answered }) =>
     answered.some(({ fire, repliedAt }) =>
@@ -261,13 +263,14 @@ function tooHigh(first: Count, counts: readonly Count[]): Problem {
   const stop = excessOf(last) > 0 ? stopOf(counts) : undefined;
   const shown = stop ? last : worst;
   const left = excessOf(shown);
+  const late = excessOf(last) > 0 ? "too late, or not at all" : "too late";
   return kept(
     shown,
     shown.expired,
     `${plural(left, "callback")} ${
       left === 1 ? "is" : "are"
     } still pending after ${seconds(GONE_MS)}: ${
-      stop ?? "expired callbacks are removed too late"
+      stop ?? `expired callbacks are removed ${late}`
     }`,
   );
 }
@@ -325,7 +328,7 @@ function whyTooLow(
   return hadExtraReply && ageMs < CLEARLY_EARLY_MS
     ? `${fact}: a late or repeated reply lowers the count, although its callback has gone`
     : `${fact}: a callback was removed after ${
-      seconds(ageMs)
+      seconds(Math.max(ageMs, 100))
     } or less, but none may expire before 2.0 s`;
 }
 

@@ -61,7 +61,7 @@ Deno.test("callbacks: a pass names what no count can show", async () =>
 Deno.test("callbacks: the verdict shows an RPC that stayed, and its age", async () =>
   match(
     await textOf(solution(Infinity)),
-    /\nSeen: the RPC with the 'msg_id' 1 got no reply, and n1 still counted its callback 10\.01 s after sending it\.\n +0\.00 s +n1 sent echo .* to n2\n/,
+    /\nSeen: the RPC with the 'msg_id' 1 got no reply, and n1 still counted its callback 10\.01 s after sending it\.\n +0\.00 s +n1 sent echo .* to n3\n/,
   ));
 
 /** A correct solution, except for its nth `pending_count`. */
@@ -88,7 +88,7 @@ const SLIPS: [RegExp, (node: FakeNode) => Fields | void][] = [
   ],
   [
     /text after a message/,
-    (node) => node.options.onLine('{"src":"n1","dest":"n2","body":{}}reaped 2'),
+    (node) => node.options.onLine('{"src":"n1","dest":"n3","body":{}}reaped 2'),
   ],
   [/does not exist/, (node) => node.send("n9", { type: "x" })],
 ];
@@ -104,6 +104,25 @@ Deno.test("callbacks: a single slip fails the test, early or in the last request
       doesNotMatch(text, /Maelstrom/);
     }
   }
+});
+
+Deno.test("callbacks: a node fails if it always asks the samples' target, or ignores error replies", async () => {
+  const calling = (change: (call: FakeNode["call"]) => FakeNode["call"]) =>
+    textOf((node) => {
+      node.call = change(node.call);
+      return solution(2000)(node);
+    });
+  match(
+    await calling((call) => (_, body) => call("n2", body)),
+    /^Invalid: .*'n2', which does not exist/,
+  );
+  match(
+    await calling((call) => async (dest, body) => {
+      const reply = await call(dest, body);
+      return reply["type"] === "error" ? new Promise(() => {}) : reply;
+    }),
+    /^Invalid: .*answered RPCs are not removed/,
+  );
 });
 
 Deno.test("callbacks: a node with a full table may refuse RPCs", async () => {
@@ -133,7 +152,7 @@ Deno.test("callbacks: a short run fails without a reaper, and its pass names the
   equal((await testProgram(line, solution(Infinity))).verdict, "invalid");
   match(
     (await testProgram(line, solution(1000))).text,
-    /^Valid: .*\nNot checked: whether callbacks stay for 2 s, whether a reply removes its callback, late replies and repeated replies, as/,
+    /^Valid: .*\nNot checked: whether callbacks stay for 2 s, whether callbacks always go within 3 s, whether a reply removes its callback, late replies and repeated replies, as/,
   );
 });
 

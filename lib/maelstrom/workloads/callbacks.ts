@@ -8,6 +8,7 @@ import {
 import { Random } from "../../util/random.ts";
 import { checkEcho } from "../../checkers/echo.ts";
 import type { Message } from "../../rpc/message.ts";
+import { ErrorCode } from "../../util/errors.ts";
 import { plural } from "../../util/plural.ts";
 import type { Workload } from "../workload.ts";
 import {
@@ -144,7 +145,8 @@ function samples(): Sample[] {
 export function callbacksTest(
   { nodeIds, seed }: WorkloadOptions,
 ): TestWorkload {
-  let number = nodeIds.length + 1;
+  // The samples' target is n2, so a node that always sends there must fail.
+  let number = Math.max(3, nodeIds.length + 1);
   while (nodeIds.includes(`n${number}`)) number++;
   const target = `n${number}`;
   const random = new Random(seed, "target");
@@ -174,6 +176,7 @@ export function callbacksTest(
       "whether the node also reaps while it is idle",
       "the reaper's CPU time",
       "unknown or malformed requests",
+      "whether the node exits when its input ends",
     ],
     samples: samples(),
     recoveryMs: GONE_MS + 10,
@@ -190,17 +193,19 @@ export function callbacksTest(
         const earlier = sent.get(src) ?? 0;
         sent.set(src, earlier + 1);
         const delays = PLAIN_FATES[earlier] ?? random.pick(fates);
+        // An error settles an RPC, too.
+        const reply = earlier % 4 === 2
+          ? {
+            type: "error",
+            code: ErrorCode.notSupported,
+            text: "refused by the test",
+          }
+          : { type: "echo_ok", echo };
         rpcs.set(echo, rpc);
         for (const ms of msg_id === undefined ? [] : delays) {
           time.schedule(time.nowUs() + ms * 1000, () => {
             rpc.repliedAt.push(time.nowUs() / 1000);
-            send(
-              message(target, src, {
-                type: "echo_ok",
-                echo,
-                in_reply_to: msg_id!,
-              }),
-            );
+            send(message(target, src, { ...reply, in_reply_to: msg_id! }));
           });
         }
       },
