@@ -1,4 +1,5 @@
 /** Chooses the way to run a program. */
+import { tmpdir } from "node:os";
 import type { Guests } from "./guest.ts";
 import { LineProcess } from "./line_process.ts";
 import type { LockExperiment } from "./lock_experiment.ts";
@@ -63,8 +64,13 @@ async function guestsFor(
 
 /** @param holdMs Returns the time for which a process's new input is held back. */
 export function realMachine(holdMs?: () => number): Machine {
-  const folder = createRunFolder();
-  const { cwd, env } = placeIn(folder);
+  let folder: string | undefined;
+  try {
+    folder = createRunFolder();
+  } catch {
+    // Most programs need no files, so they still get their chance.
+  }
+  const { cwd, env } = folder ? placeIn(folder) : { cwd: tmpdir(), env: {} };
   return {
     time: new RealTime(),
     start: (options) =>
@@ -74,6 +80,8 @@ export function realMachine(holdMs?: () => number): Machine {
         cwd,
         env: { ...env, ...options.env },
       }),
-    close: () => removeRunFolder(folder),
+    close() {
+      if (folder) removeRunFolder(folder);
+    },
   };
 }

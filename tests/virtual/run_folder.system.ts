@@ -61,6 +61,17 @@ Deno.test("run folder: a restarted node finds its files, and a seed repeats", as
   assertEquals(await history(), await history());
 });
 
+Deno.test("run folder: a test in real time also works if none can be created", async () => {
+  using project = setProject();
+  const { code, stdout, stderr } = await project.gyre(
+    `test 1 --time-limit 1 --bin ${
+      new URL("../smoke/nodes/node.mjs", import.meta.url).pathname
+    }`,
+    { TMPDIR: "/proc" },
+  );
+  assertEquals(code, 0, stdout + stderr);
+});
+
 Deno.test("run folder: Ctrl-C removes it", async () => {
   for (const line of [`sim ${SET}`, `sim ${SET} --real-time`]) {
     using project = setProject();
