@@ -225,10 +225,17 @@ function wrongValue({ entry, count }: Count, text: string): Problem {
   return problem("wrong-value", [entry], text, { values: [count] });
 }
 
-/** Blames some of the RPCs that should have gone. If n of them stayed, one is at least as old as the nth youngest. */
+/**
+ * Blames some of the RPCs that should have gone. If n of them stayed, one of those is not among the last n - 1.
+ *
+ * @param gone In the order in which they should have gone.
+ */
 function kept(count: Count, gone: readonly Rpc[], text: string): Problem {
-  const oldest = gone.slice(0, Math.max(1, gone.length - excessOf(count) + 1));
-  const keys = oldest.map(({ msgId }) => msgId);
+  const earliest = gone.slice(
+    0,
+    Math.max(1, gone.length - excessOf(count) + 1),
+  );
+  const keys = earliest.map(({ msgId }) => msgId);
   return { ...wrongValue(count, text), kind: "kept-callback", keys };
 }
 
@@ -253,7 +260,10 @@ function tooHigh(first: Count, counts: readonly Count[]): Problem {
     );
   }
   if (expired.length === 0) {
-    return kept(first, answered, `${fact}: answered RPCs are not removed`);
+    const byReply = answered.toSorted((a, b) =>
+      a.repliedAt[0]! - b.repliedAt[0]!
+    );
+    return kept(first, byReply, `${fact}: answered RPCs are not removed`);
   }
   if (excessOf(first) <= answered.length && !counts.some(showsRemovalByReply)) {
     return wrongValue(first, `${fact}: it keeps answered or expired callbacks`);

@@ -8,7 +8,7 @@
  * - `wrong-value`: a result differs from the only correct one.
  * - `wrong-sum`: a counter is wrong. `values` has the result, and the least and the greatest possible sum.
  * - `missing-values`: a result lacks `values`, which clients had added.
- * - `kept-callback`: a count includes callbacks that should have gone. `keys` has the `msg_id`s of RPCs, the oldest first, of which at least one stayed.
+ * - `kept-callback`: a count includes callbacks that should have gone. `keys` has the `msg_id`s of RPCs of which at least one stayed.
  * - `unsent-value`: a result has a value that no client had stored.
  * - `duplicate`: a value, id or offset occurs twice.
  * - `stale-read`: a node returned something older than it had confirmed or returned before.

@@ -8,7 +8,7 @@ export interface KeptCallback extends Evidence {
   kind: "kept-callback";
   /** The RPC's age at the count, in ms. */
   ageMs: number;
-  /** Whether the count proves that this callback stayed. Otherwise an older one may have stayed instead. */
+  /** Whether the count proves that this callback stayed. Otherwise one that was due earlier may have stayed instead. */
   isCertain: boolean;
 }
 

@@ -43,7 +43,7 @@ const textOf = async (program: FakeProgram) =>
 Deno.test("callbacks: a reaper whose thread has died has stopped, and the verdict shows its exception", async () =>
   match(
     await textOf(solution(2000, 7)),
-    /^Invalid: \d\d callbacks are still pending after 3.0 s: reaping has stopped.*\nSeen: the RPC .*its callback, or an older one,.*\n.*\n.*\nSeen: a thread or task of n1 had an uncaught error or a panic at 3\.\d\d s: KeyError: 3 \(a\.py:7\)\n/,
+    /^Invalid: \d\d callbacks are still pending after 3.0 s: reaping has stopped.*\nSeen: the RPC .*its callback, or an earlier one,.*\n.*\n.*\nSeen: a thread or task of n1 had an uncaught error or a panic at 3\.\d\d s: KeyError: 3 \(a\.py:7\)\n/,
   ));
 
 Deno.test("callbacks: a reaper that goes on with a long threshold is only late", async () => {

@@ -106,7 +106,7 @@ function roleIn(cause: AnyCause): [numbers?: number[], role?: string] {
       return [
         [first!.m],
         `${
-          cause.isCertain ? "its callback" : "its callback, or an older one,"
+          cause.isCertain ? "its callback" : "its callback, or an earlier one,"
         } stays`,
       ];
     case "same-id":

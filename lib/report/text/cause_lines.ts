@@ -110,7 +110,7 @@ function keptSentence(
   const fate = reply ? "was answered" : "got no reply";
   const callback = isCertain
     ? "its callback"
-    : "its callback, or an older one,";
+    : "its callback, or an earlier one,";
   return `the RPC with the 'msg_id' ${
     shown(rpc!.body.msg_id)
   } ${fate}, and ${node} still counted ${callback} ${
