@@ -1,6 +1,6 @@
 /** Resolves `--bin` to source that Gyre builds, or to the command that starts a node. */
 import { existsSync, realpathSync } from "node:fs";
-import { isAbsolute, resolve } from "node:path";
+import { delimiter, isAbsolute, resolve } from "node:path";
 import process from "node:process";
 import { findProgram, withExtension } from "../process/find_program.ts";
 import { interpreted } from "../process/interpreters.ts";
@@ -18,6 +18,13 @@ import { hasAny, textOf } from "../runtimes/shared/folders.ts";
 import { ProgramError, shownPath } from "../runtimes/shared/toolchain.ts";
 import { UsageError } from "../util/command_line.ts";
 import { sourceAt } from "../runtimes/source.ts";
+
+/** The variables that list the folders of a program's imports. */
+const IMPORT_PATHS: readonly string[] = [
+  "PYTHONPATH",
+  "NODE_PATH",
+  "CLASSPATH",
+];
 
 /** The command that starts a node. */
 export interface Program extends NodeCommand, Caveats {
@@ -50,8 +57,18 @@ export function programOf(
   args: readonly string[],
   env?: Variables,
 ): Program {
+  env &&= withAbsolutePaths(env);
   const program = commandFor(bin, args, env);
   return env ? { ...program, env: { ...env, ...program.env } } : program;
+}
+
+/** Nodes start in a temporary folder, where a relative path would lead nowhere. */
+function withAbsolutePaths(env: Variables): Variables {
+  const paths = IMPORT_PATHS.filter((name) => env[name]).map((name) => [
+    name,
+    env[name]!.split(delimiter).map((path) => resolve(path)).join(delimiter),
+  ]);
+  return { ...env, ...Object.fromEntries(paths) };
 }
 
 /** The variables of the result already take the user's into account. */

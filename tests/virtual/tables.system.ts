@@ -77,7 +77,7 @@ Deno.test("tables: Python gets the project's .venv, and both its own and the use
         "1",
         "--bin=1-echo/main.py",
         "--virtual-time",
-        `--env=PYTHONPATH=${project.folder}/extra`,
+        "--env=PYTHONPATH=extra",
       ],
       { VIRTUAL_ENV, CONDA_PREFIX: "" },
     )).stdout;
