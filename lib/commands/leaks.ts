@@ -159,7 +159,7 @@ async function prepare(
   const invocation = {
     gyre,
     program: parsed.values.bin,
-    scriptEnv: request.scriptEnv,
+    env: Object.fromEntries(request.parsed.values.env),
     startedMs: Date.now(),
   };
   const flags = { ...givenValues(parsed), "virtual-time": true };

@@ -76,7 +76,7 @@ export function sim(
         gyre: workshop.gyre,
         program: bin ?? node,
         startedMs: Date.now(),
-        scriptEnv: request.scriptEnv,
+        env: Object.fromEntries(request.parsed.values.env),
       };
       const prepared = request.parsed.given.includes("bin")
         ? await forProgram(request, workshop)

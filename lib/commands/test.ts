@@ -109,7 +109,7 @@ async function prepare(
     gyre,
     program: parsed.values.bin,
     startedMs: Date.now(),
-    scriptEnv: request.scriptEnv,
+    env: Object.fromEntries(request.parsed.values.env),
   };
   if (parsed.values.date !== undefined && !parsed.values["virtual-time"]) {
     throw new UsageError("--date needs --virtual-time");

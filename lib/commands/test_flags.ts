@@ -44,7 +44,7 @@ function variable(text: string): readonly [name: string, value: string] {
   const [, name, value] = /^([a-z_]\w*)=(.*)$/is.exec(text) ?? [];
   if (value === HIDDEN) {
     throw new UsageError(
-      `--env ${name}: replace ${HIDDEN} with the value from your script`,
+      `--env ${name}: replace ${HIDDEN} with the value, which reports hide`,
     );
   }
   if (name !== undefined) return [name, value!];

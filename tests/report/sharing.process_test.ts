@@ -95,7 +95,7 @@ test("no report has the value of a script's variable, not even in its player", (
       const html = reportIn(folder);
       match(
         html,
-        RegExp(`${line.split(" ")[0]} 1 .*OWN=typed-by-hand.*TOKEN=\\[hidden]`),
+        RegExp(`${line.split(" ")[0]} 1 .*OWN=\\[hidden].*TOKEN=\\[hidden]`),
       );
       doesNotMatch(html, /sesame/);
       if (line.startsWith("leaks")) continue; // it has no player
@@ -110,12 +110,12 @@ test("no report has the value of a script's variable, not even in its player", (
   }));
 
 test("a shortened value is hidden, but ordinary words stay", () => {
-  const scriptEnv = {
+  const env = {
     KEY: "abcdefghijklmnopqrstuvwxyz",
     N: "1",
     KIND: "broadcast",
   };
-  const hide = hiderOf({ scriptEnv })!;
+  const hide = hiderOf({ env })!;
   assertEquals(
     hide("abcdefghijklmn… N=1, 1 broadcast"),
     "[hidden]… N=[hidden], 1 broadcast",
@@ -126,6 +126,6 @@ test("a report's command doesn't run with a hidden value", () => {
   assertThrows(
     () => testCommand(["1", "--env", "KEY=[hidden]"]),
     Error,
-    "with the value from your script",
+    "with the value, which reports hide",
   );
 });

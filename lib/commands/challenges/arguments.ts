@@ -123,7 +123,6 @@ export function withProgram<T extends Flags>(
   const rest = hasArguments ? parsed.rest : [...stated.args ?? []];
   return {
     ...request,
-    scriptEnv: Object.fromEntries(added),
     parsed: {
       ...parsed,
       rest,

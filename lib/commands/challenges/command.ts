@@ -10,7 +10,6 @@ import type {
   Grade,
 } from "../../report/terminal/command_result.ts";
 import type { TestOptions } from "../../runner/options.ts";
-import type { NodeCommand } from "../../runtimes/runtime.ts";
 import type { Arguments, CommandLine, Flags } from "../../util/command_line.ts";
 import type { Build } from "../build.ts";
 
@@ -27,8 +26,6 @@ export interface Request<T extends Flags> {
    * them in the commands that it prints and stores.
    */
   args: readonly string[];
-  /** The variables that Gyre took from a script of the repository. */
-  scriptEnv?: NodeCommand["env"];
 }
 
 /** The functions that a command can use while it prepares a task. */

@@ -180,7 +180,7 @@ function closingLines(
     ...others.length > 0
       ? [`For the details of ${listed(others)}: ${command}`]
       : passed.length > 0
-      ? [`For the hints, figures and notes: ${command}`]
+      ? [`For the notes on the rows that passed: ${command}`]
       : [],
   ];
 }

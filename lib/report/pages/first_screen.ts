@@ -18,8 +18,8 @@ export interface Invocation {
   program: string | undefined;
   /** The time at which the command started, before any build, in ms since 1970. */
   startedMs: number;
-  /** The variables that Gyre took from a script. A report hides their values. */
-  scriptEnv?: NodeCommand["env"];
+  /** The variables from `--env`, or from a script. A report hides their values. */
+  env?: NodeCommand["env"];
 }
 
 export interface Verdict {

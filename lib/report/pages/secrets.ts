@@ -1,4 +1,7 @@
-/** Hides the values of the variables that Gyre took from a script. People share reports. */
+/**
+ * Hides the values of variables, because people share reports. Those of `--env` count
+ * too, as the commands that Gyre suggests pass on a script's variables in that way.
+ */
 import { WORKLOADS } from "../../maelstrom/workloads.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import type { NodeCommand } from "../../runtimes/runtime.ts";
@@ -16,15 +19,15 @@ export type Hide = (text: string) => string;
 
 /** Returns `undefined` if there is nothing to hide. */
 export function hiderOf(
-  { scriptEnv = {}, program }: {
-    scriptEnv?: NodeCommand["env"];
+  { env = {}, program }: {
+    env?: NodeCommand["env"];
     program?: string | undefined;
   },
 ): Hide | undefined {
   // A report names these anyway.
   const isPublic = (value: string) =>
     Object.hasOwn(WORKLOADS, value) || SERVICES.has(value) || value === program;
-  const secrets = Object.entries(scriptEnv).flatMap(([name, value]) =>
+  const secrets = Object.entries(env).flatMap(([name, value]) =>
     value && !isPublic(value) ? { name, value } : []
   );
   if (secrets.length === 0) return undefined;
