@@ -19,7 +19,7 @@ import { requestOf, unknownChallenge } from "./challenges/arguments.ts";
 import { type Program, sourceOrProgramOf } from "./program.ts";
 import type { Source } from "../runtimes/runtime.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
-import { WORKLOAD_NAMES, WORKLOADS } from "../maelstrom/workloads.ts";
+import { isOwnWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import { TEST, type TestValues } from "./test_flags.ts";
 import { changedFlags, defaultsOf, withDefaults } from "./test_defaults.ts";
 
@@ -106,7 +106,7 @@ export function testCommandOf(
     : { bin: values.bin!, args: programArgs, ...env && { env } };
   const { source, warning, forMaelstrom, ...command }: Program = program ??
     sourceOrProgramOf(values.bin, programArgs, env);
-  const advice = forMaelstrom && !WORKLOADS[values.workload]?.isOwn
+  const advice = forMaelstrom && !isOwnWorkload(values.workload)
     ? `. ${forMaelstrom}`
     : "";
   const ignored = withTrait(TEST.flags, "ignored", given);

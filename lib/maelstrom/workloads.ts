@@ -52,3 +52,8 @@ export function createWorkload(
 ): TestWorkload {
   return WORKLOADS[name]!.create(options);
 }
+
+/** Whether only Gyre has a workload. */
+export function isOwnWorkload(name: string): boolean {
+  return WORKLOADS[name]?.isOwn ?? false;
+}

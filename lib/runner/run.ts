@@ -3,7 +3,7 @@ import type { Finding } from "../checkers/history.ts";
 import { maelstromServices } from "../maelstrom/services.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
 import { topology } from "../maelstrom/topology.ts";
-import { createWorkload, WORKLOADS } from "../maelstrom/workloads.ts";
+import { createWorkload, isOwnWorkload } from "../maelstrom/workloads.ts";
 import type { Machine, TestTime } from "../process/machine.ts";
 import { deferred } from "../util/deferred.ts";
 import { Random } from "../util/random.ts";
@@ -135,7 +135,7 @@ export class TestRun {
       time: this.#time,
       random: new Random(seed, "latency"),
       latency,
-      isOwnWorkload: this.#isOwnWorkload,
+      isOwnWorkload: isOwnWorkload(this.#options.workload),
       services: maelstromServices(new Random(seed, "services")),
       delaysUs: nemesis instanceof ScriptedNemesis
         ? (src, dest) => nemesis.delaysUs(src, dest)
@@ -261,10 +261,6 @@ export class TestRun {
     }
   }
 
-  get #isOwnWorkload(): boolean {
-    return WORKLOADS[this.#options.workload]!.isOwn ?? false;
-  }
-
   #check(): Finding[] {
     const { history } = this.#load;
     return this.#wrongOutput() ??
@@ -274,7 +270,7 @@ export class TestRun {
   /** Wrong output fails a workload of Gyre's own. The history then lacks replies, so it isn't checked. */
   #wrongOutput(): Finding[] | undefined {
     const [fault] = this.#faults;
-    if (!fault || !this.#isOwnWorkload) return undefined;
+    if (!fault || !isOwnWorkload(this.#options.workload)) return undefined;
     return [{ ...fault, check: OUTPUT_CHECK, outcome: "fail" }];
   }
 

@@ -2,7 +2,14 @@
 import { existsSync } from "node:fs";
 import { GROUPS } from "./load.ts";
 
-const PERMISSIONS = ["run", "read", "write", "env", "net=127.0.0.1"];
+const PERMISSIONS = [
+  "run",
+  "read",
+  "write",
+  "env",
+  "net=127.0.0.1",
+  "sys=homedir",
+];
 
 const isPath = (arg: string, at: number) =>
   Deno.args[at - 1] !== "--filter" && existsSync(arg);

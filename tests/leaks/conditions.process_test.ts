@@ -95,11 +95,11 @@ test("leaks: requests that queue behind one lost call leak only after a loss", a
 test("leaks: memory that stays for long is measured, and is a leak in the reaper's exercise", async () => {
   const setting = { workload: "callbacks", nodes: 1 } as const;
   match(
-    (await run(calling("n2", 2e6), setting)).text,
+    (await run(calling("n3", 2e6), setting)).text,
     /^Leak: .* stays for about 2,000 s, but in this workload it must be gone after 3 s\.\n {2}node.go:5 +384 objects$/,
   );
   match(
-    (await run(calling("n2", 2000), setting)).text,
+    (await run(calling("n3", 2000), setting)).text,
     /^No leak: .*\nNot checked: .*whether an expired callback is called.*while it is idle/,
   );
   match(
@@ -107,6 +107,12 @@ test("leaks: memory that stays for long is measured, and is a leak in the reaper
     /^No leak: memory stops growing, but that of a lost message stays for about (1,000|9[89]0) s\.\n {2}node.go:5 /,
   );
 });
+
+test("leaks: wrong output in the exercise is described without Maelstrom", async () =>
+  match(
+    (await run(calling("n9", 2000), { workload: "callbacks", nodes: 1 })).text,
+    /^No verdict: .*'n9', which does not exist\.\n/,
+  ));
 
 test("leaks: a deadline that counts ticks is not mistaken for a long one", async () =>
   doesNotMatch(
@@ -125,7 +131,7 @@ test("leaks: a leak comes with the uncaught error of a thread", async () => {
   const dying: Program = (host) => {
     host.log("thread 'reaper' panicked at a.rs:2:5:");
     host.log("no");
-    return calling("n2", 1e12)(host);
+    return calling("n3", 1e12)(host);
   };
   match(
     (await run(dying, { workload: "callbacks", nodes: 1 })).text,

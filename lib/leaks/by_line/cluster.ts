@@ -4,6 +4,7 @@
  */
 import type { Operation } from "../../checkers/history.ts";
 import { maelstromServices } from "../../maelstrom/services.ts";
+import { isOwnWorkload } from "../../maelstrom/workloads.ts";
 import { topology } from "../../maelstrom/topology.ts";
 import type { Machine, NodeProcess } from "../../process/machine.ts";
 import type { Message } from "../../rpc/message.ts";
@@ -96,6 +97,7 @@ export class Cluster {
       time: machine.time,
       random: new Random(seed, "latency"),
       latency,
+      isOwnWorkload: isOwnWorkload(options.workload),
       services,
       delaysUs: (src, dest) => {
         if (this.#isLost(src, dest)) return [];

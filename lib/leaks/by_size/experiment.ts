@@ -3,6 +3,7 @@
  * Maelstrom's services do answer.
  */
 import { maelstromServices } from "../../maelstrom/services.ts";
+import { isOwnWorkload } from "../../maelstrom/workloads.ts";
 import { topology } from "../../maelstrom/topology.ts";
 import type { Operation } from "../../checkers/history.ts";
 import type { Machine, NodeProcess } from "../../process/machine.ts";
@@ -75,6 +76,7 @@ export class Experiment {
       time: machine.time,
       random: new Random(seed, "latency"),
       latency,
+      isOwnWorkload: isOwnWorkload(options.workload),
       services,
       onSend: (message) => this.#count(message, message.dest in services),
       onArrive() {},
