@@ -25,13 +25,20 @@ function setProject(): Project {
   return new Project({ "set.py": NODE, "tmp/mine": "" });
 }
 
+/** Leaves out the cache that Deno keeps there for a compiled binary. */
+function filesIn(folder: string): string[] {
+  return readdirSync(folder).filter((name) =>
+    !name.startsWith("deno-compile-")
+  );
+}
+
 /** Runs a command that must pass, and leave no files. Returns the sizes at the node's starts. */
 async function sizesIn(project: Project, line: string): Promise<number[]> {
   project.write({ starts: "" });
   const TMPDIR = `${project.folder}/tmp`;
   const { code, stdout, stderr } = await project.gyre(line, { TMPDIR });
   assertEquals(code, 0, stdout + stderr);
-  assertEquals(readdirSync(TMPDIR), ["mine"]);
+  assertEquals(filesIn(TMPDIR), ["mine"]);
   return project.read("starts").trim().split("\n").map(parseFloat);
 }
 
@@ -92,7 +99,7 @@ Deno.test("run folder: Ctrl-C removes it", async () => {
     await Promise.race([started(), gyre.status]);
     gyre.kill("SIGINT");
     await gyre.status;
-    assertEquals(readdirSync(TMPDIR), ["mine"], line);
+    assertEquals(filesIn(TMPDIR), ["mine"], line);
   }
 });
 

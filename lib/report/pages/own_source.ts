@@ -55,9 +55,11 @@ export function readOwnSource(
     const path = realpathSync(locate(file, program));
     const stats = statSync(path);
     const { named, bin } = program;
+    // `--bin` may name an interpreter, and an argument its script.
+    const scripts = named?.args.filter((arg) => SOURCE.test(arg)) ?? [];
     const isOwn = SOURCE.test(path) && !INSTALLED.test(path) &&
       !path.startsWith(fileURLToPath(LIB)) &&
-      isInProject(path, named?.bin ?? bin);
+      [named?.bin ?? bin, ...scripts].some((one) => isInProject(path, one));
     if (!isOwn || !stats.isFile() || stats.size > MAX_BYTES) return "foreign";
     const builtMs = builtMsOf(path, program);
     const { mtimeMs } = stats;
