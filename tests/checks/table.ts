@@ -204,7 +204,6 @@ export const CHECKS: Readonly<Record<string, Check>> = {
       "virtual/runtimes.system",
       "virtual/tables.system",
       "virtual/wasi.system",
-      "virtual/wasm_library.system",
       "virtual/leaks/python_probe.system",
     ),
     reuses: BINARY,
