@@ -24,7 +24,7 @@ import { MessageLog } from "../lib/runner/message_log.ts";
 import { TestNetwork } from "../lib/runner/network.ts";
 import { reportPage } from "../lib/report/pages/report_page.ts";
 import type { TestResult } from "../lib/runner/result.ts";
-import { type Summary, summaryOf } from "../lib/report/analysis/summary.ts";
+import { type Summary, summaryOf } from "../lib/diagnosis/summary.ts";
 import { verdictLines } from "../lib/report/text/verdict.ts";
 import { createWorkload, WORKLOAD_NAMES } from "../lib/maelstrom/workloads.ts";
 

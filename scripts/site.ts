@@ -19,7 +19,7 @@ const CONTENTS = [
   "LICENSE",
   "docs",
   "lib/commands/README.md",
-  "lib/explain/README.md",
+  "lib/diagnosis/README.md",
   "lib/process/README.md",
   "lib/raft/README.md",
   "lib/search/README.md",

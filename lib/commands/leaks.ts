@@ -13,9 +13,9 @@ import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
 import type { Invocation } from "../report/pages/first_screen.ts";
 import { withStore } from "../report/terminal/command_result.ts";
-import { nodeErrorOf } from "../report/analysis/node_error.ts";
+import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
 import { createStore, LEAK_GRADES } from "../report/store/store.ts";
-import type { ChosenChallenge } from "../report/analysis/summary.ts";
+import type { ChosenChallenge } from "../diagnosis/summary.ts";
 import type { TestOptions } from "../runner/options.ts";
 import { sourceAt } from "../runtimes/source.ts";
 import {

@@ -5,7 +5,7 @@ import {
   lackOfObserver,
 } from "../lines/find_lines.ts";
 import type { Machine } from "../process/machine.ts";
-import type { SourceLines } from "../report/analysis/source_lines.ts";
+import type { SourceLines } from "../diagnosis/analysis/source_lines.ts";
 import { type EndedTest, saveLines } from "../report/store/save.ts";
 import { progressText } from "../report/terminal/progress.ts";
 import { isWorthAdding } from "../report/text/added_lines.ts";

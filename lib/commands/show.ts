@@ -8,7 +8,7 @@ import {
   type OpenRun,
   openRun,
 } from "../inspect/stored_run.ts";
-import { isClient } from "../explain/traffic.ts";
+import { isClient } from "../diagnosis/messages/table.ts";
 import { SERVICES } from "../node/reply_limits.ts";
 import type { StoredEvent } from "../report/store/messages_file.ts";
 import { readTable } from "../report/store/tables.ts";

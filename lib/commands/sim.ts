@@ -1,6 +1,6 @@
 /** `gyre sim`: searches many short runs for a failure. */
 import process from "node:process";
-import { summaryOf } from "../report/analysis/summary.ts";
+import { summaryOf } from "../diagnosis/summary.ts";
 import type { Invocation } from "../report/pages/first_screen.ts";
 import type { Grade } from "../report/terminal/command_result.ts";
 import { NodeEngine } from "../search/nodes/engine.ts";

@@ -22,7 +22,7 @@ import {
   limitsOf,
   shadeOf,
   summaryOf,
-} from "../report/analysis/summary.ts";
+} from "../diagnosis/summary.ts";
 import { countFrom, TimedLogs } from "../report/store/timed_logs.ts";
 import { shortVerdict, verdictLines } from "../report/text/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
@@ -31,7 +31,7 @@ import { TestRun } from "../runner/run.ts";
 import { type Flags, givenValues, UsageError } from "../util/command_line.ts";
 import { onAbort } from "../util/on_abort.ts";
 import { quoted } from "../util/shell.ts";
-import { nodeErrorOf } from "../report/analysis/node_error.ts";
+import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
 import { mayBeDelay } from "../search/delays.ts";
 import { withSeed } from "./challenges/arguments.ts";
 import type {

@@ -1,6 +1,6 @@
 /** Selects the events that `gyre show` prints. */
-import { contains, isCollection } from "../explain/relevance.ts";
-import { labelOf } from "../explain/traffic.ts";
+import { contains, isCollection } from "../diagnosis/messages/relevance.ts";
+import { labelOf } from "../diagnosis/messages/table.ts";
 import { logText } from "../report/text/event_words.ts";
 import type {
   StoredEvent,

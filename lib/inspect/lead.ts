@@ -1,17 +1,17 @@
 /** Chooses the filters of `gyre show`, and the node to replay, from the cause of a failure. */
-import type { ValueCause } from "../explain/cause.ts";
-import { isCollection } from "../explain/relevance.ts";
-import { labelOf, type TracedMessage } from "../explain/traffic.ts";
+import type { ValueCause } from "../diagnosis/detectors/cause.ts";
+import { isCollection } from "../diagnosis/messages/relevance.ts";
+import { labelOf, type TracedMessage } from "../diagnosis/messages/table.ts";
 import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
 import {
   type Blame,
   blameOf,
   mainCauseOf,
   STORE_CAUSES,
-} from "../report/analysis/blame.ts";
+} from "../diagnosis/blame.ts";
 import type { Lead } from "../report/terminal/command_result.ts";
 import { storedEvents } from "../report/store/messages_file.ts";
-import type { Summary } from "../report/analysis/summary.ts";
+import type { Summary } from "../diagnosis/summary.ts";
 import { TimedLogs } from "../report/store/timed_logs.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";

@@ -1,5 +1,5 @@
 /** Turns the events of a run into the lines of `gyre show`. */
-import { stepLine } from "../report/text/cause_lines.ts";
+import { stepLine } from "../diagnosis/words/cause_lines.ts";
 import {
   type Envelope,
   fateOf,

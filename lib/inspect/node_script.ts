@@ -1,6 +1,6 @@
 /** Extracts one node's inputs and outputs from a stored run, for a replay. */
-import { isClient } from "../explain/traffic.ts";
-import type { Blame } from "../report/analysis/blame.ts";
+import { isClient } from "../diagnosis/messages/table.ts";
+import type { Blame } from "../diagnosis/blame.ts";
 import type { Envelope } from "../report/text/event_words.ts";
 import type { StoredMessage } from "../report/store/messages_file.ts";
 import { canonical } from "../util/canonical.ts";

@@ -3,7 +3,7 @@
  * sent once the node has repeated the output that preceded it, rather than at
  * its original time.
  */
-import { isClient, isRequest } from "../explain/traffic.ts";
+import { isClient, isRequest } from "../diagnosis/messages/table.ts";
 import { SERVICES } from "../node/reply_limits.ts";
 import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";

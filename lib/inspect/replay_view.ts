@@ -1,8 +1,8 @@
 /** Prints a replay, and compares the node's replies to clients with the stored ones. */
-import { isClient } from "../explain/traffic.ts";
+import { isClient } from "../diagnosis/messages/table.ts";
 import { SERVICES } from "../node/reply_limits.ts";
-import type { Symptom } from "../report/analysis/blame.ts";
-import { shown } from "../report/text/cause_words.ts";
+import type { Symptom } from "../diagnosis/blame.ts";
+import { shown } from "../diagnosis/words/cause_words.ts";
 import {
   contentText,
   type Envelope,
@@ -13,7 +13,7 @@ import {
   repeatsMessage,
   sentText,
 } from "../report/text/event_words.ts";
-import { MAX_LINE } from "../report/analysis/hints.ts";
+import { MAX_LINE } from "../diagnosis/hints.ts";
 import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import { parseLine } from "../runner/envelope.ts";
 import type { TracedBody } from "../sim/trace/event.ts";

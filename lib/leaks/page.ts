@@ -13,7 +13,7 @@ import { type Content, Html, markup } from "../report/pages/html.ts";
 import { loadFormatter } from "../report/pages/load_formatter.ts";
 import { errorMarks } from "../report/pages/marks.ts";
 import { LEAK_GRADES, type StoredLeaks } from "../report/store/store.ts";
-import type { Note } from "../report/text/note.ts";
+import type { Note } from "../diagnosis/words/note.ts";
 import type { TestOptions } from "../runner/options.ts";
 import { MAX_SITES, siteRows } from "./by_line/site_words.ts";
 import { chartsOf } from "./charts.ts";

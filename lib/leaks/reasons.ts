@@ -1,5 +1,5 @@
 /** The reasons why a run has no verdict, and the facts behind them. */
-import { causeLines, seconds } from "../report/text/cause_lines.ts";
+import { causeLines, seconds } from "../diagnosis/words/cause_lines.ts";
 import { listed } from "../util/listed.ts";
 import { amount, counted, rounded } from "./amounts.ts";
 import type { Effort, Flow, NoVerdict, Storm } from "./verdict.ts";

@@ -1,5 +1,5 @@
 /** The parts of a verdict of `gyre leaks`. The terminal and the report lay them out differently. */
-import type { Note } from "../report/text/note.ts";
+import type { Note } from "../diagnosis/words/note.ts";
 import type { GrownSite } from "./verdict.ts";
 
 /** A string is a sentence, or a row of a table. The first statement is always the verdict's sentence. */

@@ -1,5 +1,5 @@
 /** The verdicts of `gyre leaks`. */
-import type { Cause } from "../explain/cause.ts";
+import type { Cause } from "../diagnosis/detectors/cause.ts";
 import type { Usage } from "../process/machine.ts";
 import type { NodeErrors } from "../runner/result.ts";
 import type { Stacks } from "../runner/threads/stacks.ts";

@@ -1,9 +1,9 @@
 /** The text of a verdict of `gyre leaks`. */
 import { join } from "node:path";
-import { threadErrorNotes } from "../report/analysis/node_error.ts";
+import { threadErrorNotes } from "../diagnosis/analysis/node_error.ts";
 import { NOT_CHECKED } from "../report/terminal/command_result.ts";
-import { noteText } from "../report/text/note.ts";
-import { loopLines, stackLines } from "../report/text/thread_lines.ts";
+import { noteText } from "../diagnosis/words/note.ts";
+import { loopLines, stackLines } from "../diagnosis/words/thread_lines.ts";
 import { amount, counted, duration } from "./amounts.ts";
 import type { LineSample } from "./by_line/samples.ts";
 import { siteTable } from "./by_line/site_words.ts";

@@ -1,18 +1,21 @@
 /** Chooses the messages of a failed run whose lines are worth showing. */
 import type { HistoryEntry } from "../checkers/history.ts";
-import { missingAddition } from "../explain/missing_value.ts";
-import { contains } from "../explain/relevance.ts";
-import type { Route } from "../explain/spread.ts";
+import { missingAddition } from "../diagnosis/detectors/missing_value.ts";
+import { contains } from "../diagnosis/messages/relevance.ts";
+import type { Route } from "../diagnosis/messages/spread.ts";
 import {
   isInternal,
   labelOf,
   type TracedMessage,
   Traffic,
-} from "../explain/traffic.ts";
+} from "../diagnosis/messages/table.ts";
 import { SERVICES } from "../node/reply_limits.ts";
-import { mainCauseOf, STORE_CAUSES } from "../report/analysis/blame.ts";
-import type { BlamedMessage, Role } from "../report/analysis/source_lines.ts";
-import { problemsOf } from "../report/analysis/test_causes.ts";
+import { mainCauseOf, STORE_CAUSES } from "../diagnosis/blame.ts";
+import type {
+  BlamedMessage,
+  Role,
+} from "../diagnosis/analysis/source_lines.ts";
+import { problemsOf } from "../diagnosis/test_causes.ts";
 import type { TestResult } from "../runner/result.ts";
 import { eventsOf } from "../runner/trace.ts";
 

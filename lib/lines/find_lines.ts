@@ -8,8 +8,8 @@ import type {
   Lack,
   Senders,
   SourceLines,
-} from "../report/analysis/source_lines.ts";
-import type { Summary } from "../report/analysis/summary.ts";
+} from "../diagnosis/analysis/source_lines.ts";
+import type { Summary } from "../diagnosis/summary.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Runtime, Source } from "../runtimes/runtime.ts";

@@ -1,6 +1,6 @@
 /** Chooses the blocks that never ran which are worth a look. */
 import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
-import type { Block } from "../report/analysis/source_lines.ts";
+import type { Block } from "../diagnosis/analysis/source_lines.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Observer } from "../runtimes/runtime.ts";

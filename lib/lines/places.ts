@@ -5,7 +5,7 @@ import type {
   SentBy,
   SourceLines,
   StuckAt,
-} from "../report/analysis/source_lines.ts";
+} from "../diagnosis/analysis/source_lines.ts";
 import { sourceLine } from "../report/text/source_line.ts";
 import type { Place } from "../runtimes/shared/place.ts";
 import { textOf } from "../runtimes/shared/folders.ts";

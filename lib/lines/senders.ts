@@ -1,6 +1,9 @@
 /** Finds the stack of each line that a node printed, and the call in it that tells the line from others. */
-import { isInternal, labelOf } from "../explain/traffic.ts";
-import type { FrequentLine, Senders } from "../report/analysis/source_lines.ts";
+import { isInternal, labelOf } from "../diagnosis/messages/table.ts";
+import type {
+  FrequentLine,
+  Senders,
+} from "../diagnosis/analysis/source_lines.ts";
 import { type Fault, MAX_SHOWN, type SentMessage } from "../runner/network.ts";
 import type { Place } from "../runtimes/shared/place.ts";
 import type { Report, Stack } from "../runtimes/shared/observer.ts";

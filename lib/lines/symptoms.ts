@@ -1,14 +1,14 @@
 /** Decides which lines a failure needs, and whether a repeat has failed in the same way. */
 import type { FindingKind } from "../checkers/facts.ts";
-import type { Route } from "../explain/spread.ts";
-import { STORM_PER_REQUEST } from "../explain/storm.ts";
-import { mainCauseOf } from "../report/analysis/blame.ts";
-import type { Summary } from "../report/analysis/summary.ts";
+import type { Route } from "../diagnosis/messages/spread.ts";
+import { STORM_PER_REQUEST } from "../diagnosis/detectors/storm.ts";
+import { mainCauseOf } from "../diagnosis/blame.ts";
+import type { Summary } from "../diagnosis/summary.ts";
 import {
   causesOfTest,
   messagesPerRequest,
   problemsOf,
-} from "../report/analysis/test_causes.ts";
+} from "../diagnosis/test_causes.ts";
 import { natureOf } from "../report/text/short_run.ts";
 import type { SentMessage } from "../runner/network.ts";
 import { isNeverAnswered } from "../runner/resend.ts";

@@ -1,8 +1,12 @@
 /** Notices a flood of messages that would hold up virtual time for minutes. */
-import { findCircle } from "../explain/circle.ts";
-import { findErrorLoop } from "../explain/error_loop.ts";
-import { STORM_PER_REQUEST } from "../explain/storm.ts";
-import { isBetweenNodes, isInternal, Traffic } from "../explain/traffic.ts";
+import { findCircle } from "../diagnosis/detectors/circle.ts";
+import { findErrorLoop } from "../diagnosis/detectors/error_loop.ts";
+import { STORM_PER_REQUEST } from "../diagnosis/detectors/storm.ts";
+import {
+  isBetweenNodes,
+  isInternal,
+  Traffic,
+} from "../diagnosis/messages/table.ts";
 import { groupBy } from "../util/group_by.ts";
 import type { SentMessage } from "./network.ts";
 import { eventsOf } from "./trace.ts";

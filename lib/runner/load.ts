@@ -3,7 +3,7 @@ import type { Scheduler } from "../util/scheduler.ts";
 import { Random } from "../util/random.ts";
 import { Client, type ClientWorld } from "../sim/cluster/client.ts";
 import type { HistoryEntry, Operation } from "../checkers/history.ts";
-import { clientOf } from "../explain/traffic.ts";
+import { clientOf } from "../diagnosis/messages/table.ts";
 import { LATE_US } from "./lag.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";

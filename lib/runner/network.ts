@@ -2,7 +2,7 @@
 import type { Scheduler } from "../util/scheduler.ts";
 import { WholeFloat } from "../util/whole_float.ts";
 import type { Facts, FindingKind } from "../checkers/facts.ts";
-import { isClient } from "../explain/traffic.ts";
+import { isClient } from "../diagnosis/messages/table.ts";
 import type { Message } from "../rpc/message.ts";
 import type { TracedBody } from "../sim/trace/event.ts";
 import type { Random } from "../util/random.ts";

@@ -2,7 +2,7 @@
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import type { Message } from "../rpc/message.ts";
 import type { Coverage } from "../runtimes/runtime.ts";
-import type { Cause } from "../explain/cause.ts";
+import type { Cause } from "../diagnosis/detectors/cause.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
 import type { Lag } from "./lag.ts";
 import type { ThreadError } from "./log_errors.ts";

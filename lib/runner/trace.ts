@@ -1,5 +1,5 @@
 /** A test's messages and faults in the format of a simulation's trace. */
-import { labelOf } from "../explain/traffic.ts";
+import { labelOf } from "../diagnosis/messages/table.ts";
 import type { TracedBody, TraceEvent } from "../sim/trace/event.ts";
 import type { Fault } from "../sim/trace/fault.ts";
 import { bigintOf, parseExact, stringifyExact } from "../util/exact_json.ts";

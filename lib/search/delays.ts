@@ -1,9 +1,9 @@
 /** Decides whether a busy machine could be the reason why a run in real time did not pass. */
 import type { FindingKind } from "../checkers/facts.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
-import type { AnyCause } from "../report/text/cause_lines.ts";
-import { nodeErrorOf } from "../report/analysis/node_error.ts";
-import { causesOfTest, problemsOf } from "../report/analysis/test_causes.ts";
+import type { AnyCause } from "../diagnosis/words/cause_lines.ts";
+import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
+import { causesOfTest, problemsOf } from "../diagnosis/test_causes.ts";
 import { disruptionsOf } from "../runner/disruptions.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";

@@ -1,7 +1,7 @@
 /** Judges short runs. Some of Maelstrom's checks need a long one, and some bugs need a long one to fail them. */
 import { problem } from "../checkers/finding.ts";
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
-import { raceText } from "../report/text/thread_lines.ts";
+import { raceText } from "../diagnosis/words/thread_lines.ts";
 import type { TestResult } from "../runner/result.ts";
 
 /** The demands on a short run, besides the workload's checks. */

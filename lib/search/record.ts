@@ -10,9 +10,9 @@ import {
   type Store,
   type StoredResults,
 } from "../report/store/store.ts";
-import { type Grading, summaryOf } from "../report/analysis/summary.ts";
+import { type Grading, summaryOf } from "../diagnosis/summary.ts";
 import { TimedLogs } from "../report/store/timed_logs.ts";
-import { nodeErrorOf } from "../report/analysis/node_error.ts";
+import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
 import type { SearchedChallenge } from "./beyond_challenge.ts";
 import type { Played } from "./engine.ts";
 

@@ -2,7 +2,7 @@
 import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { joinCoverage } from "../report/text/blind_spots.ts";
 import type { Coverage } from "../runtimes/runtime.ts";
-import { cautionsOf, type Hint } from "../report/analysis/hints.ts";
+import { cautionsOf, type Hint } from "../diagnosis/hints.ts";
 import { problemText } from "../report/text/short_run.ts";
 import { Exercised } from "../runner/exercised.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";

@@ -1,7 +1,7 @@
 /** The text of the verdicts of `gyre sim`. */
 import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { blindSpotLine, blindSpotsOf } from "../report/text/blind_spots.ts";
-import { NOTHING_CUT, replicationHints } from "../report/analysis/hints.ts";
+import { NOTHING_CUT, replicationHints } from "../diagnosis/hints.ts";
 import {
   changeLines,
   differenceLines,
@@ -12,7 +12,7 @@ import {
 import type { TestResult } from "../runner/result.ts";
 import { raceKey } from "../runner/threads/races.ts";
 import { plural } from "../util/plural.ts";
-import { problemsOf } from "../report/analysis/test_causes.ts";
+import { problemsOf } from "../diagnosis/test_causes.ts";
 import type { Played, RunProgress } from "./engine.ts";
 import { hasOnlyRaces } from "./judge.ts";
 import type { Seeds } from "./seeds.ts";

@@ -82,11 +82,14 @@ export type {
   PlainCause,
   StoreCause,
   ValueCause,
-} from "../explain/cause.ts";
-export { explain, type ExplainedRun } from "../explain/explain.ts";
-export type { Remedy } from "../explain/remedy.ts";
-export type { TracedFault, TracedMessage } from "../explain/traffic.ts";
-export { describeCause } from "../report/text/cause_words.ts";
+} from "../diagnosis/detectors/cause.ts";
+export { explain, type ExplainedRun } from "../diagnosis/explain.ts";
+export type { Remedy } from "../diagnosis/detectors/remedy.ts";
+export type {
+  TracedFault,
+  TracedMessage,
+} from "../diagnosis/messages/table.ts";
+export { describeCause } from "../diagnosis/words/cause_words.ts";
 export type { TracedBody, TraceEvent } from "./trace/event.ts";
 export type { Facts, FindingKind } from "../checkers/facts.ts";
 export { type Invariant, INVARIANTS } from "../checkers/invariants.ts";

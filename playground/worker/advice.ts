@@ -1,5 +1,5 @@
 /** Advice for learners on the explainer's causes: Gyre's API, and the lessons. */
-import { fixText } from "../../lib/report/text/fix_words.ts";
+import { fixText } from "../../lib/diagnosis/words/fix_words.ts";
 import type { Cause } from "../../lib/sim/mod.ts";
 import type { Linked } from "../linked.ts";
 

@@ -1,7 +1,7 @@
 /** Looks for a circle of messages while a run plays. */
-import { circleEndingIn } from "../../lib/explain/storm.ts";
-import { Traffic } from "../../lib/explain/traffic.ts";
-import { describeCause } from "../../lib/report/text/cause_words.ts";
+import { circleEndingIn } from "../../lib/diagnosis/detectors/storm.ts";
+import { Traffic } from "../../lib/diagnosis/messages/table.ts";
+import { describeCause } from "../../lib/diagnosis/words/cause_words.ts";
 import type { Failure } from "../failure.ts";
 
 /** Reads each line of a trace once. */

@@ -1,6 +1,6 @@
 /** Finds the first step after which a workload's checker fails. */
 import type { Finding, HistoryEntry, Playback } from "../../lib/sim/mod.ts";
-import { explain } from "../../lib/explain/explain.ts";
+import { explain } from "../../lib/diagnosis/explain.ts";
 import type { Broken } from "../frame.ts";
 import type { Point } from "../protocol.ts";
 import { brokenOf } from "./result.ts";

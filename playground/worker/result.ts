@@ -1,5 +1,9 @@
 /** Describes failed checks for learners. */
-import { phrasesOf, say, shown } from "../../lib/report/text/cause_words.ts";
+import {
+  phrasesOf,
+  say,
+  shown,
+} from "../../lib/diagnosis/words/cause_words.ts";
 import type {
   Cause,
   Facts,

@@ -1,7 +1,7 @@
 /** Stable latencies and counts, by the rules of Jepsen's `set-full`. */
 import { assertEquals } from "@std/assert";
 import { propagationOf } from "../../lib/checkers/propagation.ts";
-import { figuresOfSet } from "../../lib/report/analysis/figures.ts";
+import { figuresOfSet } from "../../lib/diagnosis/analysis/figures.ts";
 import { historyOf, type Step } from "./history.ts";
 
 const add: Step = { f: "add", value: 0 };

@@ -14,10 +14,8 @@ import {
   tableLines,
 } from "../../lib/commands/challenges/table.ts";
 import { LiveTable } from "../../lib/commands/challenges/table_view.ts";
-import type {
-  Grade,
-  NodeError,
-} from "../../lib/report/terminal/command_result.ts";
+import type { NodeError } from "../../lib/diagnosis/analysis/node_error.ts";
+import type { Grade } from "../../lib/report/terminal/command_result.ts";
 import { paintFor } from "../../lib/report/terminal/verdict_colour.ts";
 
 interface Plan {

@@ -4,7 +4,7 @@ import { match } from "node:assert/strict";
 import { requestOf } from "../../lib/commands/challenges/arguments.ts";
 import { canShrink, simArguments } from "../../lib/commands/test_to_sim.ts";
 import { leadOf } from "../../lib/inspect/lead.ts";
-import { blameOf } from "../../lib/report/analysis/blame.ts";
+import { blameOf } from "../../lib/diagnosis/blame.ts";
 import { leadLines } from "../../lib/report/terminal/command_result.ts";
 import { parseFlags } from "../../lib/util/command_line.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";

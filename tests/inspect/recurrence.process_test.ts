@@ -6,7 +6,7 @@ import { readScript } from "../../lib/inspect/node_script.ts";
 import { Replay } from "../../lib/inspect/replay.ts";
 import { ReplayView } from "../../lib/inspect/replay_view.ts";
 import { openRun } from "../../lib/inspect/stored_run.ts";
-import type { Blame } from "../../lib/report/analysis/blame.ts";
+import type { Blame } from "../../lib/diagnosis/blame.ts";
 import { plainText } from "../../lib/report/text/event_words.ts";
 import { inFolder } from "../commands/folder.ts";
 import { test } from "../support/permissions.ts";

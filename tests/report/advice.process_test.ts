@@ -1,7 +1,7 @@
 /** Tests lines with `Fix:`. A node with the mistake gets it, and passes after following it to the letter. */
 import { assert, assertEquals } from "@std/assert";
 import { sim } from "../search/fake_sim.ts";
-import { assertSameCausesOfTest } from "../explain/oddities.ts";
+import { assertSameCausesOfTest } from "../diagnosis/oddities.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 import { byForm } from "../support/form.ts";

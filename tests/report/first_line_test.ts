@@ -2,9 +2,9 @@
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { tableLines } from "../../lib/commands/challenges/table.ts";
-import { blameOf } from "../../lib/report/analysis/blame.ts";
-import { stuckOf } from "../../lib/report/analysis/stuck.ts";
-import { gradeOf, shadeOf } from "../../lib/report/analysis/summary.ts";
+import { blameOf } from "../../lib/diagnosis/blame.ts";
+import { stuckOf } from "../../lib/diagnosis/analysis/stuck.ts";
+import { gradeOf, shadeOf } from "../../lib/diagnosis/summary.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 import { echo, NEVER } from "./advice_nodes.ts";

@@ -1,6 +1,6 @@
 /** The limits of a challenge, when Gyre itself is late. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { gradeOf, summaryOf } from "../../lib/report/analysis/summary.ts";
+import { gradeOf, summaryOf } from "../../lib/diagnosis/summary.ts";
 import { shortVerdict, verdictLines } from "../../lib/report/text/verdict.ts";
 import { TestRun } from "../../lib/runner/run.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";

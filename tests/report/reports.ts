@@ -5,9 +5,9 @@ import {
 } from "../../lib/report/pages/report_page.ts";
 import type { TestOptions } from "../../lib/runner/options.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
-import type { Summary } from "../../lib/report/analysis/summary.ts";
-import type { FoundLines } from "../../lib/report/analysis/source_lines.ts";
-import { mainCauseOf } from "../../lib/report/analysis/blame.ts";
+import type { Summary } from "../../lib/diagnosis/summary.ts";
+import type { FoundLines } from "../../lib/diagnosis/analysis/source_lines.ts";
+import { mainCauseOf } from "../../lib/diagnosis/blame.ts";
 import { testProgram } from "../runner/test_program.ts";
 
 export interface Tested {

@@ -1,6 +1,6 @@
 /** The risks in the messages of a valid test. */
 import { assertEquals } from "@std/assert";
-import { causesOfTest } from "../../lib/report/analysis/test_causes.ts";
+import { causesOfTest } from "../../lib/diagnosis/test_causes.ts";
 import type { SentMessage } from "../../lib/runner/network.ts";
 import { testOn } from "./test_on.ts";
 

@@ -1,6 +1,6 @@
 /** The results of `gyre test` for a given history, without processes. */
 import { createWorkload } from "../../lib/maelstrom/workloads.ts";
-import { summaryOf } from "../../lib/report/analysis/summary.ts";
+import { summaryOf } from "../../lib/diagnosis/summary.ts";
 import { verdictLines } from "../../lib/report/text/verdict.ts";
 import {
   checkHistory,
@@ -9,7 +9,7 @@ import {
 } from "../../lib/runner/conclusion.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
 import { historyOf, type Step } from "../checkers/history.ts";
-import { assertSameCausesOfTest } from "../explain/oddities.ts";
+import { assertSameCausesOfTest } from "../diagnosis/oddities.ts";
 import { testCommand } from "../support/test_command.ts";
 
 /** Checks and grades operations, for a command line without `--bin`. */

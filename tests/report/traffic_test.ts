@@ -3,7 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import { leadLines } from "../../lib/report/terminal/command_result.ts";
 import { leadOf } from "../../lib/inspect/lead.ts";
-import { trafficOf } from "../../lib/report/analysis/traffic_figures.ts";
+import { trafficOf } from "../../lib/diagnosis/analysis/traffic_figures.ts";
 import { serviceLines } from "../../lib/report/text/traffic_lines.ts";
 import type { FakeNode, FakeProgram, Fields } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";

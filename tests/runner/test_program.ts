@@ -1,5 +1,5 @@
 /** Runs `gyre test` in virtual time, with nodes that are functions. */
-import { summaryOf } from "../../lib/report/analysis/summary.ts";
+import { summaryOf } from "../../lib/diagnosis/summary.ts";
 import { shortVerdict, verdictLines } from "../../lib/report/text/verdict.ts";
 import { TestRun } from "../../lib/runner/run.ts";
 import { testCommand } from "../support/test_command.ts";

@@ -5,7 +5,7 @@ import {
   stacksLines,
   stuckNodes,
   waitLines,
-} from "../../lib/report/text/thread_lines.ts";
+} from "../../lib/diagnosis/words/thread_lines.ts";
 import { ThreadEvidence } from "../../lib/runner/threads/evidence.ts";
 import { testOn } from "../report/test_on.ts";
 

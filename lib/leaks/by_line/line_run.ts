@@ -2,7 +2,7 @@
  * Checks a program that has a probe, by running each scenario of `QUESTIONS` on
  * fresh clusters.
  */
-import { nodeErrorOf } from "../../report/analysis/node_error.ts";
+import { nodeErrorOf } from "../../diagnosis/analysis/node_error.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { SetUpFailure } from "../../runner/set_up.ts";
 import { type Deferred, deferred } from "../../util/deferred.ts";

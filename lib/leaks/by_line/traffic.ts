@@ -2,10 +2,10 @@
  * Counts the messages of a cluster, and detects a storm: a round with too many
  * messages to measure.
  */
-import type { Cause } from "../../explain/cause.ts";
-import { subjectOf } from "../../explain/explain.ts";
-import { floodOf } from "../../explain/programs.ts";
-import { isClient, isInternal } from "../../explain/traffic.ts";
+import type { Cause } from "../../diagnosis/detectors/cause.ts";
+import { subjectOf } from "../../diagnosis/explain.ts";
+import { floodOf } from "../../diagnosis/detectors/programs.ts";
+import { isClient, isInternal } from "../../diagnosis/messages/table.ts";
 import { MessageLog } from "../../runner/message_log.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import { eventsOf } from "../../runner/trace.ts";

@@ -1,19 +1,23 @@
 /** Describes the messages of a focus, and the faults and waits among them, for its diagram. */
-import { missingAddition } from "../../explain/missing_value.ts";
-import { isBetweenNodes, isInternal, labelOf } from "../../explain/traffic.ts";
+import { missingAddition } from "../../diagnosis/detectors/missing_value.ts";
+import {
+  isBetweenNodes,
+  isInternal,
+  labelOf,
+} from "../../diagnosis/messages/table.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { bodyOf, plainFaults } from "../../runner/trace.ts";
 import { plural } from "../../util/plural.ts";
-import { mainCauseOf } from "../analysis/blame.ts";
-import { crashOf } from "../analysis/node_error.ts";
-import { problemsOf } from "../analysis/test_causes.ts";
+import { mainCauseOf } from "../../diagnosis/blame.ts";
+import { crashOf } from "../../diagnosis/analysis/node_error.ts";
+import { problemsOf } from "../../diagnosis/test_causes.ts";
 import type { Arrow, Period } from "../diagram/sequence.ts";
 import { briefFields } from "../text/brief_body.ts";
-import type { AnyCause } from "../text/cause_lines.ts";
-import { shown } from "../text/cause_words.ts";
+import type { AnyCause } from "../../diagnosis/words/cause_lines.ts";
+import { shown } from "../../diagnosis/words/cause_words.ts";
 import { faultText, plainText, rejectionText } from "../text/event_words.ts";
-import { fileAndLine } from "../text/thread_lines.ts";
+import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
 import { endsOf, type Focus } from "./focus.ts";
 import { contentOf, type NumberedMessage } from "./message_index.ts";
 

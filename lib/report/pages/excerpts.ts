@@ -4,7 +4,7 @@ import type { Place } from "../../runtimes/shared/place.ts";
 import { plainText } from "../text/event_words.ts";
 import { placeNamer } from "../text/place_lines.ts";
 import { sourceLine } from "../text/source_line.ts";
-import { fileAndLine } from "../text/thread_lines.ts";
+import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
 import { type Window, windowsOf } from "./excerpt_windows.ts";
 import { type Content, Html, markup } from "./html.ts";
 import { loadFormatter } from "./load_formatter.ts";

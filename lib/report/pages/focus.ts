@@ -1,14 +1,14 @@
 /** Chooses the messages that a report draws, and the time at which its player opens. */
 import type { HistoryEntry } from "../../checkers/history.ts";
-import { isClient } from "../../explain/traffic.ts";
+import { isClient } from "../../diagnosis/messages/table.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { blameOf, mainCauseOf } from "../analysis/blame.ts";
-import { crashOf } from "../analysis/node_error.ts";
-import type { SourceLines } from "../analysis/source_lines.ts";
-import type { Stuck } from "../analysis/stuck.ts";
-import { causesOfTest, problemsOf } from "../analysis/test_causes.ts";
-import type { AnyCause } from "../text/cause_lines.ts";
+import { blameOf, mainCauseOf } from "../../diagnosis/blame.ts";
+import { crashOf } from "../../diagnosis/analysis/node_error.ts";
+import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
+import type { Stuck } from "../../diagnosis/analysis/stuck.ts";
+import { causesOfTest, problemsOf } from "../../diagnosis/test_causes.ts";
+import type { AnyCause } from "../../diagnosis/words/cause_lines.ts";
 import { MessageIndex, type NumberedMessage } from "./message_index.ts";
 
 /** The largest number of nodes and services in the diagram. Clients may share one more lane. */

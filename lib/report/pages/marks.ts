@@ -5,12 +5,12 @@ import type { Stacks } from "../../runner/threads/stacks.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { plural } from "../../util/plural.ts";
-import { crashOf } from "../analysis/node_error.ts";
-import type { SourceLines } from "../analysis/source_lines.ts";
-import type { Summary } from "../analysis/summary.ts";
-import { problemsOf } from "../analysis/test_causes.ts";
+import { crashOf } from "../../diagnosis/analysis/node_error.ts";
+import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
+import type { Summary } from "../../diagnosis/summary.ts";
+import { problemsOf } from "../../diagnosis/test_causes.ts";
 import { type Item, shownItems } from "../text/place_lines.ts";
-import { firstStuck } from "../text/thread_lines.ts";
+import { firstStuck } from "../../diagnosis/words/thread_lines.ts";
 import { type Mark, stackMarks } from "./excerpts.ts";
 import { firstUnanswered } from "./focus.ts";
 

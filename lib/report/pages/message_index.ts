@@ -1,7 +1,7 @@
 /** Finds the messages around an event of a test. It parses only those that it must, as a test may have 500,000. */
 import type { HistoryEntry } from "../../checkers/history.ts";
-import { contains } from "../../explain/relevance.ts";
-import { clientOf, isClient } from "../../explain/traffic.ts";
+import { contains } from "../../diagnosis/messages/relevance.ts";
+import { clientOf, isClient } from "../../diagnosis/messages/table.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";

@@ -7,7 +7,7 @@ import { thousands } from "../../util/thousands.ts";
 import { logText } from "../text/event_words.ts";
 import type { Focus } from "./focus.ts";
 import type { Hide } from "./secrets.ts";
-import { MAX_LINE } from "../analysis/hints.ts";
+import { MAX_LINE } from "../../diagnosis/hints.ts";
 import type { LogLine } from "../text/timeline.ts";
 
 /** The largest number of messages in the player, and of log lines. */

@@ -1,11 +1,11 @@
 /** The views that replace the failure's lines while a message is selected: its body, and the code that sent it. */
-import { isClient, labelOf } from "../../explain/traffic.ts";
+import { isClient, labelOf } from "../../diagnosis/messages/table.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import { bodyOf } from "../../runner/trace.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
-import type { FoundLines } from "../analysis/source_lines.ts";
-import { shown } from "../text/cause_words.ts";
+import type { FoundLines } from "../../diagnosis/analysis/source_lines.ts";
+import { shown } from "../../diagnosis/words/cause_words.ts";
 import { fateOf, plainText, preciseSeconds } from "../text/event_words.ts";
 import type { Excerpts } from "./excerpts.ts";
 import { type Html, markup } from "./html.ts";

@@ -7,16 +7,16 @@ import {
   crashOf,
   shortened,
   threadErrorNotes,
-} from "../analysis/node_error.ts";
-import { gradeOf, shadeOf, type Summary } from "../analysis/summary.ts";
-import { causesOfTest, problemsOf } from "../analysis/test_causes.ts";
+} from "../../diagnosis/analysis/node_error.ts";
+import { gradeOf, shadeOf, type Summary } from "../../diagnosis/summary.ts";
+import { causesOfTest, problemsOf } from "../../diagnosis/test_causes.ts";
 import { beginnerMistakeNotes } from "../text/beginner_mistakes.ts";
-import { causeNotes, seconds } from "../text/cause_lines.ts";
+import { causeNotes, seconds } from "../../diagnosis/words/cause_lines.ts";
 import { preciseSeconds } from "../text/event_words.ts";
-import { shownText } from "../text/gap_words.ts";
+import { shownText } from "../../diagnosis/words/gap_words.ts";
 import { FIGURE_NAMES } from "../text/limits_table.ts";
-import type { Note } from "../text/note.ts";
-import { switchNote } from "../text/switch_lines.ts";
+import type { Note } from "../../diagnosis/words/note.ts";
+import { switchNote } from "../../diagnosis/words/switch_lines.ts";
 import {
   briefVerdict,
   capitalized,

@@ -2,9 +2,9 @@
  * The section of a report that explains its figures, and draws the route of the
  * slowest value.
  */
-import type { Route } from "../../explain/spread.ts";
+import type { Route } from "../../diagnosis/messages/spread.ts";
 import { type Content, escape, Html, markup } from "./html.ts";
-import type { TrafficFigures } from "../analysis/traffic_figures.ts";
+import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import { figureLines, lackLines, msText } from "../text/traffic_lines.ts";
 
 /** Sizes of the chart, in px. */

@@ -2,8 +2,8 @@
  * Formats `results.edn`. It has the keys that users' scripts read from
  * Maelstrom's file, with the same nesting and line breaks.
  */
-import { POINTS } from "../analysis/figures.ts";
-import type { Summary } from "../analysis/summary.ts";
+import { POINTS } from "../../diagnosis/analysis/figures.ts";
+import type { Summary } from "../../diagnosis/summary.ts";
 
 /**
  * An EDN map with keywords as keys. String values are written as they are, so

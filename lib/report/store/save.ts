@@ -9,7 +9,7 @@ import {
 import { join, relative } from "node:path";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
-import type { FoundLines } from "../analysis/source_lines.ts";
+import type { FoundLines } from "../../diagnosis/analysis/source_lines.ts";
 import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
 import { type ReportContext, reportPage } from "../pages/report_page.ts";
 import { type Lead, leadCommands } from "../terminal/command_result.ts";

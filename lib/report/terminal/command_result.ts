@@ -1,5 +1,6 @@
 /** The result of `gyre test`, `gyre sim` or `gyre leaks` for one program. */
 import { basename, join } from "node:path";
+import type { NodeError } from "../../diagnosis/analysis/node_error.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { quoted } from "../../util/shell.ts";
 
@@ -36,13 +37,6 @@ export interface CommandResult {
   nodeError?: NodeError | undefined;
   /** An error of Gyre or of the system, for stderr. */
   error?: string;
-}
-
-/** An exception or a panic, as a verdict quotes it. */
-export interface NodeError {
-  text: string;
-  /** Whether it has ended the process, and not only a thread. */
-  isCrash: boolean;
 }
 
 /**

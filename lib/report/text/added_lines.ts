@@ -1,6 +1,6 @@
 /** Decides whether a repeat has anything to add to a verdict. */
 import type { TestResult } from "../../runner/result.ts";
-import type { SourceLines } from "../analysis/source_lines.ts";
+import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
 import { shownItems } from "./place_lines.ts";
 
 /** After the lines of a data race, it would be wrong to say that there are no lines. */

@@ -2,17 +2,21 @@
  * Suggests fixes for common beginners' mistakes. The verdict already describes
  * the symptom.
  */
-import { contains } from "../../explain/relevance.ts";
-import type { Remedy } from "../../explain/remedy.ts";
-import { clientOf, isInternal, Traffic } from "../../explain/traffic.ts";
+import { contains } from "../../diagnosis/messages/relevance.ts";
+import type { Remedy } from "../../diagnosis/detectors/remedy.ts";
+import {
+  clientOf,
+  isInternal,
+  Traffic,
+} from "../../diagnosis/messages/table.ts";
 import { USAGE } from "../../runner/log_errors.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { eventsOf } from "../../runner/trace.ts";
 import { allAdvice } from "../../runtimes/runtimes.ts";
 import { ErrorCode } from "../../util/errors.ts";
-import { problemsOf } from "../analysis/test_causes.ts";
-import { fixNotes } from "./fix_words.ts";
-import type { Note } from "./note.ts";
+import { problemsOf } from "../../diagnosis/test_causes.ts";
+import { fixNotes } from "../../diagnosis/words/fix_words.ts";
+import type { Note } from "../../diagnosis/words/note.ts";
 
 /** The line for a program that has printed its usage. */
 export const HOW_TO_PASS =

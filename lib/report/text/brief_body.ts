@@ -1,6 +1,10 @@
 /** Shortens a message's fields to one line, but keeps the values that matter. */
-import { contains, ENVELOPE, isCollection } from "../../explain/relevance.ts";
-import { shown } from "./cause_words.ts";
+import {
+  contains,
+  ENVELOPE,
+  isCollection,
+} from "../../diagnosis/messages/relevance.ts";
+import { shown } from "../../diagnosis/words/cause_words.ts";
 
 /** A list or a map with more entries is shortened. */
 const MAX_ENTRIES = 4;

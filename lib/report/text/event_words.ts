@@ -6,8 +6,8 @@ import {
   type Fault,
   partitionText,
 } from "../../sim/trace/fault.ts";
-import { bodyText } from "./cause_lines.ts";
-import { MAX_LINE } from "../analysis/hints.ts";
+import { bodyText } from "../../diagnosis/words/cause_lines.ts";
+import { MAX_LINE } from "../../diagnosis/hints.ts";
 
 /** The date and time at the start of a log line. */
 const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;

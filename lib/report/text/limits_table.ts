@@ -1,7 +1,7 @@
 /** The table of a challenge's limits. */
 import type { Limits } from "../../maelstrom/challenges.ts";
-import type { CheckedLimit } from "../analysis/summary.ts";
-import type { TrafficFigures } from "../analysis/traffic_figures.ts";
+import type { CheckedLimit } from "../../diagnosis/summary.ts";
+import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import {
   differenceLines,
   FIGURE_LAYOUT,

@@ -9,8 +9,8 @@ import type {
   Block,
   Lack,
   SourceLines,
-} from "../analysis/source_lines.ts";
-import { shown } from "./cause_words.ts";
+} from "../../diagnosis/analysis/source_lines.ts";
+import { shown } from "../../diagnosis/words/cause_words.ts";
 import { plainText } from "./event_words.ts";
 
 const MAX_PLACES = 5;

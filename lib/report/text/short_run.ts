@@ -1,24 +1,24 @@
 /** The text of a run of `gyre sim`, for both engines. */
 import type { HistoryEntry } from "../../checkers/history.ts";
-import { STORM_PER_REQUEST } from "../../explain/storm.ts";
+import { STORM_PER_REQUEST } from "../../diagnosis/detectors/storm.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { plural } from "../../util/plural.ts";
-import { causeLines } from "./cause_lines.ts";
+import { causeLines } from "../../diagnosis/words/cause_lines.ts";
 import { preciseSeconds } from "./event_words.ts";
 import { beginnerMistakeNotes } from "./beginner_mistakes.ts";
-import { noteLines } from "./note.ts";
-import { MAX_LINE } from "../analysis/hints.ts";
-import { switchLines } from "./switch_lines.ts";
+import { noteLines } from "../../diagnosis/words/note.ts";
+import { MAX_LINE } from "../../diagnosis/hints.ts";
+import { switchLines } from "../../diagnosis/words/switch_lines.ts";
 import {
   causesOfTest,
   messagesPerRequest,
   problemsOf,
-} from "../analysis/test_causes.ts";
-import { threadLines } from "./thread_lines.ts";
+} from "../../diagnosis/test_causes.ts";
+import { threadLines } from "../../diagnosis/words/thread_lines.ts";
 import { type LogLine, timelineOf } from "./timeline.ts";
 import { problemLines } from "./verdict.ts";
-import { threadErrorNotes } from "../analysis/node_error.ts";
+import { threadErrorNotes } from "../../diagnosis/analysis/node_error.ts";
 
 /** A run of `gyre sim`. */
 export interface ShortRun {

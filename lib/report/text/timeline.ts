@@ -4,7 +4,7 @@ import {
   clientOf,
   type TracedMessage,
   Traffic,
-} from "../../explain/traffic.ts";
+} from "../../diagnosis/messages/table.ts";
 import { isSetUpClient } from "../../maelstrom/clients.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";
 import type { Fault, SentMessage } from "../../runner/network.ts";
@@ -13,7 +13,11 @@ import { eventsOf } from "../../runner/trace.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
 import { groupBy } from "../../util/group_by.ts";
-import { bodyText, operationText, stepLine } from "./cause_lines.ts";
+import {
+  bodyText,
+  operationText,
+  stepLine,
+} from "../../diagnosis/words/cause_lines.ts";
 import {
   contentText,
   fateOf,
@@ -26,10 +30,10 @@ import {
   sentText,
   verbOf,
 } from "./event_words.ts";
-import { MAX_LINE } from "../analysis/hints.ts";
-import { type Silence, silencesOf } from "../analysis/silences.ts";
-import { waitText } from "./switch_lines.ts";
-import { causesOfTest, problemsOf } from "../analysis/test_causes.ts";
+import { MAX_LINE } from "../../diagnosis/hints.ts";
+import { type Silence, silencesOf } from "../../diagnosis/analysis/silences.ts";
+import { waitText } from "../../diagnosis/words/switch_lines.ts";
+import { causesOfTest, problemsOf } from "../../diagnosis/test_causes.ts";
 
 /** A line of a node's log. */
 export interface LogLine {

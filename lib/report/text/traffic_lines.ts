@@ -2,16 +2,16 @@
  * Describes the traffic that explains a test's figures. These lines state
  * facts, and give no advice.
  */
-import type { MessageType } from "../../explain/message_types.ts";
-import type { Route } from "../../explain/spread.ts";
+import type { MessageType } from "../../diagnosis/messages/message_types.ts";
+import type { Route } from "../../diagnosis/messages/spread.ts";
 import type { Limits } from "../../maelstrom/challenges.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
 import { thousands } from "../../util/thousands.ts";
-import { seconds } from "./cause_lines.ts";
+import { seconds } from "../../diagnosis/words/cause_lines.ts";
 import { plainText } from "./event_words.ts";
-import type { CheckedLimit } from "../analysis/summary.ts";
-import type { TrafficFigures } from "../analysis/traffic_figures.ts";
+import type { CheckedLimit } from "../../diagnosis/summary.ts";
+import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import { alignColumns } from "../../util/columns.ts";
 
 const MAX_NAME = 40;

@@ -10,24 +10,24 @@ import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../util/listed.ts";
-import { causeLines, seconds } from "./cause_lines.ts";
-import type { Figures } from "../analysis/figures.ts";
+import { causeLines, seconds } from "../../diagnosis/words/cause_lines.ts";
+import type { Figures } from "../../diagnosis/analysis/figures.ts";
 import { beginnerMistakeNotes } from "./beginner_mistakes.ts";
-import { noteLines } from "./note.ts";
-import { gapText, shownText } from "./gap_words.ts";
+import { noteLines } from "../../diagnosis/words/note.ts";
+import { gapText, shownText } from "../../diagnosis/words/gap_words.ts";
 import {
   cautionsOf,
   MAX_LINE,
   MAX_SHOWN,
   rejectionsOf,
-} from "../analysis/hints.ts";
-import { lagText } from "../analysis/lag.ts";
+} from "../../diagnosis/hints.ts";
+import { lagText } from "../../diagnosis/analysis/lag.ts";
 import { limitLines } from "./limits_table.ts";
-import { threadErrorNotes } from "../analysis/node_error.ts";
-import type { Stuck } from "../analysis/stuck.ts";
-import { gradeOf, type Summary } from "../analysis/summary.ts";
-import { causesOfTest, problemsOf } from "../analysis/test_causes.ts";
-import { threadLines } from "./thread_lines.ts";
+import { threadErrorNotes } from "../../diagnosis/analysis/node_error.ts";
+import type { Stuck } from "../../diagnosis/analysis/stuck.ts";
+import { gradeOf, type Summary } from "../../diagnosis/summary.ts";
+import { causesOfTest, problemsOf } from "../../diagnosis/test_causes.ts";
+import { threadLines } from "../../diagnosis/words/thread_lines.ts";
 import { lackLines, serviceLines } from "./traffic_lines.ts";
 
 const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {

@@ -3,7 +3,7 @@
  * line into the field `line` of its messages to other nodes, and marks lines with comments.
  */
 import { assert, assertEquals } from "@std/assert";
-import type { SourceLines } from "../../../lib/report/analysis/source_lines.ts";
+import type { SourceLines } from "../../../lib/diagnosis/analysis/source_lines.ts";
 import type { Project } from "../project.ts";
 
 /** A short test in which a partition loses values. */

@@ -1,0 +1,73 @@
+/** Finds the facts about a problem whose cause the messages may not show. */
+import { contains, ENVELOPE } from "../messages/relevance.ts";
+import type { Subject } from "../messages/subject.ts";
+import { isBetweenNodes, isInternal } from "../messages/table.ts";
+import type { Cause } from "./cause.ts";
+import { isRounded } from "./rounding.ts";
+import { amountOf, Stores } from "./stores.ts";
+
+/** A message that is sent later than this after the last addition comes from a timer or a read, in ms. */
+const REACTION_MS = 100;
+
+/** Finds a wrong sum that has only the additions of its node, and doesn't stem from a store. */
+export function ownSum(
+  { problem, operations: [read], history, traffic }: Subject,
+  stores: Stores,
+): Cause | undefined {
+  if (problem.check !== "counter" || !read) return undefined;
+  const { node, result, invokedAt: atMs, completedAt } = read;
+  const adds = history.filter((one) =>
+    one.value && one.invokedAt < completedAt
+  );
+  const own = adds.filter((one) => one.node === node).map(({ value }) => value);
+  const wasTold = traffic.messages.some((one) =>
+    one.dest === node && one.arrivals > 0 && isInternal(one) &&
+    one.body.type !== "error" && contains(one.body, problem.values?.[1])
+  );
+  const isOwn = result === amountOf(own) && own.length < adds.length;
+  if (!isOwn || wasTold || stores.sumKeys(read).length > 0) return undefined;
+  const quietMs = adds.at(-1)!.invokedAt + REACTION_MS;
+  const shares = traffic.messages.some((one) =>
+    isBetweenNodes(one) && one.body.type !== "error" &&
+    Object.keys(one.body).some((field) => !ENVELOPE.includes(field)) &&
+    (one.sentMs > quietMs || one.dest === node && one.arrivals > 0)
+  );
+  const remedy = shares ? undefined : { kind: "share-counts" } as const;
+  return { kind: "no-messages", node, atMs, messages: [], remedy };
+}
+
+/** Returns the problem's operations, and a crash between them. */
+export function factsOf(
+  { problem, operations, history, traffic }: Subject,
+): Cause | undefined {
+  const [first, other] = operations;
+  if (first === undefined) return undefined;
+  const isId = problem.kind === "duplicate" && problem.check === "unique-ids";
+  const replies = operations.flatMap((entry) =>
+    traffic.at(traffic.requestOf(entry)?.reply) ?? []
+  );
+  const messages = !isId ? replies : replies.map((reply) => {
+    // The node may have passed on the reply of another node.
+    const before = traffic.at(reply.after);
+    const isSource = before?.request !== undefined && isInternal(before) &&
+      contains(before.body, first.result);
+    return isSource ? before : reply;
+  });
+  const needsOwnIds = isId &&
+    new Set(messages.map(({ src }) => src)).size > 1 &&
+    !isRounded(first.result, history);
+  return {
+    kind: problem.kind === "not-linearizable"
+      ? "conflict"
+      : isId
+      ? "same-id"
+      : "operations",
+    atMs: first.invokedAt,
+    node: first.node,
+    operations,
+    crash: other &&
+      traffic.crashOf(other.node, other.invokedAt, first.invokedAt),
+    messages,
+    remedy: needsOwnIds ? { kind: "own-ids" } : undefined,
+  };
+}

@@ -1,0 +1,34 @@
+/** Finds an RPC whose callback a node of the callback exercise has kept. */
+import type { Evidence } from "./cause.ts";
+import type { Subject } from "../messages/subject.ts";
+import { isInternal } from "../messages/table.ts";
+
+/** The messages are the RPC, and its reply if that came before the count. The operation is the count. */
+export interface KeptCallback extends Evidence {
+  kind: "kept-callback";
+  /** The RPC's age at the count, in ms. */
+  ageMs: number;
+  /** Whether the count proves that this callback stayed. Otherwise one that was due earlier may have stayed instead. */
+  isCertain: boolean;
+}
+
+export function keptCallback(
+  { problem: { kind, keys = [] }, operations, traffic }: Subject,
+): KeptCallback | undefined {
+  if (kind !== "kept-callback") return undefined;
+  const { node, invokedAt } = operations[0]!;
+  const rpc = traffic.messages.find((one) =>
+    one.src === node && isInternal(one) && one.body.msg_id === keys.at(-1)
+  );
+  if (rpc === undefined) return undefined;
+  const reply = traffic.at(rpc.reply);
+  return {
+    kind,
+    node,
+    atMs: rpc.sentMs,
+    messages: reply && reply.sentMs < invokedAt ? [rpc, reply] : [rpc],
+    operations,
+    ageMs: invokedAt - rpc.sentMs,
+    isCertain: keys.length === 1,
+  };
+}

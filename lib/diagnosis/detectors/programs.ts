@@ -1,0 +1,204 @@
+/** Explains the mistakes of programs that handle pipes and ids themselves. Gyre's node can't make them. */
+import { isSetUpClient } from "../../maelstrom/clients.ts";
+import { canonical } from "../../util/canonical.ts";
+import { ByRequest } from "../messages/by_request.ts";
+import type { Subject } from "../messages/subject.ts";
+import {
+  isInternal,
+  isRequest,
+  type TracedMessage,
+  type Traffic,
+} from "../messages/table.ts";
+import type { Cause, Evidence } from "./cause.ts";
+import { findCircle } from "./circle.ts";
+import { isRounded } from "./rounding.ts";
+import { isDuring, Stores } from "./stores.ts";
+import { storm } from "./storm.ts";
+
+/**
+ * A mistake of a program. In the first six, the messages are a request and its reply.
+ * - `wrong-id`: the reply's `in_reply_to` is not the request's `msg_id`.
+ * - `wrong-address`: the reply's `src` or `dest` is wrong.
+ * - `buffered`: the reply came only when the program's input was closed.
+ * - `slow`: the reply came after the time limit.
+ * - `no-line-break`: instead of a reply, the program printed `text` without a line break.
+ * - `late-input`: the reply came only when the next input arrived, which is the third message.
+ * - `reused-id`: two different requests have the same `msg_id`.
+ * - `rounded-id`: a duplicate id has the digits of a printed float.
+ * - `unsynced-read`: a correct final read relied on another node's key in seq-kv.
+ */
+export interface ProgramCause extends Evidence {
+  kind:
+    | "wrong-id"
+    | "wrong-address"
+    | "buffered"
+    | "slow"
+    | "no-line-break"
+    | "late-input"
+    | "reused-id"
+    | "rounded-id"
+    | "unsynced-read";
+  text?: string;
+  ms?: number;
+}
+
+/** The longest time from the end of a program's input to the output that it causes, in ms. */
+const FLUSH_MS = 400;
+
+/** Returns the cause of too many messages, if programs have sent those. */
+export function floodOf(subject: Subject): Cause | undefined {
+  return storm(subject, findCircle);
+}
+
+/** Finds a reply that its client could not recognize. */
+export function wrongReply(
+  request: TracedMessage,
+  traffic: Traffic,
+): ProgramCause | undefined {
+  if (request.reply !== undefined) return undefined;
+  const { src: client, dest: node, body: { type, msg_id }, sentMs: atMs } =
+    request;
+  const common = { node, atMs };
+  for (
+    const reply of traffic.messages.slice(traffic.messages.indexOf(request) + 1)
+  ) {
+    const { src, dest, body } = reply;
+    if (src === client && isRequest(reply)) break; // its next request
+    if (traffic.at(reply.request)?.reply === reply.m) continue; // of an earlier request
+    const messages = [request, reply];
+    if (src === node && dest === client) {
+      return {
+        ...common,
+        kind: "wrong-id",
+        messages,
+        remedy: { kind: "copy-msg-id" },
+      };
+    }
+    const isReply = body.in_reply_to === msg_id && body.type === `${type}_ok`;
+    const isMisaddressed = src === node
+      ? dest === node || isSetUpClient(dest)
+      : src === client && dest === node;
+    if (isReply && isMisaddressed) {
+      return {
+        ...common,
+        kind: "wrong-address",
+        messages,
+        remedy: { kind: "swap-addresses" },
+      };
+    }
+  }
+  const { text } =
+    traffic.pipeEvents.find((event) =>
+      event.e === "unfinished" && event.node === node
+    ) ?? {};
+  if (text === undefined) return undefined;
+  const remedy = text.startsWith("{")
+    ? { kind: "end-line" } as const
+    : undefined;
+  return {
+    ...common,
+    kind: "no-line-break",
+    messages: [request],
+    text,
+    remedy,
+  };
+}
+
+/** Finds a correct reply that came after its client had timed out. */
+export function lateReply(
+  request: TracedMessage,
+  { traffic }: Subject,
+): ProgramCause | undefined {
+  const reply = traffic.at(request.reply);
+  if (!reply?.arrivals || reply.body.type !== `${request.body.type}_ok`) {
+    return undefined;
+  }
+  const { src: node, sentMs } = reply;
+  const isPaused = traffic.faults.some((fault) =>
+    fault.node === node && fault.fromMs < sentMs &&
+    fault.untilMs > request.sentMs
+  );
+  if (isPaused) return undefined;
+  const isFlushed = traffic.pipeEvents.some((event) =>
+    event.e === "eof" && event.node === node && event.t <= sentMs &&
+    sentMs < event.t + FLUSH_MS
+  );
+  const ms = sentMs - request.sentMs;
+  const kind = isFlushed ? "buffered" : "slow";
+  return {
+    kind,
+    node,
+    atMs: request.sentMs,
+    messages: [request, reply],
+    ms,
+    remedy: isFlushed ? { kind: "answer-at-once" } : undefined,
+  };
+}
+
+/** Finds a duplicate id that was rounded. Ids of different nodes may have been equal before that. */
+export function roundedId(
+  { operations: [first, other], history }: Subject,
+): ProgramCause | undefined {
+  if (!first || !isRounded(first.result, history)) return undefined;
+  const { node, invokedAt: atMs } = first;
+  const remedy = node === other?.node
+    ? { kind: "id-as-string" } as const
+    : undefined;
+  return { kind: "rounded-id", node, atMs, messages: [], remedy };
+}
+
+/** Finds different requests with the same `msg_id`. A retry may keep its id, and a restarted node may count from the start. */
+export function reusedId(traffic: Traffic): ProgramCause | undefined {
+  const earlier = new ByRequest<TracedMessage>();
+  for (const message of traffic.messages) {
+    if (!isInternal(message) || !isRequest(message)) continue;
+    const { src: node, dest, body, sentMs: atMs } = message;
+    const before = earlier.get(node, dest, body.msg_id);
+    earlier.set(node, dest, body.msg_id, message);
+    if (
+      !before || canonical(before.body) === canonical(body) ||
+      traffic.crashOf(node, before.sentMs, atMs)
+    ) continue;
+    // A node that passes bodies on unchanged doesn't choose their ids.
+    const isPassedOn = traffic.messages.some((one) =>
+      one.dest === node && one.arrivedMs <= atMs &&
+      canonical(one.body) === canonical(body)
+    );
+    if (isPassedOn) return undefined;
+    return {
+      kind: "reused-id",
+      node,
+      atMs,
+      messages: [before, message],
+      remedy: { kind: "new-msg-id" },
+    };
+  }
+  return undefined;
+}
+
+/** Finds a final read for which a node only read from seq-kv, and got another node's value. */
+export function unsyncedRead(subject: Subject): ProgramCause | undefined {
+  const stores = new Stores(subject);
+  for (const entry of subject.history) {
+    if (entry.f !== "read" || !entry.final || entry.status !== "ok") continue;
+    const accesses = stores.accesses.filter((one) =>
+      one.reply.src === "seq-kv" && isDuring(one, entry)
+    );
+    if (accesses.some(({ request }) => request.body.type !== "read")) continue;
+    const found = stores.sumKeys(entry).flat().find((one) =>
+      accesses.includes(one) && one.latest &&
+      one.latest.request.src !== entry.node
+    );
+    if (!found) continue;
+    const { node, invokedAt: atMs } = entry;
+    const messages = [found.request, found.reply];
+    return {
+      kind: "unsynced-read",
+      node,
+      atMs,
+      messages,
+      remedy: { kind: "sync" },
+    };
+  }
+  return undefined;
+}

@@ -1,0 +1,145 @@
+/** Finds messages that nodes repeat without need. */
+import { canonical } from "../../util/canonical.ts";
+import type { PlainCause } from "./cause.ts";
+import { findErrorLoop } from "./error_loop.ts";
+import { remedyForRepeats } from "./repeats.ts";
+import type { Subject } from "../messages/subject.ts";
+import {
+  isClient,
+  isInternal,
+  type TracedMessage,
+  type Traffic,
+} from "../messages/table.ts";
+
+/** The least number of messages per request in a storm. */
+export const STORM_PER_REQUEST = 100;
+/** So many are a storm if a request causes this many for each pair of nodes, */
+const STORM_PER_PAIR = 10;
+/** or if the average message is sent this many times. */
+const STORM_REPEATS = 5;
+/** The number of messages that are searched for a circle. */
+const SEARCHED = 20_000;
+/** The number of times that a node passes on the same message in a circle. */
+const ROUNDS = 4;
+
+/** Finds a circle among some messages between nodes. */
+export type CircleFinder = (
+  messages: readonly TracedMessage[],
+  traffic: Traffic,
+) => PlainCause | undefined;
+
+/** Returns a circle or the most repeated message, if there are too many messages. */
+export function storm(
+  { problem, history, traffic }: Subject,
+  findCircle: CircleFinder = firstCircle,
+): PlainCause | undefined {
+  const sent = traffic.messages.filter(isInternal);
+  const isError = ({ body }: TracedMessage) => body.type === "error";
+  // An error that answers an ordinary request would be poor evidence.
+  const isRefusal = (one: TracedMessage) => {
+    const request = traffic.at(one.request) ?? one;
+    const reply = traffic.at(request.reply);
+    return reply !== undefined && isError(reply) && !isError(request);
+  };
+  const errors = findErrorLoop(sent.filter((one) => !isRefusal(one)), isError);
+  if (errors) {
+    const [{ src: node, sentMs: atMs }] = errors;
+    const remedy = { kind: "ignore-replies" } as const;
+    return { kind: "circle", node, atMs, messages: errors, remedy };
+  }
+  const lastMs = traffic.messages.at(-1)?.sentMs ?? 0;
+  const perRequest = perRequestOf(sent.length, history, lastMs);
+  if (perRequest < STORM_PER_REQUEST) return undefined;
+  const asked = sent.filter(({ body }) => body.in_reply_to == null);
+  const circle = findCircle(asked, traffic);
+  if (circle) return circle;
+  // Far more replies than requests answer each other.
+  const searched = 3 * asked.length < sent.length ? sent : asked;
+  const errorOf = ({ reply }: TracedMessage) => traffic.at(reply)?.body["code"];
+  const copies = new Map<string, TracedMessage[]>();
+  for (const message of searched) {
+    const key = [
+      message.src,
+      message.dest,
+      contentOf(message),
+      errorOf(message),
+    ]
+      .join();
+    if (!copies.get(key)?.push(message)) copies.set(key, [message]);
+  }
+  const nodes = new Set(history.map(({ node }) => node)).size;
+  const isStorm = searched.length > STORM_REPEATS * copies.size ||
+    perRequest > STORM_PER_PAIR * nodes * nodes ||
+    problem.kind === "no-final-read";
+  // In a loop of retries, the request that fails says more than those that succeed.
+  const weightOf = (all: TracedMessage[]) =>
+    all.length * (errorOf(all[0]!) === undefined ? 1 : 2);
+  const [most] = [...copies.values()].sort((a, b) => weightOf(b) - weightOf(a));
+  if (!isStorm || most === undefined) return undefined;
+  const { src: node, sentMs: atMs } = most[0]!;
+  return {
+    kind: "storm",
+    node,
+    atMs,
+    messages: most.slice(0, 2).flatMap((one) =>
+      [one, traffic.at(one.reply) ?? []].flat()
+    ),
+    count: most.length,
+    perRequest,
+    remedy: remedyForRepeats(most, traffic),
+  };
+}
+
+/** Divides a number of messages by the number of requests up to a time, and rounds it. */
+export function perRequestOf(
+  messages: number,
+  history: Subject["history"],
+  untilMs: number,
+): number {
+  const requests = history.filter(({ invokedAt, follows }) =>
+    follows === undefined && invokedAt <= untilMs
+  );
+  return Math.round(messages / Math.max(1, requests.length));
+}
+
+function firstCircle(
+  messages: readonly TracedMessage[],
+  traffic: Traffic,
+): PlainCause | undefined {
+  const last = messages.slice(0, SEARCHED)
+    .find((one) => circleEndingIn(one, traffic));
+  return last && circleEndingIn(last, traffic);
+}
+
+/**
+ * Returns the circle that a message closes in a simulation. Periodic gossip repeats messages, too,
+ * so a circle must start at a client's request, and each node must react at once.
+ */
+export function circleEndingIn(
+  last: TracedMessage,
+  traffic: Traffic,
+): PlainCause | undefined {
+  if (!isInternal(last) || last.body.in_reply_to != null) return undefined;
+  const chain = [last];
+  for (;;) {
+    const before = traffic.at(chain[0]!.after);
+    if (!before || before.arrivedMs < chain[0]!.sentMs) return;
+    if (isClient(before.src)) break;
+    if (contentOf(before) !== contentOf(last)) return undefined;
+    chain.unshift(before);
+  }
+  const own = chain.filter(({ src }) => src === last.src);
+  if (own.length < ROUNDS) return undefined;
+  const messages = chain.slice(chain.indexOf(own.at(-2)!), -1);
+  return {
+    kind: "circle",
+    node: last.src,
+    atMs: last.sentMs,
+    messages,
+    remedy: { kind: "forward-once" },
+  };
+}
+
+function contentOf({ body }: TracedMessage): string {
+  return canonical({ ...body, msg_id: undefined });
+}

@@ -1,0 +1,78 @@
+/** The hint on requests that a node never answered, although the test is valid. */
+import { isInternal, Traffic } from "./messages/table.ts";
+import { missingReply } from "./detectors/missing_reply.ts";
+import type { HistoryEntry } from "../checkers/history.ts";
+import type { TestResult } from "../runner/result.ts";
+import { eventsOf } from "../runner/trace.ts";
+import { type Unanswered, unansweredOf } from "../runner/unanswered.ts";
+import { plural } from "../util/plural.ts";
+import { evidenceLines, seconds } from "./words/cause_lines.ts";
+import { shown } from "./words/cause_words.ts";
+import { stacksLines } from "./words/thread_lines.ts";
+
+/**
+ * Messages sent up to this long after a request are searched for the reason why
+ * it hung, in ms.
+ */
+const FOLLOWED_MS = 5000;
+
+/**
+ * Describes the first unanswered request that no fault explains, with its
+ * messages and the node's stacks. Returns no lines if there is none.
+ */
+export function hangLines(result: TestResult): string[] {
+  const { history, faults, stacks = [] } = result;
+  // A node whose output is ignored only seems to be stuck, and so may its peers.
+  if (faults.some(({ kind }) => kind === "invalid-output")) return [];
+  const stacksOf = ({ entries }: Unanswered) =>
+    stacks.find(({ node }) => node === entries[0]!.node);
+  // Final requests follow a recovery period. If a thread still waits for a lock
+  // after that, an earlier fault is no excuse.
+  const hasRecovered = history.some(({ final }) => final);
+  const found = unansweredOf(result).find((one) =>
+    !one.isExcused ||
+    hasRecovered && stacksOf(one)?.waits.some(({ isLock }) => isLock)
+  );
+  if (found === undefined) return [];
+  const own = stacksOf(found);
+  return [
+    headingOf(found),
+    ...messageLines(found.entries[0]!, result),
+    ...own ? stacksLines(own, result.looping) : [],
+  ];
+}
+
+function headingOf({ entries, isStuck }: Unanswered): string {
+  const [{ node, index, request }, ...later] = entries as [HistoryEntry];
+  const type = shown(request!.type);
+  const { length } = later as HistoryEntry[];
+  if (isStuck) {
+    const since = length === 0
+      ? `its last ${type} request, operation ${index},`
+      : `its last ${length + 1} ${type} requests, from operation ${index} on,`;
+    return `${node} may be stuck, as it left ${since} unanswered:`;
+  }
+  const others = length === 0 ? "" : ` and ${plural(length, "later one")}`;
+  return `${node} left a request${others} unanswered, although no fault disturbed it:`;
+}
+
+/** Shows a request, and the RPC at which it got stuck. */
+function messageLines(entry: HistoryEntry, result: TestResult): string[] {
+  const { node, invokedAt: atMs } = entry;
+  const near = result.messages.filter(({ sentUs }) =>
+    sentUs / 1000 > atMs - 1 && sentUs / 1000 < atMs + FOLLOWED_MS
+  );
+  const operations = [entry];
+  const cause = missingReply({
+    problem: { check: "hang" },
+    operations,
+    history: result.history,
+    traffic: new Traffic(eventsOf(near, result.causedFaults)),
+    isTruncated: false,
+  });
+  const messages = cause?.messages.filter(isInternal) ?? [];
+  return evidenceLines(
+    { kind: "waiting", node, atMs, operations, messages },
+    seconds,
+  );
+}

@@ -1,0 +1,162 @@
+/** Data races and blocked threads in words. */
+import { basename } from "node:path";
+import type { TestResult } from "../../runner/result.ts";
+import type { Frame } from "../../runtimes/runtime.ts";
+import type { Race } from "../../runner/threads/races.ts";
+import type { Stacks } from "../../runner/threads/stacks.ts";
+import { listed } from "../../util/listed.ts";
+import { plural } from "../../util/plural.ts";
+import { problemsOf } from "../test_causes.ts";
+import { indentedTable } from "../../util/columns.ts";
+
+/** The maximum number of distinct stacks or blocking calls to show. */
+const MAX_PLACES = 8;
+/** The largest number of frames of a stack that are shown. */
+const MAX_FRAMES = 4;
+const NUMBERS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
+
+/** Describes the data races and the blocked threads of a run that did not pass. */
+export function threadLines(result: TestResult): string[] {
+  const first = firstStuck(result);
+  return [
+    ...first ? stacksLines(first, result.looping) : [],
+    ...raceLines(result),
+  ];
+}
+
+/** Returns the stacks that say most about a run that did not pass. */
+export function firstStuck(result: TestResult): Stacks | undefined {
+  const stuck = stuckNodes(result);
+  return stuck.find(({ node }) => node === result.looping) ??
+    stuck.find(({ waits }) => waits.length > 0) ?? stuck[0];
+}
+
+/**
+ * Shows where a node's threads run or are blocked, or else points to its log.
+ *
+ * @param looping The node that was seen to keep running. In any other, a running thread is no evidence.
+ */
+export function stacksLines(stacks: Stacks, looping?: string): string[] {
+  return [
+    ...stacks.node === looping ? loopLines(stacks) : [],
+    ...stacks.waits.length > 0 ? waitLines(stacks) : [pointerTo(stacks)],
+  ];
+}
+
+/** Shows the threads that may be in a node's endless loop. */
+export function loopLines(stacks: Stacks): string[] {
+  const { node, running } = stacks;
+  return running
+    ? stackLines({ ...stacks, threads: running }, `${node} was still running:`)
+    : stackLines(stacks);
+}
+
+function pointerTo({ node, unit }: Stacks): string {
+  return `The log of ${node} ends with the stacks of its ${unit}s.`;
+}
+
+/** Shows the user's code in each different stack of a node. */
+export function stackLines(
+  { node, unit, threads }: Stacks,
+  heading = `The ${unit}s of ${node} were:`,
+): string[] {
+  const stacks = new Map(threads.map((frames) => {
+    const rows = frames.slice(0, MAX_FRAMES).map((frame, i) => [
+      i === 0 ? "at" : "  from",
+      fileAndLine(frame),
+      frame.name,
+    ]);
+    return [rows.join(), rows];
+  }));
+  const rows = [...stacks.values()].slice(0, MAX_PLACES).flat();
+  if (rows.length === 0) return [];
+  return [heading, ...indentedTable(rows)];
+}
+
+/**
+ * Returns the stacks of the nodes that seem stuck, starting with the node whose
+ * missing reply is the first problem. In a completed run with faults, other
+ * nodes count only if they missed a final request, since they may just have
+ * been waiting for a fault to end.
+ */
+export function stuckNodes(result: TestResult): Stacks[] {
+  const { stacks = [], history, causedFaults, failure } = result;
+  const silent = history.filter(({ unanswered }) => unanswered);
+  const [operation] = problemsOf(result)[0]?.operations ?? [];
+  const first = silent.find(({ index }) => index === operation)?.node;
+  const isStuck = (id: string) =>
+    causedFaults.length === 0 || failure !== undefined ||
+    silent.some(({ node, final }) => node === id && final);
+  return [
+    ...stacks.filter(({ node }) => node === first),
+    ...stacks.filter(({ node }) => node !== first && isStuck(node)),
+  ];
+}
+
+/** Describes each data race of a run. */
+export function raceLines({ races = [] }: TestResult): string[] {
+  if (races.length === 0) return [];
+  const forLines = races.find(({ forLines }) => forLines)?.forLines;
+  const logged = races.filter(({ seed }) => seed === undefined);
+  const nodes = [...new Set(logged.map(({ node }) => node))];
+  const notes = [
+    nodes.length === 1 && `The log of ${nodes[0]} has their stacks.`,
+    nodes.length > 1 && `The logs of ${listed(nodes)} have their stacks.`,
+    forLines && `For files and lines, ${forLines}.`,
+  ].filter(Boolean).join(" ");
+  return races.flatMap((race) => [
+    `Two accesses in ${race.node} are a data race${
+      race.seed === undefined ? "" : `, in seed ${race.seed}`
+    }:`,
+    ...indentedTable(race.accesses.map(({ isWrite, frame }) => [
+      ...frame ? [fileAndLine(frame), frame.name] : ["?", "?"],
+      isWrite ? "write" : "read",
+    ])),
+    ...race === (logged.at(-1) ?? races.at(-1)) && notes ? [`  ${notes}`] : [],
+  ]);
+}
+
+/** Names the node and the places of a data race. */
+export function raceText({ node, accesses }: Race): string {
+  const places = accesses.flatMap(({ frame }) =>
+    frame?.line ? fileAndLine(frame) : []
+  );
+  const where = [...new Set(places)].join(" and ");
+  return `${node} has a data race${where && ` at ${where}`}`;
+}
+
+/** Describes the places at which a node's threads are blocked. */
+export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
+  const rows = new Map<string, { cells: string[]; count: number }>();
+  const sorted = waits.toSorted((a, b) =>
+    (a.frame.file ?? "").localeCompare(b.frame.file ?? "") ||
+    (a.frame.line ?? 0) - (b.frame.line ?? 0) || a.call.localeCompare(b.call)
+  );
+  for (const { frame, call } of sorted) {
+    const cells = [fileAndLine(frame), frame.name, call];
+    const count = (rows.get(cells.join())?.count ?? 0) + 1;
+    rows.set(cells.join(), { cells, count });
+  }
+  const { length } = waits;
+  const [one, many] = waits.every(({ isLock }) => isLock)
+    ? ["waits for a lock", "wait for locks"]
+    : ["is blocked", "are blocked"];
+  const rest = rows.size - MAX_PLACES;
+  return [
+    `${isPartial ? `At least ${length}` : NUMBERS[length - 1] ?? length} ${
+      length === 1 ? `${unit} of ${node} ${one}` : `${unit}s of ${node} ${many}`
+    }:`,
+    ...indentedTable(
+      [...rows.values()].slice(0, MAX_PLACES).map((
+        { cells, count },
+      ) => [...cells, count > 1 ? `(${count} ${unit}s)` : ""]),
+    ),
+    ...rest > 0 ? [`  and at ${plural(rest, "other place")}`] : [],
+  ];
+}
+
+export function fileAndLine(
+  { file, line }: Pick<Frame, "file" | "line">,
+): string {
+  return file && line ? `${basename(file)}:${line}` : "?";
+}
