@@ -1,0 +1,20 @@
+#!/usr/bin/env node
+// $ gyre test 3c --node-count 3 --time-limit 4 --nemesis-interval 2
+// $ gyre show --value 3
+// $ gyre sim 3c --ops 10
+const node = require("./node.cjs");
+
+const seen = new Set();
+
+async function tell(peer, message) {
+  // Bug: a lost message is never sent again.
+  // Repair: while (!await node.rpc(peer, { type: "tell", message }, 500));
+  await node.rpc(peer, { type: "tell", message });
+}
+
+node.on("broadcast", ({ message }) => {
+  seen.add(message);
+  for (const peer of node.peers) tell(peer, message);
+});
+node.on("tell", ({ message }) => void seen.add(message));
+node.on("read", () => ({ messages: [...seen] }));

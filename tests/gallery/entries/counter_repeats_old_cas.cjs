@@ -1,0 +1,16 @@
+#!/usr/bin/env node
+// $ gyre test 4 --time-limit 0.2 --latency 10
+const node = require("./node.cjs");
+
+const sum = node.key("lin-kv", "sum");
+
+node.on("add", async ({ delta }) => {
+  const { value = 0 } = await sum.read();
+  // Bug (not named): each try expects the same old value.
+  // Repair: for (let old = value; (await sum.cas(old, old + delta)).code;) old = (await sum.read()).value;
+  while ((await sum.cas(value, value + delta)).code);
+});
+node.on("read", async () => {
+  const { value = 0 } = await sum.read();
+  return { value };
+});

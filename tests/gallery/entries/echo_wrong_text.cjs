@@ -1,0 +1,13 @@
+#!/usr/bin/env node
+// $ gyre test 1 --time-limit 1
+const input = require("node:readline").createInterface(process.stdin);
+
+input.on("line", (line) => {
+  const { src, dest, body } = JSON.parse(line);
+  // Bug (not named): the first letter is cut off.
+  // Repair: const reply = { type: `${body.type}_ok`, echo: body.echo };
+  const reply = { type: `${body.type}_ok`, echo: body.echo?.slice(1) };
+  reply.in_reply_to = body.msg_id;
+  const text = JSON.stringify({ src: dest, dest: src, body: reply });
+  console.log(text);
+});

@@ -1,0 +1,75 @@
+/** Reads the gallery's entries. The README describes their comments. */
+import { assert } from "@std/assert";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { hasPermissions, variable } from "../support/permissions.ts";
+
+export interface Entry {
+  /** The name of its file. */
+  name: string;
+  path: string;
+  source: string;
+  /** The arguments of each of its commands. */
+  commands: string[][];
+  bug: Bug | undefined;
+}
+
+export interface Bug {
+  /** The number of the faulty line. */
+  line: number;
+  /** Whether the output is expected to name that line. */
+  isNamed: boolean;
+  /** The source after the repair, if the entry has one. */
+  repaired: string | undefined;
+}
+
+/** Returns the entries of a folder whose names match `GYRE_ENTRY`. */
+export function entriesIn(folder: "entries" | "programs"): Entry[] {
+  if (!hasPermissions) return [];
+  const directory = fileURLToPath(new URL(folder, import.meta.url));
+  return readdirSync(directory).sort()
+    .filter((name) => !/^node\.|\.out$/.test(name))
+    .filter((name) => RegExp(variable("GYRE_ENTRY") ?? "").test(name))
+    .map((name) => {
+      const path = join(directory, name);
+      const source = Deno.readTextFileSync(path);
+      const commands = [...source.matchAll(/^(?:\/\/|#) \$ gyre (.*)/gm)]
+        .map(([, line]) => argumentsOf(line!, name));
+      assert(commands.length > 0, `${name} has no command`);
+      const bug = bugIn(source);
+      assert(bug || name.startsWith("correct_"), `${name} marks no bug`);
+      return { name, path, source, commands, bug };
+    });
+}
+
+/** Adds the options that all entries share. */
+function argumentsOf(line: string, name: string): string[] {
+  const args = line.split(" ");
+  if (args[0] === "show") return args;
+  const isModule = args.includes("--node");
+  return [
+    ...args,
+    ...isModule ? [] : ["--bin", name],
+    ...args[0] === "test" ? ["--virtual-time"] : [],
+    ...args.includes("--seed") ? [] : ["--seed", "1"],
+    ...args[0] === "sim" && !args.includes("--seeds") ? ["--seeds", "30"] : [],
+    ...isModule ? [] : ["--date", "2026-01-01"],
+  ];
+}
+
+function bugIn(source: string): Bug | undefined {
+  const lines = source.split("\n");
+  const at = lines.findIndex((line) =>
+    /(\/\/|#) Bug( \(not named\))?: /.test(line)
+  );
+  if (at === -1) return undefined;
+  const repair = /^(\s*)(?:\/\/|#) Repair: (.*)/.exec(lines[at + 1]!);
+  return {
+    line: at + (repair ? 3 : 2),
+    isNamed: !lines[at]!.includes("(not named)"),
+    repaired: repair
+      ? lines.with(at + 2, repair[1]! + repair[2]).join("\n")
+      : undefined,
+  };
+}

@@ -1,0 +1,93 @@
+/** Writes the reports of Gyre's JavaScript observer for nodes that run inside this process. It doesn't report blocked handlers. */
+import { Session } from "node:inspector/promises";
+import { join } from "node:path";
+import { javascript } from "../../lib/runtimes/javascript/javascript.ts";
+import type { RawReport } from "../../lib/runtimes/javascript/report.ts";
+import { COUNTS_VARIABLE } from "../../lib/runtimes/shared/observer.ts";
+import type { ProcessOptions } from "../../lib/process/machine.ts";
+
+const CALL = /^\s+at (async )?(?:.*? \()?(.+\.cjs):(\d+):(\d+)\)?$/gm;
+
+interface Watch {
+  /** Returns the code to run in place of a file's. */
+  loads(file: string, code: string): string;
+  wrote(text: string): void;
+}
+
+let loaded = 0;
+
+export class ScriptObserver {
+  /** The reports by their folders. */
+  readonly #reports = new Map<string, RawReport>();
+  #session: Session | undefined;
+
+  /** Observes one process. */
+  watch({ reports: folder, probe }: ProcessOptions): Watch {
+    if (probe!.variables({})[COUNTS_VARIABLE] === "1") {
+      this.#session ??= countingSession();
+    }
+    const writes: [number, string][] = [];
+    const report: RawReport = {
+      runtime: javascript.name,
+      writes,
+      stacks: [],
+      scripts: [],
+      isMapped: false,
+      isFinal: true,
+    };
+    this.#reports.set(folder!, report);
+    const indices = new Map<string, number>();
+    return {
+      loads: (file, code) => {
+        // V8 would take the same code from its cache, without new counters.
+        const script = { file, code: code + " ".repeat(++loaded), mapUrl: "" };
+        report.scripts.push(script);
+        return script.code;
+      },
+      wrote(text) {
+        const stack = new Error().stack!;
+        if (!indices.has(stack)) {
+          indices.set(stack, report.stacks.length);
+          report.stacks.push(
+            [...stack.matchAll(CALL)].map((
+              [, async, file, line, column],
+            ) => [file!, Number(line), Number(column), Boolean(async)]),
+          );
+        }
+        writes.push([indices.get(stack)!, text]);
+      },
+    };
+  }
+
+  /** Writes the reports of all processes so far, which must end together. */
+  async report(): Promise<void> {
+    const session = this.#session;
+    const reports = [...this.#reports];
+    this.#reports.clear();
+    this.#session = undefined;
+    const { result } = await session?.post("Profiler.takePreciseCoverage") ??
+      { result: [] };
+    await session?.post("Profiler.stopPreciseCoverage");
+    session?.disconnect();
+    // The latest scripts are those of this run, in the order of their loading.
+    const counted = result.filter(({ url }) => url.endsWith(".cjs"))
+      .sort((a, b) => Number(a.scriptId) - Number(b.scriptId));
+    for (const [folder, report] of reports.reverse()) {
+      for (const script of report.scripts.toReversed()) {
+        script.functions = counted.pop()?.functions ?? [];
+      }
+      Deno.writeTextFileSync(join(folder, "0.json"), JSON.stringify(report));
+    }
+  }
+}
+
+function countingSession(): Session {
+  const session = new Session();
+  session.connect();
+  session.post("Profiler.enable");
+  session.post("Profiler.startPreciseCoverage", {
+    callCount: true,
+    detailed: true,
+  });
+  return session;
+}

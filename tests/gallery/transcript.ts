@@ -1,0 +1,62 @@
+/** Runs an entry's commands, and compares their output with the file beside it. */
+import { assertEquals } from "@std/assert";
+import { existsSync } from "node:fs";
+import { dirname, extname, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Outcome } from "../support/outcome.ts";
+import { temporaryFolder, variable } from "../support/permissions.ts";
+import type { Entry } from "./entry.ts";
+
+/** The parts of the output that depend on the real clock. */
+const VARYING: readonly [RegExp, string][] = [
+  [/\d{8}T\d{6}\.\d{3}Z/g, "$TIME"],
+  [/(?<=(\d s|passed) in )[\d.]+ s/g, "$N s"],
+];
+
+/** Copies a node and its library to a new folder, and returns that. */
+export function folderFor({ name, path }: Entry, source: string): string {
+  const folder = temporaryFolder("gyre-gallery-");
+  Deno.writeTextFileSync(join(folder, name), source, { mode: 0o755 });
+  const library = `node${extname(name)}`;
+  const from = join(dirname(path), library);
+  if (existsSync(from)) Deno.copyFileSync(from, join(folder, library));
+  return folder;
+}
+
+/** Returns a command with all that it has printed. */
+export function transcriptOf(
+  args: readonly string[],
+  { stdout, stderr, code }: Outcome,
+  folder: string,
+): string {
+  const printed = (stderr + stdout)
+    .replaceAll(pathToFileURL(folder).href, "$DIR").replaceAll(folder, "$DIR");
+  const text = VARYING.reduce((text, rule) => text.replace(...rule), printed);
+  return `$ gyre ${args.join(" ")}\n${text}[exit code ${code}]\n`;
+}
+
+export function assertExpected({ path }: Entry, transcript: string): void {
+  const file = `${path}.out`;
+  if (variable("GYRE_UPDATE")) Deno.writeTextFileSync(file, transcript);
+  assertEquals(
+    transcript,
+    existsSync(file) ? Deno.readTextFileSync(file) : "",
+    `the output differs from ${file}. GYRE_UPDATE=1 rewrites that file`,
+  );
+}
+
+/** `GYRE_UPDATE` has no effect here, so that no line is lost by accident. */
+export function assertBugNamed({ name, bug }: Entry, transcript: string): void {
+  if (bug === undefined) return;
+  const places = transcript.matchAll(RegExp(`${name}:(\\d+)(?:-(\\d+))?`, "g"));
+  const isNamed = [...places].some(([, from, to = from]) =>
+    Number(from) <= bug.line && bug.line <= Number(to)
+  );
+  assertEquals(
+    isNamed,
+    bug.isNamed,
+    isNamed
+      ? `the output now names ${name}:${bug.line}: remove "(not named)"`
+      : `the output doesn't name ${name}:${bug.line}`,
+  );
+}
