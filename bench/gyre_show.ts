@@ -45,7 +45,7 @@ try {
     result,
     new TimedLogs(),
     { ...options, seed: 1 },
-    undefined,
+    {},
   );
   for (const flags of OPTIONS) {
     const script = `import { main } from "${SHOW}";

@@ -8,12 +8,14 @@
  */
 import process from "node:process";
 import { parseArgs } from "node:util";
-import { ManualScheduler } from "../tests/runner/manual_scheduler.ts";
-import type { Message } from "../lib/rpc/message.ts";
-import { maelstromServices } from "../lib/maelstrom/services.ts";
-import { Random } from "../lib/util/random.ts";
 import type { Finding } from "../lib/checkers/history.ts";
 import { readArguments } from "../lib/commands/test_options.ts";
+import { type Diagnosed, summaryOf } from "../lib/diagnosis/diagnose.ts";
+import { maelstromServices } from "../lib/maelstrom/services.ts";
+import { createWorkload, WORKLOAD_NAMES } from "../lib/maelstrom/workloads.ts";
+import { reportPage } from "../lib/report/pages/report_page.ts";
+import { verdictLines } from "../lib/report/text/verdict.ts";
+import type { Message } from "../lib/rpc/message.ts";
 import {
   checkHistory,
   findHints,
@@ -22,11 +24,9 @@ import {
 import { Load } from "../lib/runner/load.ts";
 import { MessageLog } from "../lib/runner/message_log.ts";
 import { TestNetwork } from "../lib/runner/network.ts";
-import { reportPage } from "../lib/report/pages/report_page.ts";
 import type { TestResult } from "../lib/runner/result.ts";
-import { type Summary, summaryOf } from "../lib/diagnosis/summary.ts";
-import { verdictLines } from "../lib/report/text/verdict.ts";
-import { createWorkload, WORKLOAD_NAMES } from "../lib/maelstrom/workloads.ts";
+import { Random } from "../lib/util/random.ts";
+import { ManualScheduler } from "../tests/runner/manual_scheduler.ts";
 
 const SEED = 1;
 /** The largest time that a node takes to reply, in µs. */
@@ -229,10 +229,10 @@ async function run(
   steps["checks"] = () => findings = checkHistory(workload, history);
   steps["hints"] = () => hints = findHints(workload, history);
   const grading = { args: [], challenge: undefined, strict: false };
-  let summary: Summary;
+  let summary: Diagnosed;
   steps["verdict"] = () => {
     summary = summaryOf(result(), options, grading, loadMs);
-    verdict = verdictLines(result(), options, summary);
+    verdict = verdictLines(summary, options.nodeIds);
   };
   steps["report"] = () =>
     reportPage(result(), {

@@ -217,6 +217,7 @@ async function run(
   const { verdict, samples, byLine, errors } = result;
   const isExcused = "needsSilentService" in verdict && !strict;
   const grade = isExcused ? "valid" : LEAK_GRADES[verdict.verdict];
+  const words = verdictLines(result, { ...test, load }, shown);
   const stored = {
     kind: "leaks" as const,
     program: invocation.program,
@@ -228,7 +229,7 @@ async function run(
     seed,
     date: date!,
     command: ["gyre", "leaks", ...args].map(quoted).join(" "),
-    text: verdictLines(result, { ...test, load }, shown),
+    text: words.lines,
     last: samples.at(-1) &&
       { ...samples.at(-1), live: undefined, control: undefined },
   };
@@ -240,7 +241,7 @@ async function run(
       : grade,
     nodeError: grade === "valid" ? undefined : errors && nodeErrorOf(errors),
     summary: stored.text[0]!,
-    lines: stored.text,
+    ...words,
     json: stored,
     repeat: `add --seed ${seed}${pace ? ` --date ${date}` : ""}`,
   }, async () => {

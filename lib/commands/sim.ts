@@ -1,6 +1,6 @@
 /** `gyre sim`: searches many short runs for a failure. */
 import process from "node:process";
-import { summaryOf } from "../diagnosis/summary.ts";
+import { summaryOf } from "../diagnosis/diagnose.ts";
 import type { Invocation } from "../report/pages/first_screen.ts";
 import type { Grade } from "../report/terminal/command_result.ts";
 import { NodeEngine } from "../search/nodes/engine.ts";
@@ -11,6 +11,7 @@ import { playRun } from "../search/programs/play_run.ts";
 import { type RunRecord, SHORT_GRADING } from "../search/record.ts";
 import { Search, type SearchResult } from "../search/search.ts";
 import { WorkerError } from "../search/watched_worker.ts";
+import { realTimeLine } from "../search/words.ts";
 import { Workers } from "../search/workers.ts";
 import { UsageError, withTrait } from "../util/command_line.ts";
 import { onAbort } from "../util/on_abort.ts";
@@ -22,7 +23,6 @@ import { argumentsWith, SIM, type SimRequest } from "./sim/flags.ts";
 import { nodeSearchOf } from "./sim/node_options.ts";
 import { forProgram, type Prepared } from "./sim/program_search.ts";
 import { typedCommand } from "./typed_command.ts";
-import { realTimeLine } from "../search/words.ts";
 
 export const EXIT_CODES: Readonly<Record<Grade, number>> = {
   valid: 0,

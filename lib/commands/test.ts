@@ -1,6 +1,14 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
 import { join, parse } from "node:path";
 import process from "node:process";
+import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
+import { summaryOf } from "../diagnosis/diagnose.ts";
+import {
+  gradeOf,
+  type Grading,
+  limitsOf,
+  shadeOf,
+} from "../diagnosis/summary.ts";
 import { leadOf } from "../inspect/lead.ts";
 import { needsLines } from "../lines/find_lines.ts";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
@@ -10,29 +18,25 @@ import { lackOfNative } from "../process/native/open.ts";
 import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
 import { system } from "../process/system/system.ts";
-import { withStore } from "../report/terminal/command_result.ts";
-import { maelstromLines } from "../report/terminal/maelstrom_lines.ts";
-import { progressText } from "../report/terminal/progress.ts";
 import type { Invocation } from "../report/pages/first_screen.ts";
 import { saveTest } from "../report/store/save.ts";
 import { createStore, isDiskFull, lastRun } from "../report/store/store.ts";
-import {
-  gradeOf,
-  type Grading,
-  limitsOf,
-  shadeOf,
-  summaryOf,
-} from "../diagnosis/summary.ts";
 import { countFrom, TimedLogs } from "../report/store/timed_logs.ts";
-import { shortVerdict, verdictLines } from "../report/text/verdict.ts";
+import { withStore } from "../report/terminal/command_result.ts";
+import { maelstromLines } from "../report/terminal/maelstrom_lines.ts";
+import { progressText } from "../report/terminal/progress.ts";
+import {
+  shortVerdict,
+  uncheckedLines,
+  verdictLines,
+} from "../report/text/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
+import { mayBeDelay } from "../search/delays.ts";
 import { type Flags, givenValues, UsageError } from "../util/command_line.ts";
 import { onAbort } from "../util/on_abort.ts";
 import { quoted } from "../util/shell.ts";
-import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
-import { mayBeDelay } from "../search/delays.ts";
 import { withSeed } from "./challenges/arguments.ts";
 import type {
   ChallengeCommand,
@@ -45,10 +49,10 @@ import type {
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
 import { linesStep } from "./lines_step.ts";
+import { TEST } from "./test_flags.ts";
 import { randomSeed, type TestCommand, testCommandOf } from "./test_options.ts";
 import { canShrink, simArguments } from "./test_to_sim.ts";
 import { typedCommand } from "./typed_command.ts";
-import { TEST } from "./test_flags.ts";
 
 /** The time between updates of the progress line, in ms. */
 const PROGRESS_MS = 200;
@@ -196,7 +200,7 @@ async function run(
   const ms = performance.now() - start;
   const wasFree = wasFreeBefore && await isFree();
   const summary = summaryOf(result, options, { ...grading, wasFree }, ms);
-  const lines = verdictLines(result, options, summary, lastRun(summary));
+  const lines = verdictLines(summary, options.nodeIds, lastRun(summary));
   const { program, gyre } = invocation;
   const stored = { kind: "test" as const, program, ...summary, text: lines };
   const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
@@ -216,7 +220,8 @@ async function run(
   const verdict = await withStore({
     grade,
     shade: shadeOf(summary),
-    summary: shortVerdict(result, summary),
+    summary: shortVerdict(summary),
+    unchecked: uncheckedLines(summary)[0],
     lines,
     json: stored,
     repeat: `add --seed ${options.seed}${date}`,

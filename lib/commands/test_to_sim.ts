@@ -2,7 +2,7 @@
  * Suggests a `gyre sim` command that may reproduce a failed test in a short
  * run.
  */
-import { problemsOf } from "../diagnosis/test_causes.ts";
+import { problemsOf } from "../diagnosis/analysis/problems.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { failureKind, judged } from "../search/judge.ts";

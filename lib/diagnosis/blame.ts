@@ -1,97 +1,63 @@
-/** Derives from a run's cause which node made the mistake, and how a replay would show it again. */
-import type { HistoryEntry } from "../checkers/history.ts";
-import type { ValueCause } from "./detectors/cause.ts";
-import { missingAddition } from "./detectors/missing_value.ts";
-import { clientOf, isClient } from "./messages/table.ts";
+/** Decides where to start debugging: the node for `gyre replay`, and the filter for `gyre show`. */
+import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
 import type { Fault } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { all } from "../runtimes/runtimes.ts";
-import { type AnyCause, isRisk } from "./words/cause_lines.ts";
-import { causesOfTest, problemsOf } from "./test_causes.ts";
+import { exitOf } from "./analysis/node_error.ts";
+import type { Blame, Conditions } from "./analysis/pointers.ts";
+import { problemsOf } from "./analysis/problems.ts";
+import { ALL_RULES } from "./causes/programs.ts";
+import type { Suspect } from "./causes/rule.ts";
+import { STORE_RULES } from "./causes/stores.ts";
+import type { AnyCause } from "./detectors/programs.ts";
+import { entriesOf, type Subject } from "./messages/subject.ts";
+import { clientOf, isClient } from "./messages/table.ts";
+import type { Summary } from "./summary.ts";
 
 /** The maximum number of a cause's messages that a replay marks. */
 const MAX_MESSAGES = 20;
-/** The causes that lie in a node's use of a key-value store. */
-export const STORE_CAUSES: readonly AnyCause["kind"][] = [
-  "overwrite",
-  "stale-read",
-  "ignored-conflict",
-  "null-stored",
-];
+/** The maximum number of operations that `gyre show` is asked for. */
+const MAX_OPERATIONS = 4;
 
-/** The behaviour that a replay looks for to tell whether a node fails again. */
-export type Symptom =
-  /** The node crashes with this error, or prints this invalid line. */
-  | { kind: "crash" | "misprint"; text: string }
-  /** The node sends the marked messages and replies again. */
-  | { kind: "messages" }
-  /** The node doesn't answer a marked request. */
-  | { kind: "silence" }
-  /**
-   * The node makes no more attempts to send `value` to `dest` than in the
-   * stored run.
-   */
-  | { kind: "withheld"; value: unknown; dest: string };
+type Blamed = Blame & Suspect;
 
-export interface Blame {
-  node: string;
-  /** The time of the mistake. */
-  atMs: number;
-  /** The operations that show the failure, at any node. */
-  operations: readonly number[];
-  /** The messages of the cause, by their numbers in `messages.jsonl`. */
-  messages: readonly number[];
-  /**
-   * Undefined if replaying one node can't reproduce the failure, for example if
-   * a reply was merely late.
-   */
-  symptom?: Symptom | undefined;
-  /**
-   * Whether the failure depends on thread scheduling, which a replay doesn't
-   * control.
-   */
-  isRace?: boolean;
-}
-
-/** Returns `undefined` if all checks have passed, or if nothing points to a node. */
+/** Returns the node at fault, if anything points to one, and the events that show the failure. */
 export function blameOf(
   result: TestResult,
-  isStrict = false,
-): Blame | undefined {
-  const { outcome, faults: [fault], pipeEvents, threadSwitch } = result;
-  if (outcome === "valid") return isStrict ? ofHint(result) : undefined;
-  const exit = pipeEvents.find(({ e }) => e === "exit");
-  const blame: Blame | undefined = exit
-    ? {
-      ...nodeAt(exit.node!, exit.t - (result.startUs ?? 0) / 1000),
-      symptom: { kind: "crash", text: exit.text! },
-    }
-    : fault
-    ? ofOutput(fault, result)
-    : withThreadError(ofCause(result) ?? ofLastMessage(result), result);
-  const isRace = threadSwitch !== undefined ||
-    problemsOf(result)[0]?.kind === "data-race" ||
-    blame && overlapsWithDataRace(blame, result) ||
-    all("races").some(({ crash }) => crash?.test(exit?.text ?? ""));
-  return blame && { ...blame, ...isRace && { isRace } };
+  summary: Summary,
+  subject: Subject,
+  cause: AnyCause | undefined,
+): { blame?: Blame; filter: Conditions } {
+  const found: Blamed | false | undefined = result.outcome === "valid"
+    ? summary.strict && ofHint(subject)
+    : ofFailure(result, subject, cause);
+  if (!found) return { filter: filterOfLimits(summary) };
+  const { filter = filterOf(found, result), ...blame } = found;
+  const isRace = result.threadSwitch !== undefined ||
+    subject.problem.kind === "data-race" ||
+    overlapsWithDataRace(blame, result) ||
+    all("races").some(({ crash }) => crash?.test(exitOf(result)?.text ?? ""));
+  return { blame: { ...blame, ...isRace && { isRace } }, filter };
 }
 
-/**
- * Returns the first cause that concerns the failed operations. Returns
- * `undefined` if a node crashed or printed invalid output, since that takes
- * priority.
- */
-export function mainCauseOf(result: TestResult): AnyCause | undefined {
-  const { faults, pipeEvents } = result;
-  if (faults.length > 0 || pipeEvents.some(({ e }) => e === "exit")) {
-    return undefined;
+function ofFailure(
+  result: TestResult,
+  subject: Subject,
+  cause: AnyCause | undefined,
+): Blamed | undefined {
+  const { faults: [fault], threadError: error, startUs = 0 } = result;
+  const exit = exitOf(result);
+  if (exit) {
+    const symptom = { kind: "crash", text: exit.text! } as const;
+    return { ...nodeAt(exit.node!, exit.t - startUs / 1000), symptom };
   }
-  const causes = causesOfTest(result).filter((one) =>
-    !isRisk(one) && !one.isUnrelated
-  );
-  // Prefer any other cause to a message storm, which may be unrelated to the
-  // failure.
-  return causes.find(({ kind }) => kind !== "storm") ?? causes[0];
+  if (fault) return ofOutput(fault, result);
+  const blame = cause ? ofCause(cause, subject) : ofLastMessage(result);
+  // A thread's uncaught error comes first, unless the messages prove an independent mistake.
+  if (!error || cause && cause.kind in STORE_RULES) return blame;
+  const { node, atMs } = error;
+  if (node === blame?.node) return { ...blame, atMs, filter: { ends: [node] } };
+  return cause?.kind === "value-lost" ? blame : nodeAt(node, atMs);
 }
 
 function nodeAt(node: string, atMs: number): Blame {
@@ -102,15 +68,12 @@ function nodeAt(node: string, atMs: number): Blame {
  * Blames the node of the first hint, for a valid run that fails because of
  * `--strict`.
  */
-function ofHint({ hints: [hint], history }: TestResult): Blame | undefined {
-  const { operations = [] } = hint ?? {};
-  const first = history.find(({ index }) => index === operations[0]);
-  return first &&
-    {
-      ...nodeAt(first.node, first.invokedAt),
-      operations,
-      symptom: { kind: "messages" },
-    };
+function ofHint({ operations: [first], problem }: Subject): Blame | undefined {
+  return first && {
+    ...nodeAt(first.node, first.invokedAt),
+    operations: problem.operations!,
+    symptom: { kind: "messages" },
+  };
 }
 
 /** Whether two of the failed operations ran at once in a node that has a data race. Any other data race may be harmless. */
@@ -145,70 +108,15 @@ function ofOutput(fault: Fault, { history }: TestResult): Blame {
   };
 }
 
-function ofCause(result: TestResult): Blame | undefined {
-  const cause = mainCauseOf(result);
-  if (cause === undefined) return undefined;
-  const { kind, node, atMs, operations: affected = [] } = cause;
-  const [problem] = problemsOf(result);
-  const failed = problem?.operations ?? [];
-  const blame: Blame = {
+function ofCause(cause: AnyCause, subject: Subject): Blamed {
+  const { kind, node, atMs, messages, operations = [] } = cause;
+  const failed = subject.problem.operations ?? [];
+  return {
     node,
     atMs,
-    operations: [
-      ...new Set([...failed, ...affected.map(({ index }) => index)]),
-    ],
-    messages: cause.messages.slice(0, MAX_MESSAGES)
-      .map(({ m }) => m + (result.setUp?.length ?? 0)),
-  };
-  if ("value" in cause) return { ...blame, ...ofValue(cause, result) };
-  if (["circle", "storm", "undelivered", "late-input", "slow"].includes(kind)) {
-    return blame;
-  }
-  // The messages don't show where the missing value got stuck, so start with
-  // the node that accepted it from the client.
-  const add = problem && missingAddition({ problem, history: result.history });
-  if (add) {
-    return {
-      ...nodeAt(add.node, add.invokedAt),
-      operations: [...failed, add.index],
-    };
-  }
-  const first = result.history.find(({ index }) => index === failed[0]);
-  const isSilence = !STORE_CAUSES.includes(kind) &&
-    (!first || first.unanswered);
-  return { ...blame, symptom: { kind: isSilence ? "silence" : "messages" } };
-}
-
-/**
- * Assigns the blame for a missing value. The cause names the node that lacks
- * the value, but if the value never reached that node, a sender is at fault.
- */
-function ofValue(
-  { kind, node: dest, value, messages, operations }: ValueCause,
-  result: TestResult,
-): Partial<Blame> {
-  const symptom = { kind: "withheld", value, dest } as const;
-  if (kind === "value-lost") return { node: messages[0]!.src, symptom };
-  if (kind !== "value-not-sent" && kind !== "value-spreading") {
-    return { symptom: { kind: "messages" } };
-  }
-  const [{ node: origin, invokedAt: atMs }] = operations as [HistoryEntry];
-  const arrived = messages.filter(({ arrivals, dest }) =>
-    arrivals > 0 && !dest.endsWith("-kv")
-  );
-  const holders = [origin, ...arrived.map(({ dest }) => dest)];
-  const senders = new Set(
-    result.messages.flatMap((one) => one.dest === dest ? one.src : []),
-  );
-  // Blame a node that had the value and sent other messages to `dest`: it
-  // should have passed the value on.
-  const sender = holders.length === 1
-    ? origin
-    : holders.find((id) => senders.has(id));
-  return {
-    node: sender ?? origin,
-    atMs,
-    symptom: sender && kind === "value-not-sent" ? symptom : undefined,
+    operations: [...new Set(failed.concat(operations.map((one) => one.index)))],
+    messages: messages.slice(0, MAX_MESSAGES).map(({ m }) => m),
+    ...ALL_RULES[kind].suspect(cause, subject),
   };
 }
 
@@ -225,17 +133,28 @@ function ofLastMessage(result: TestResult): Blame | undefined {
     : nodeAt(node, (last?.sentUs ?? 0) / 1000);
 }
 
-/**
- * Moves the blame to a thread's uncaught error, unless the messages prove an
- * independent mistake.
- */
-function withThreadError(
-  blame: Blame | undefined,
-  result: TestResult,
-): Blame | undefined {
-  const { threadError: error } = result;
-  const kind = mainCauseOf(result)?.kind;
-  if (!error || kind && STORE_CAUSES.includes(kind)) return blame;
-  if (error.node === blame?.node) return { ...blame, atMs: error.atMs };
-  return kind === "value-lost" ? blame : nodeAt(error.node, error.atMs);
+/** Selects the blamed operations, or else the node. */
+function filterOf(blame: Blame, { history, faults }: TestResult): Conditions {
+  const operations = blame.operations.slice(0, MAX_OPERATIONS).sort((a, b) =>
+    a - b
+  );
+  const entries = entriesOf(history, operations);
+  if (entries.length === 0) return { ends: [blame.node] };
+  // `--operation` prints events until the reply. Without one, stop at the client's timeout.
+  return entries.some(({ unanswered }) => unanswered) && faults.length === 0
+    ? { operations, toMs: entries.at(-1)!.invokedAt + CLIENT_TIMEOUT_MS }
+    : { operations };
+}
+
+/** Selects the slowest value after a missed latency, and the most frequent type after too many messages. */
+function filterOfLimits({ limits, traffic }: Summary): Conditions {
+  const missed = limits.filter(({ met }) => !met).map(({ figure }) => figure);
+  const { slowest, typical, types: [frequent] = [] } = traffic ?? {};
+  if (slowest && missed.some((figure) => figure !== "messagesPerOperation")) {
+    const { value, startMs, totalMs } = slowest;
+    return { value: String(value), toMs: startMs + totalMs };
+  }
+  if (missed.length === 0 || frequent === undefined) return {};
+  const value = typical?.value.toString();
+  return { types: [frequent.type], value, fromMs: typical?.startMs ?? 0 };
 }

@@ -2,25 +2,11 @@
 import type { Facts } from "../checkers/facts.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
+import { findCauses, RULES } from "./causes/rules.ts";
 import type { Cause } from "./detectors/cause.ts";
-import { factsOf, ownSum } from "./detectors/facts.ts";
-import { type KeptCallback, keptCallback } from "./detectors/kept_callback.ts";
-import { lateInput } from "./detectors/late_input.ts";
-import { missingReply, unansweredRequest } from "./detectors/missing_reply.ts";
-import { missingValue } from "./detectors/missing_value.ts";
-import {
-  floodOf,
-  lateReply,
-  type ProgramCause,
-  reusedId,
-  roundedId,
-  unsyncedRead,
-  wrongReply,
-} from "./detectors/programs.ts";
-import { Stores } from "./detectors/stores.ts";
-import { storm } from "./detectors/storm.ts";
-import type { Subject } from "./messages/subject.ts";
-import { Traffic } from "./messages/table.ts";
+import { factsOf } from "./detectors/facts.ts";
+import { subjectOf } from "./messages/subject.ts";
+import { MessageTable } from "./messages/table.ts";
 
 /** The record of a simulation, or of a test with real programs. */
 export interface ExplainedRun {
@@ -71,86 +57,11 @@ export interface ExplainedRun {
  * @returns The causes, the earliest first. Mere facts come last.
  */
 export function explain(run: ExplainedRun): Cause[] {
-  const subject = subjectOf(run);
-  return causesOf(subject, storm(subject));
-}
-
-/** Reads a run's trace, and selects its first problem that has a kind. */
-export function subjectOf(
-  { findings, history, trace, isTruncated = false }: ExplainedRun,
-): Subject {
-  const problem =
-    findings.find(({ outcome, kind }) =>
-      outcome !== "pass" && kind !== undefined
-    ) ?? { check: "" };
-  const operations = (problem.operations ?? []).flatMap((number) =>
-    history.find(({ index }) => index === number) ?? []
+  const { findings, history, trace, isTruncated } = run;
+  const table = new MessageTable(trace, { history });
+  const subject = subjectOf(table, history, findings, isTruncated);
+  const isFact = ({ kind }: Cause) => Number(RULES[kind].find === factsOf);
+  return (findCauses(RULES, subject) as Cause[]).sort((a, b) =>
+    isFact(a) - isFact(b) || a.atMs - b.atMs
   );
-  return {
-    problem,
-    operations,
-    history,
-    traffic: new Traffic(trace),
-    isTruncated,
-  };
-}
-
-/**
- * Returns the causes of a problem, the earliest first.
- *
- * @param tooMany The cause of too many messages, if the run has those.
- */
-export function causesOf(
-  subject: Subject,
-  tooMany: Cause | undefined,
-): Cause[] {
-  const stores = new Stores(subject);
-  const stored = stores.causes();
-  const causes = [
-    tooMany,
-    ...stored.length > 0
-      ? stored
-      : [missingValue(subject), ownSum(subject, stores)],
-    missingReply(subject),
-  ].filter((cause) => cause !== undefined)
-    // In a storm, a message that has arrived may still wait in the node's input.
-    .filter(({ kind }) =>
-      !tooMany || !["value-ignored", "waiting", "silent"].includes(kind)
-    )
-    .sort((a, b) => a.atMs - b.atMs);
-  const facts = factsOf(subject);
-  const isShown = causes.some(({ operations }) => operations !== undefined);
-  return facts === undefined || isShown && facts.kind === "operations"
-    ? causes
-    : [...causes, facts];
-}
-
-/** Returns the causes that `explain` finds, and the mistakes of programs. */
-export function explainPrograms(
-  run: ExplainedRun,
-): (Cause | ProgramCause | KeptCallback)[] {
-  const subject = subjectOf(run);
-  const { problem, traffic } = subject;
-  const kept = keptCallback(subject);
-  if (kept) return [kept];
-  const request = unansweredRequest(subject);
-  const missing = request &&
-    (wrongReply(request, traffic) ?? lateReply(request, subject));
-  const late = problem.kind && lateInput(subject);
-  const tooMany = floodOf(subject);
-  if (missing) {
-    const isSlow = missing.kind === "slow";
-    return [isSlow && tooMany, missing, late].flatMap((cause) => cause || []);
-  }
-  const found: (Cause | ProgramCause | false | undefined)[] = [
-    problem.kind === undefined && unsyncedRead(subject),
-    problem.kind === "duplicate" && roundedId(subject),
-    late,
-    // A node that doesn't read its input returns its own sum, too.
-    ...causesOf(subject, tooMany).filter(({ kind }) =>
-      !late || kind !== "no-messages"
-    ),
-    reusedId(traffic),
-  ];
-  return found.flatMap((cause) => cause || []);
 }

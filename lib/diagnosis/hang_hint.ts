@@ -1,20 +1,15 @@
 /** The hint on requests that a node never answered, although the test is valid. */
-import { isInternal, Traffic } from "./messages/table.ts";
-import { missingReply } from "./detectors/missing_reply.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
 import type { TestResult } from "../runner/result.ts";
-import { eventsOf } from "../runner/trace.ts";
+import { tableOf } from "../runner/trace.ts";
 import { type Unanswered, unansweredOf } from "../runner/unanswered.ts";
 import { plural } from "../util/plural.ts";
-import { evidenceLines, seconds } from "./words/cause_lines.ts";
-import { shown } from "./words/cause_words.ts";
+import { missingReply } from "./detectors/missing_reply.ts";
+import { subjectOf } from "./messages/subject.ts";
+import { isInternal } from "./messages/table.ts";
+import { evidenceLines } from "./words/cause_lines.ts";
+import { seconds, shown } from "./words/cause_words.ts";
 import { stacksLines } from "./words/thread_lines.ts";
-
-/**
- * Messages sent up to this long after a request are searched for the reason why
- * it hung, in ms.
- */
-const FOLLOWED_MS = 5000;
 
 /**
  * Describes the first unanswered request that no fault explains, with its
@@ -59,16 +54,10 @@ function headingOf({ entries, isStuck }: Unanswered): string {
 /** Shows a request, and the RPC at which it got stuck. */
 function messageLines(entry: HistoryEntry, result: TestResult): string[] {
   const { node, invokedAt: atMs } = entry;
-  const near = result.messages.filter(({ sentUs }) =>
-    sentUs / 1000 > atMs - 1 && sentUs / 1000 < atMs + FOLLOWED_MS
-  );
   const operations = [entry];
   const cause = missingReply({
-    problem: { check: "hang" },
+    ...subjectOf(tableOf(result), result.history),
     operations,
-    history: result.history,
-    traffic: new Traffic(eventsOf(near, result.causedFaults)),
-    isTruncated: false,
   });
   const messages = cause?.messages.filter(isInternal) ?? [];
   return evidenceLines(

@@ -1,19 +1,14 @@
 /** The problems of a valid test: real bugs and risks that Maelstrom overlooks. */
-import type { Exercised } from "../runner/exercised.ts";
-import type { Fault } from "../runner/network.ts";
+import { Exercised } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
 import { listed } from "../util/listed.ts";
-import { hintOf, seconds } from "./words/cause_lines.ts";
-import { shown } from "./words/cause_words.ts";
+import type { AnyCause } from "./detectors/programs.ts";
 import { hangLines } from "./hang_hint.ts";
-import { threadErrorText } from "./analysis/node_error.ts";
-import { causesOfTest } from "./test_causes.ts";
-import { raceLines, waitLines } from "./words/thread_lines.ts";
-
-/** The maximum number of problems, and of hints from checks. */
-export const MAX_SHOWN = 5;
-/** The maximum length of a line that a node printed. */
-export const MAX_LINE = 300;
+import { hintOf } from "./notes.ts";
+import { shown } from "./words/cause_words.ts";
+import type { Note } from "./words/note.ts";
+import { MAX_SHOWN, rejectionsOf } from "./words/problem_words.ts";
+import { raceLines, threadErrorText, waitLines } from "./words/thread_lines.ts";
 
 /** The note for a search in which no partition dropped a message. */
 export const NOTHING_CUT =
@@ -23,13 +18,30 @@ export const NOTHING_CUT =
 export type Hint = readonly string[];
 
 /** Returns the hints that show a mistake in a valid test. They fail it with `--strict`. */
-export function hintsOf(result: TestResult): Hint[] {
+export function hintsOf(
+  result: TestResult,
+  causes: readonly AnyCause[],
+): Note[] {
   return [
-    ...rejectionsOf(result.faults),
-    ...causesOfTest(result).map((cause) => [hintOf(cause, seconds)]),
-    ...checkHints(result).map((text) => [text]),
-    unindented(raceLines(result)),
-  ].filter((hint) => hint.length > 0);
+    ...rejectionsOf(result.faults).flatMap(hintNotes),
+    ...causes.map(hintOf),
+    ...checkHints(result).flatMap((text) => hintNotes(text.split("\n"))),
+    ...hintNotes(unindented(raceLines(result))),
+  ];
+}
+
+/** Returns the other hints of a valid test. */
+export function warningsOf(result: TestResult): Note[] {
+  return [
+    ...[...cautionsOf(result)].flatMap(([kind, hint]) =>
+      hintNotes(hint).map((note) => ({ ...note, kind }))
+    ),
+    ...hintNotes(replicationHints(new Exercised().add(result))),
+  ];
+}
+
+function hintNotes([text, ...rows]: Hint): Note[] {
+  return text ? [{ label: "Hint", text, rows }] : [];
 }
 
 /**
@@ -87,16 +99,6 @@ function heldBackHint({ heldBack }: TestResult): Hint {
       shown(type)
     } to ${dest} before ${dest} had answered "init". Gyre held it back, but Maelstrom doesn't: make sure that a node handles other messages only after "init"`,
   ];
-}
-
-/** Describes the first rejected output of each kind, followed by the line that the node printed. */
-export function rejectionsOf(faults: readonly Fault[]): string[][] {
-  return [...new Set(faults.map(({ kind }) => kind))].map((kind) => {
-    const group = faults.filter((fault) => fault.kind === kind);
-    const [{ text, line }] = group as [Fault];
-    const more = group.length > 1 ? ` (${group.length} times)` : "";
-    return [text + more, ...line === "" ? [] : [line.slice(0, MAX_LINE)]];
-  });
 }
 
 /**

@@ -3,13 +3,11 @@ import type { Finding } from "../checkers/history.ts";
 import { CHALLENGES, type Limits } from "../maelstrom/challenges.ts";
 import { type Gap, gapOf } from "../maelstrom/gaps.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
-import { Exercised } from "../runner/exercised.ts";
 import type { Fault } from "../runner/network.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { quoted } from "../util/shell.ts";
 import { type Figures, figuresOf, limitedFigures } from "./analysis/figures.ts";
-import { cautionsOf, hintsOf, replicationHints } from "./hints.ts";
 import { isClearMiss, type LateRun, lateRunOf } from "./analysis/lag.ts";
 import { type Stuck, stuckOf } from "./analysis/stuck.ts";
 import { type TrafficFigures, trafficOf } from "./analysis/traffic_figures.ts";
@@ -96,19 +94,23 @@ export interface Summary {
 
 const MAX_REJECTED = 20;
 
-/** Grades a test. */
-export function summaryOf(
+/**
+ * Grades a test. The diagnosis adds the hints in words.
+ *
+ * @param hasMistake Whether a hint shows a mistake.
+ */
+export function gradedOf(
   result: TestResult,
   options: TestOptions,
   { args, challenge, strict, wasFree = false }: Grading,
   durationMs: number,
+  hasMistake: boolean,
 ): Summary {
   const { workload, seed } = options;
   const tested = WORKLOADS[workload]?.create(options);
   const isSet = tested?.hasStableLatencies ?? false;
   const figures = figuresOf(result, isSet);
   const isValid = result.outcome === "valid";
-  const hints = isValid ? hintsOf(result) : [];
   const official = limitsOf(challenge, options);
   const checked = isValid ? official : undefined;
   // A short run has too few requests for meaningful figures, so lag doesn't
@@ -119,7 +121,7 @@ export function summaryOf(
   const limits = checked ? checkLimits(figures, checked, late) : [];
   const missed = limits.filter(({ met }) => !met);
   const stuck = stuckOf(result);
-  const passesChecks = isValid && !(strict && (hints.length > 0 || stuck));
+  const passesChecks = isValid && !(strict && (hasMistake || stuck));
   return {
     command: ["gyre", "test", ...args].map(quoted).join(" "),
     seed,
@@ -133,14 +135,7 @@ export function summaryOf(
     findings: result.findings,
     threadSwitch: result.threadSwitch,
     rejectedOutput: result.faults.slice(0, MAX_REJECTED),
-    hints: isValid
-      ? [
-        ...[...hints, ...cautionsOf(result).values()].map((lines) =>
-          lines.join("\n")
-        ),
-        ...replicationHints(new Exercised().add(result)),
-      ]
-      : [],
+    hints: [],
     gap: isValid && tested
       ? gapOf(tested, result.history, options.nodeIds)
       : undefined,

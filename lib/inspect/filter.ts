@@ -1,28 +1,14 @@
 /** Selects the events that `gyre show` prints. */
+import type { Conditions } from "../diagnosis/analysis/pointers.ts";
 import { contains, isCollection } from "../diagnosis/messages/relevance.ts";
 import { labelOf } from "../diagnosis/messages/table.ts";
-import { logText } from "../report/text/event_words.ts";
 import type {
   StoredEvent,
   StoredMessage,
 } from "../report/store/messages_file.ts";
+import { logText } from "../report/text/event_words.ts";
 import { canonical } from "../util/canonical.ts";
 import { bigintOf } from "../util/exact_json.ts";
-
-/** An event must meet all conditions that are given. */
-export interface Conditions {
-  /**
-   * The ids of nodes, clients or services. An event must involve at least one
-   * of them.
-   */
-  ends?: readonly string[] | undefined;
-  operations?: readonly number[] | undefined;
-  types?: readonly string[] | undefined;
-  value?: string | undefined;
-  key?: string | undefined;
-  fromMs?: number | undefined;
-  toMs?: number | undefined;
-}
 
 /**
  * Decides which events match. It tracks open requests, so it must be given the

@@ -1,22 +1,12 @@
-/** Chooses the filters of `gyre show`, and the node to replay, from the cause of a failure. */
-import type { ValueCause } from "../diagnosis/detectors/cause.ts";
-import { isCollection } from "../diagnosis/messages/relevance.ts";
-import { labelOf, type TracedMessage } from "../diagnosis/messages/table.ts";
-import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
-import {
-  type Blame,
-  blameOf,
-  mainCauseOf,
-  STORE_CAUSES,
-} from "../diagnosis/blame.ts";
-import type { Lead } from "../report/terminal/command_result.ts";
+/** Turns a diagnosis into the arguments of `gyre show` and `gyre replay`. */
+import type { Conditions } from "../diagnosis/analysis/pointers.ts";
+import type { Diagnosed } from "../diagnosis/diagnose.ts";
 import { storedEvents } from "../report/store/messages_file.ts";
-import type { Summary } from "../diagnosis/summary.ts";
 import { TimedLogs } from "../report/store/timed_logs.ts";
+import type { Lead } from "../report/terminal/command_result.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
-import { canonical } from "../util/canonical.ts";
-import { type Conditions, Filter } from "./filter.ts";
+import { Filter } from "./filter.ts";
 import { Listing } from "./listing.ts";
 
 /**
@@ -24,15 +14,6 @@ import { Listing } from "./listing.ts";
  * about two screens.
  */
 const MAX_LINES = 70;
-const MAX_OPERATIONS = 4;
-
-/**
- * A filter for the events that show a cause. If too many match, those nearest
- * to `centreMs` are kept.
- */
-interface Excerpt extends Conditions {
-  centreMs: number;
-}
 
 /**
  * Returns the arguments to suggest for `gyre show` and `gyre replay` after a
@@ -41,16 +22,15 @@ interface Excerpt extends Conditions {
 export function leadOf(
   result: TestResult,
   { nodeIds, named }: TestOptions,
-  summary: Summary,
+  { diagnosis: { blame, filter } }: Diagnosed,
   logs: TimedLogs = new TimedLogs(),
 ): Lead {
-  const blame = blameOf(result, summary.strict);
-  const excerpt = blame ? ofFailure(blame, result) : ofLimits(summary);
+  const centreMs = blame?.atMs ?? 0;
+  const ofNode = { ends: blame ? [blame.node] : [] };
   // The excerpt may be empty, because the end of a very long run isn't stored.
   // Then fall back to the blamed node's events.
-  const { centreMs } = excerpt;
-  const conditions = narrowed(excerpt, result, logs) ??
-    narrowed({ centreMs, ends: blame ? [blame.node] : [] }, result, logs) ?? {};
+  const conditions = narrowed(filter, centreMs, result, logs) ??
+    narrowed(ofNode, centreMs, result, logs) ?? {};
   const canReplay = blame && named && !blame.isRace &&
     nodeIds.includes(blame.node);
   return {
@@ -60,104 +40,12 @@ export function leadOf(
 }
 
 /**
- * Chooses the excerpt for a missed limit: the path of the slowest value for a
- * latency limit, and otherwise the most frequent type of message.
- */
-function ofLimits({ limits, traffic }: Summary): Excerpt {
-  const missed = limits.filter(({ met }) => !met);
-  const { slowest, typical, types: [frequent] = [] } = traffic ?? {};
-  if (
-    slowest && missed.some(({ figure }) => figure !== "messagesPerOperation")
-  ) {
-    const { value, startMs, totalMs } = slowest;
-    return { value: String(value), toMs: startMs + totalMs, centreMs: startMs };
-  }
-  if (missed.length === 0 || frequent === undefined) return { centreMs: 0 };
-  const fromMs = typical?.startMs ?? 0;
-  return {
-    types: [frequent.type],
-    value: typical?.value.toString(),
-    fromMs,
-    centreMs: fromMs,
-  };
-}
-
-function ofFailure(blame: Blame, result: TestResult): Excerpt {
-  const { node, atMs: centreMs } = blame;
-  const ofNode = { ends: [node], centreMs };
-  if (centreMs === result.threadError?.atMs) return ofNode;
-  const cause = mainCauseOf(result);
-  if (cause && "value" in cause) return { ...ofValue(cause, node), centreMs };
-  const { kind, messages = [] } = cause ?? {};
-  const [first] = messages;
-  if (first && STORE_CAUSES.includes(kind!)) {
-    const { key } = first.body;
-    const text = typeof key === "string" ? key : canonical(key);
-    return { key: text, ...periodOf(messages, result), centreMs };
-  }
-  if (first && (kind === "circle" || kind === "storm")) {
-    const { body, sentMs } = first;
-    return { types: [labelOf(body)], fromMs: sentMs, centreMs: sentMs };
-  }
-  const operations = blame.operations.slice(0, MAX_OPERATIONS).sort((a, b) =>
-    a - b
-  );
-  const entries = result.history.filter(({ index }) =>
-    operations.includes(index)
-  );
-  if (entries.length === 0) return ofNode;
-  // `--operation` prints events until the reply. If there was none, stop at the
-  // client's timeout.
-  const isOpen = entries.some(({ unanswered }) => unanswered) &&
-    result.faults.length === 0;
-  const toMs = isOpen
-    ? entries.at(-1)!.invokedAt + CLIENT_TIMEOUT_MS
-    : undefined;
-  return { operations, toMs, centreMs };
-}
-
-function ofValue(
-  { kind, value, messages, operations = [] }: ValueCause,
-  node: string,
-): Conditions {
-  const times = [
-    ...operations.flatMap((
-      { invokedAt, completedAt },
-    ) => [invokedAt, completedAt]),
-    ...messages.slice(-1).flatMap((
-      { sentMs, arrivedMs },
-    ) => [sentMs, arrivedMs]),
-  ];
-  return {
-    // If the value got stuck on its way, show all nodes, since any of them may
-    // have held it up.
-    ends: kind === "value-not-sent" || kind === "value-spreading" ? [] : [node],
-    value: isCollection(value) ? undefined : String(value),
-    toMs: Math.max(...times.filter(Number.isFinite)),
-  };
-}
-
-/**
- * Returns the time range that covers some messages, including their requests
- * and replies.
- */
-function periodOf(
-  messages: readonly TracedMessage[],
-  result: TestResult,
-): Conditions {
-  const times = messages.flatMap((
-    { m, request = m, reply = m },
-  ) => [request, reply])
-    .map((m) => result.messages[m]!.sentUs / 1000);
-  return { fromMs: Math.min(...times), toMs: Math.max(...times) };
-}
-
-/**
- * Narrows an excerpt's time range to about `MAX_LINES` lines. Returns
- * `undefined` if nothing matches the excerpt.
+ * Narrows an excerpt's time range to the `MAX_LINES` lines around `centreMs`.
+ * Returns `undefined` if nothing matches the excerpt.
  */
 function narrowed(
-  { centreMs, ...conditions }: Excerpt,
+  conditions: Conditions,
+  centreMs: number,
   result: TestResult,
   logs: TimedLogs,
 ): Conditions | undefined {

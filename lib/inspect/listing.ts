@@ -1,5 +1,10 @@
 /** Turns the events of a run into the lines of `gyre show`. */
 import { stepLine } from "../diagnosis/words/cause_lines.ts";
+import { preciseSeconds } from "../diagnosis/words/cause_words.ts";
+import type {
+  StoredEvent,
+  StoredMessage,
+} from "../report/store/messages_file.ts";
 import {
   type Envelope,
   fateOf,
@@ -7,14 +12,9 @@ import {
   gotText,
   logText,
   plainText,
-  preciseSeconds,
   rejectionText,
   sentText,
 } from "../report/text/event_words.ts";
-import type {
-  StoredEvent,
-  StoredMessage,
-} from "../report/store/messages_file.ts";
 import { placeNamer } from "../report/text/place_lines.ts";
 import type { Stack } from "../runtimes/shared/observer.ts";
 import type { Fault } from "../sim/trace/fault.ts";

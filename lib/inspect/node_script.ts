@@ -1,8 +1,8 @@
 /** Extracts one node's inputs and outputs from a stored run, for a replay. */
+import type { Blame } from "../diagnosis/analysis/pointers.ts";
 import { isClient } from "../diagnosis/messages/table.ts";
-import type { Blame } from "../diagnosis/blame.ts";
-import type { Envelope } from "../report/text/event_words.ts";
 import type { StoredMessage } from "../report/store/messages_file.ts";
+import type { Envelope } from "../report/text/event_words.ts";
 import { canonical } from "../util/canonical.ts";
 import { eachEvent, type OpenRun } from "./stored_run.ts";
 

@@ -1,20 +1,22 @@
 /** Prints a replay, and compares the node's replies to clients with the stored ones. */
+import type { Symptom } from "../diagnosis/analysis/pointers.ts";
 import { isClient } from "../diagnosis/messages/table.ts";
+import {
+  MAX_LINE,
+  preciseSeconds,
+  shown,
+} from "../diagnosis/words/cause_words.ts";
 import { SERVICES } from "../node/reply_limits.ts";
-import type { Symptom } from "../diagnosis/blame.ts";
-import { shown } from "../diagnosis/words/cause_words.ts";
+import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import {
   contentText,
   type Envelope,
   gotText,
   logText,
   plainText,
-  preciseSeconds,
   repeatsMessage,
   sentText,
 } from "../report/text/event_words.ts";
-import { MAX_LINE } from "../diagnosis/hints.ts";
-import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import { parseLine } from "../runner/envelope.ts";
 import type { TracedBody } from "../sim/trace/event.ts";
 import { canonical } from "../util/canonical.ts";

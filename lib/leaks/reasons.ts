@@ -1,9 +1,11 @@
 /** The reasons why a run has no verdict, and the facts behind them. */
-import { causeLines, seconds } from "../diagnosis/words/cause_lines.ts";
+import { causeNotes } from "../diagnosis/notes.ts";
+import { seconds } from "../diagnosis/words/cause_words.ts";
+import { noteLines } from "../diagnosis/words/note.ts";
+import { indentedTable } from "../util/columns.ts";
 import { listed } from "../util/listed.ts";
 import { amount, counted, rounded } from "./amounts.ts";
 import type { Effort, Flow, NoVerdict, Storm } from "./verdict.ts";
-import { indentedTable } from "../util/columns.ts";
 
 const MAX_FLOWS = 4;
 const MAX_DIRECTIONS = 4;
@@ -35,7 +37,7 @@ export function stormLines({ loses, flows, cause }: Storm): string[] {
     ? "all messages between nodes were getting lost"
     : "the network was delivering all messages";
   return [
-    ...causeLines(cause ? [cause] : [], seconds, { hasTimeline: true }),
+    ...cause ? noteLines(causeNotes(cause)) : [],
     `At the end, ${network}. The last ones were:`,
     ...indentedTable(flows.slice(0, MAX_FLOWS).map(flowRow)),
   ];

@@ -1,9 +1,15 @@
 /** The text of a verdict of `gyre leaks`. */
 import { join } from "node:path";
-import { threadErrorNotes } from "../diagnosis/analysis/node_error.ts";
-import { NOT_CHECKED } from "../report/terminal/command_result.ts";
 import { noteText } from "../diagnosis/words/note.ts";
-import { loopLines, stackLines } from "../diagnosis/words/thread_lines.ts";
+import {
+  loopLines,
+  stackLines,
+  threadErrorNotes,
+} from "../diagnosis/words/thread_lines.ts";
+import {
+  type CommandResult,
+  NOT_CHECKED,
+} from "../report/terminal/command_result.ts";
 import { amount, counted, duration } from "./amounts.ts";
 import type { LineSample } from "./by_line/samples.ts";
 import { siteTable } from "./by_line/site_words.ts";
@@ -26,11 +32,14 @@ export function verdictLines(
   result: LeakResult,
   options: Pick<LeakOptions, "nodeIds" | "load">,
   store: string,
-): string[] {
-  return statementsOf(result, options, join(store, FIX_FILE)).flatMap((one) => {
+): Pick<CommandResult, "lines" | "unchecked"> {
+  let unchecked: string | undefined;
+  const statements = statementsOf(result, options, join(store, FIX_FILE));
+  const lines = statements.flatMap((one) => {
     if (typeof one === "string") return one;
     if ("unchecked" in one) {
-      return `${NOT_CHECKED} ${one.unchecked.join("; ")}.`;
+      unchecked = `${NOT_CHECKED} ${one.unchecked.join("; ")}.`;
+      return unchecked;
     }
     if ("text" in one) return noteText(one);
     return [
@@ -38,6 +47,7 @@ export function verdictLines(
       ...siteTable(one.sites, one.after),
     ];
   });
+  return { lines, unchecked };
 }
 
 /**

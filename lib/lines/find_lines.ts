@@ -1,15 +1,17 @@
 /** Repeats a failed run to find the lines of the user's code behind it. That takes at most two runs and one build. */
 import { readFileSync } from "node:fs";
-import type { Machine } from "../process/machine.ts";
-import { lackOfNative } from "../process/native/open.ts";
-import { firstLine, isWebAssembly } from "../process/program_file.ts";
 import type {
   FoundLines,
   Lack,
   Senders,
   SourceLines,
 } from "../diagnosis/analysis/source_lines.ts";
-import type { Summary } from "../diagnosis/summary.ts";
+import { FLOOD_RULES } from "../diagnosis/causes/floods.ts";
+import type { Diagnosed, Diagnosis } from "../diagnosis/diagnose.ts";
+import { hasLines, type Symptoms } from "../diagnosis/symptoms.ts";
+import type { Machine } from "../process/machine.ts";
+import { lackOfNative } from "../process/native/open.ts";
+import { firstLine, isWebAssembly } from "../process/program_file.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Runtime, Source } from "../runtimes/runtime.ts";
@@ -21,14 +23,8 @@ import {
 import { neverRan } from "./never_ran.ts";
 import { type ObservedRun, observedRun } from "./observed_run.ts";
 import { placesOf, quoter } from "./places.ts";
+import { matchMessages } from "./same_run.ts";
 import { SenderIndex } from "./senders.ts";
-import {
-  hadFlood,
-  hasLines,
-  matchMessages,
-  type Symptoms,
-  symptomsOf,
-} from "./symptoms.ts";
 
 /** A repeat may take this many times as long as the failed run, or else this many ms. */
 const TIME_LIMIT = { factor: 5, leastMs: 60_000 };
@@ -39,7 +35,7 @@ export interface FailedRun {
   /** The options of a repeat in virtual time. */
   options: TestOptions;
   result: TestResult;
-  summary: Summary;
+  summary: Diagnosed;
   source: Source | undefined;
   /** Plays the run again, until it ends or the signal aborts. */
   play(
@@ -48,7 +44,7 @@ export interface FailedRun {
     signal: AbortSignal,
   ): Promise<TestResult>;
   /** Grades a repeat as the failed run was graded. */
-  grade(result: TestResult): Summary;
+  grade(result: TestResult): Diagnosed;
 }
 
 /** Ends the search for lines. */
@@ -62,8 +58,8 @@ class NoLines extends Error {
 }
 
 /** Whether a repeat could add lines to a verdict. */
-export function needsLines(result: TestResult, summary: Summary): boolean {
-  const symptoms = symptomsOf(result, summary);
+export function needsLines(result: TestResult, summary: Diagnosed): boolean {
+  const { symptoms } = summary.diagnosis;
   return symptoms !== undefined && !hasLines(result, symptoms);
 }
 
@@ -111,8 +107,8 @@ export async function findLines(
     const index = new SenderIndex(first);
     found = inFailedRun(
       failed.result,
-      first.result,
-      placesOf(first, first.symptoms, index),
+      first,
+      placesOf(first, first.symptoms, first.diagnosis.marks, index),
     );
     if (!first.symptoms.isOmission) return found;
 
@@ -151,15 +147,15 @@ export async function findLines(
 
 /** @throws {NoLines} The repeat did not fail in the same way. */
 async function repeat(
-  { options, result, summary, source, play, grade }: FailedRun,
+  { options, summary, source, play, grade }: FailedRun,
   bin: string,
   interruption: AbortSignal,
-): Promise<ObservedRun & { symptoms: Symptoms }> {
+): Promise<ObservedRun & { symptoms: Symptoms; diagnosis: Diagnosis }> {
   const timeout = AbortSignal.timeout(
     Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * summary.durationMs),
   );
   const signal = AbortSignal.any([interruption, timeout]);
-  const { key, silent, isOmission = false } = symptomsOf(result, summary)!;
+  const { key, silent, isOmission = false } = summary.diagnosis.symptoms!;
   const run = await observedRun(
     { ...options, bin },
     {
@@ -173,8 +169,13 @@ async function repeat(
   if (signal.aborted) {
     throw new NoLines({ kind: interruption.aborted ? "interrupted" : "slow" });
   }
-  const symptoms = symptomsOf(run.result, grade(run.result));
-  if (symptoms?.key !== key && !(symptoms?.isFlood && hadFlood(result))) {
+  const { diagnosis } = grade(run.result);
+  const { symptoms } = diagnosis;
+  // In real time, a flood ends in all kinds of failures, but virtual time stops it early.
+  const hadFlood = summary.diagnosis.notes.some(({ kind = "" }) =>
+    kind in FLOOD_RULES
+  );
+  if (symptoms?.key !== key && !(symptoms?.isFlood && hadFlood)) {
     const outcome = symptoms ? "invalid" : run.result.outcome;
     throw new NoLines({
       kind: outcome === "valid"
@@ -187,16 +188,16 @@ async function repeat(
   if (!run.processes.some(({ report }) => report)) {
     throw new NoLines({ kind: "no-report" });
   }
-  return { ...run, symptoms };
+  return { ...run, symptoms, diagnosis };
 }
 
 /** Gives the messages of a repeat the numbers that they have in the failed run, if the two are the same. */
 function inFailedRun(
   failed: TestResult,
-  other: TestResult,
+  other: NonNullable<FoundLines["other"]>,
   { lines, senders }: { lines: SourceLines; senders: Senders },
 ): FoundLines {
-  const numbers = matchMessages(failed, other);
+  const numbers = matchMessages(failed, other.result);
   if (numbers === undefined) {
     return { lines: { ...lines, fromOtherRun: "all" }, senders, other };
   }

@@ -1,27 +1,31 @@
 /** Collects the places at which a repeat sent its blamed messages, or was stuck. */
 import { statSync } from "node:fs";
+import type { Mark } from "../diagnosis/analysis/pointers.ts";
 import type {
   Senders,
   SentBy,
   SourceLines,
   StuckAt,
 } from "../diagnosis/analysis/source_lines.ts";
+import { hasLine } from "../diagnosis/marks.ts";
+import { labelOf } from "../diagnosis/messages/table.ts";
+import type { Symptoms } from "../diagnosis/symptoms.ts";
 import { sourceLine } from "../report/text/source_line.ts";
-import type { Place } from "../runtimes/shared/place.ts";
+import { tableOf } from "../runner/trace.ts";
 import { textOf } from "../runtimes/shared/folders.ts";
 import type { Stack } from "../runtimes/shared/observer.ts";
-import { blamedMessages } from "./blamed.ts";
+import type { Place } from "../runtimes/shared/place.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import { Outline } from "./outline.ts";
 import { keyOf, type SenderIndex } from "./senders.ts";
-import type { Symptoms } from "./symptoms.ts";
 
 /** A line with a smaller share of the messages is not worth counting. */
 const MIN_SHARE = 0.02;
 
 export function placesOf(
   run: ObservedRun,
-  symptoms: Symptoms,
+  { isFlood, isSlow, silent }: Symptoms,
+  marks: readonly Mark[],
   index: SenderIndex,
 ): { lines: SourceLines; senders: Senders } {
   const quote = quoter(run);
@@ -29,11 +33,18 @@ export function placesOf(
     ...one,
     stack: one.stack.map(quote),
   });
-  const { isFlood, silent } = symptoms;
+  const [fault] = isSlow ? [] : run.result.faults;
+  const sent: SentBy[] = fault
+    ? [{ role: "rejected", src: fault.nodes![0]!, stack: index.ofFault(fault) }]
+    : marks.filter(hasLine).map(({ m, role, operation }) => {
+      const { src, dest, body } = tableOf(run.result).at(m)!;
+      const stack = index.ofMessage(m);
+      return { role, m, src, dest, type: labelOf(body), operation, stack };
+    });
   const { stacks, byMessage } = index.all();
   return {
     lines: {
-      sent: isFlood ? [] : distinct(sentBy(run, symptoms, index)).map(quoted),
+      sent: isFlood ? [] : distinct(sent).map(quoted),
       frequent: isFlood
         ? index.frequent().filter(({ share }) => share >= MIN_SHARE).map(quoted)
         : [],
@@ -65,20 +76,6 @@ function codeAt({ file = "", line = 0 }: Place): string | undefined {
   if (!code?.startsWith(".")) return code;
   const start = sourceLine(file, new Outline(textOf(file)).parent(line));
   return `${start ?? ""} … ${code}`;
-}
-
-function sentBy(
-  { result }: ObservedRun,
-  { slowest }: Symptoms,
-  index: SenderIndex,
-): SentBy[] {
-  const [fault] = slowest ? [] : result.faults;
-  return fault
-    ? [{ role: "rejected", src: fault.nodes![0]!, stack: index.ofFault(fault) }]
-    : blamedMessages(result, slowest).map((one) => ({
-      ...one,
-      stack: index.ofMessage(one.m!),
-    }));
 }
 
 function stuckAt({ result, processes }: ObservedRun, node: string): StuckAt[] {

@@ -148,7 +148,7 @@ function problemWith(
   if (!Array.isArray(value)) {
     const isSet = canonical(value) === "{}";
     return wrong() +
-      (isSet ? ", which is an empty map or a JavaScript Set" : "");
+      (isSet ? ", which is an empty map, or a set printed as one" : "");
   }
   if ("listOf" in schema) {
     const { listOf } = schema;

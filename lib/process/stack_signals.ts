@@ -71,7 +71,7 @@ export function coverageOf(tree: ProcessTree): Coverage {
   };
 }
 
-function runtimeAt(path: string): Runtime | undefined {
+export function runtimeAt(path: string): Runtime | undefined {
   if (!runtimes.has(path)) runtimes.set(path, runtimeOf(fileOf(path)));
   return runtimes.get(path);
 }

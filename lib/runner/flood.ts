@@ -5,7 +5,7 @@ import { STORM_PER_REQUEST } from "../diagnosis/detectors/storm.ts";
 import {
   isBetweenNodes,
   isInternal,
-  Traffic,
+  MessageTable,
 } from "../diagnosis/messages/table.ts";
 import { groupBy } from "../util/group_by.ts";
 import type { SentMessage } from "./network.ts";
@@ -74,11 +74,11 @@ function areTooMany(
   const standsStill = perSecond >= STANDSTILL_PER_SECOND &&
     (repeatsFast(messages.filter(isInternal)) || explodes(messages, requests));
   if (standsStill) return true;
-  const traffic = new Traffic(eventsOf(window, []));
-  const asked = traffic.messages.filter((one) =>
+  const table = new MessageTable(eventsOf(window, []));
+  const asked = table.messages.filter((one) =>
     isInternal(one) && one.body.in_reply_to == null
   );
-  return findCircle(asked, traffic) !== undefined;
+  return findCircle(asked, table) !== undefined;
 }
 
 function repeatsFast(all: readonly SentMessage[]): boolean {

@@ -46,6 +46,8 @@ export interface Fault extends Facts {
   line: string;
   /** The client that was gone, if the line was rejected for that reason. */
   goneClient?: string;
+  /** The advice of a runtime that may explain it. */
+  pitfall?: "secondInit";
   /** The time of a line that made Maelstrom ignore its node, in µs. */
   atUs?: number;
 }
@@ -89,7 +91,7 @@ export const MAX_SHOWN = 1000;
 const SECOND_INIT_OK = 'a second "init_ok": it answered "init" twice';
 /** In Maelstrom, the second reply races with the end of the client that sent `init`. */
 const SECOND_INIT_OK_IN_MAELSTROM =
-  `Maelstrom's Go library answers "init" by itself, so a handler for it must not reply there. Maelstrom only sometimes notices, and then ignores the node's later output`;
+  `Maelstrom only sometimes notices, and then ignores the node's later output`;
 
 /** Delivers each message, after its latency, unless a partition separates sender and receiver. */
 export class TestNetwork {
@@ -190,7 +192,7 @@ export class TestNetwork {
           node,
           line,
           SECOND_INIT_OK,
-          facts,
+          { ...facts, pitfall: "secondInit" },
           SECOND_INIT_OK_IN_MAELSTROM,
         );
       }

@@ -46,6 +46,8 @@ export interface TestResult {
   looping?: string | undefined;
   /** For each node of a short run, the kinds of bugs that it could show. */
   coverage?: readonly (Coverage | undefined)[];
+  /** The nodes' ids. */
+  nodes?: readonly string[] | undefined;
   /** All operations. */
   history: readonly HistoryEntry[];
   /** The indices of the operations without a reply that got one when they were sent again. */

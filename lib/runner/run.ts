@@ -90,6 +90,8 @@ export class TestRun {
   readonly #failure = deferred<never>();
   /** The time of the first request; 0 before it. */
   #startUs = 0;
+  /** The record ends at the message that proves a flood, although the nodes take a moment to stop. */
+  #isFlooded = false;
   #loadMs = 0;
   #lag: Lag | undefined;
   /** Ends the measurement of Gyre's own delays in all phases. */
@@ -141,6 +143,7 @@ export class TestRun {
         ? (src, dest) => nemesis.delaysUs(src, dest)
         : undefined,
       onSend: (message) => {
+        if (this.#isFlooded) return;
         if (this.#messages.add(message)) this.#checkFlood();
         if (logNetSend) print(`sent ${message.line}`);
       },
@@ -183,6 +186,7 @@ export class TestRun {
     const flood = this.#options.pace &&
       findFlood(kept, this.#load.history.length);
     if (!flood) return;
+    this.#isFlooded = true;
     this.cutShort(tooManyText(betweenNodes, this.progress.nowMs, flood));
   }
 
@@ -451,6 +455,7 @@ export class TestRun {
       stacks: this.#processes.threads.stacks,
       looping: this.#processes.threads.looping,
       history,
+      nodes: this.#options.nodeIds,
       setUp: this.#messages.setUp,
       startUs: this.#startUs,
       messages: this.#messages.kept,

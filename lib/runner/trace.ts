@@ -1,10 +1,34 @@
 /** A test's messages and faults in the format of a simulation's trace. */
-import { labelOf } from "../diagnosis/messages/table.ts";
+import {
+  labelOf,
+  MessageTable,
+  type RunFacts,
+} from "../diagnosis/messages/table.ts";
 import type { TracedBody, TraceEvent } from "../sim/trace/event.ts";
 import type { Fault } from "../sim/trace/fault.ts";
 import { bigintOf, parseExact, stringifyExact } from "../util/exact_json.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { SentMessage } from "./network.ts";
+
+/** The parts of a result that its table is made from. */
+export interface TabledRun extends RunFacts {
+  messages: readonly SentMessage[];
+  setUp?: readonly SentMessage[];
+  causedFaults?: readonly CausedFault[];
+  pipeEvents?: readonly TraceEvent[];
+}
+
+const tables = new WeakMap<TabledRun, MessageTable>();
+
+/** Returns the table of a finished run. It numbers the messages as `messages.jsonl` does. */
+export function tableOf(run: TabledRun): MessageTable {
+  if (!tables.has(run)) {
+    const { setUp = [], messages, causedFaults = [], pipeEvents = [] } = run;
+    const events = eventsOf(setUp.concat(messages), causedFaults);
+    tables.set(run, new MessageTable(events.concat(pipeEvents), run));
+  }
+  return tables.get(run)!;
+}
 
 /** Returns the body of a message. Callers must not change it. */
 export function bodyOf({ body, line }: SentMessage): TracedBody {

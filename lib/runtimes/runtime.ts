@@ -434,8 +434,10 @@ export interface Advice {
   yielding?: { symbol: string; reason: string };
   /** Imports that show a build for browsers, and the change that avoids them. */
   browserBuild?: { imports: RegExp; fix: string };
-  /** A function that rounds large numbers. */
+  /** A sentence on a common reason for rounded ids. */
   rounding?: string;
+  /** A sentence on a common reason for a second reply to `init`. */
+  secondInit?: string;
   /** Returns the fix for a crash that beginners meet, or for such an error in a node's log. */
   fixFor?(crash: string): string | undefined;
 }

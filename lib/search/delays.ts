@@ -1,9 +1,10 @@
 /** Decides whether a busy machine could be the reason why a run in real time did not pass. */
 import type { FindingKind } from "../checkers/facts.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
-import type { AnyCause } from "../diagnosis/words/cause_lines.ts";
 import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
-import { causesOfTest, problemsOf } from "../diagnosis/test_causes.ts";
+import { problemsOf } from "../diagnosis/analysis/problems.ts";
+import { ALL_RULES } from "../diagnosis/causes/programs.ts";
+import { causesOfTest } from "../diagnosis/test_causes.ts";
 import { disruptionsOf } from "../runner/disruptions.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -29,26 +30,6 @@ const PROBLEMS: readonly (FindingKind | "skipped")[] = [
   "not-linearizable",
   "malformed-result",
   "malformed-reply",
-];
-/** The causes that are mistakes at any speed. */
-const CAUSES: readonly AnyCause["kind"][] = [
-  "stale-read",
-  "overwrite",
-  "ignored-conflict",
-  "null-stored",
-  "value-as-string",
-  "value-forgotten",
-  "circle",
-  "wrong-id",
-  "wrong-address",
-  "no-line-break",
-];
-/** These causes are mistakes if the nodes had enough time to send the value, or to send it again. */
-const CAUSES_AFTER_RECOVERY: readonly AnyCause["kind"][] = [
-  "value-lost",
-  "value-not-sent",
-  "value-ignored",
-  "no-messages",
 ];
 
 /** Whether a run has evidence of a delay, and none of a mistake that is independent of delays. */
@@ -101,7 +82,7 @@ function provesMistake(
     causesOfTest(result).some(({ kind, isUnrelated }) =>
       isValid
         ? kind !== "late-input" && kind !== "storm"
-        : !isUnrelated && CAUSES.includes(kind) ||
-          hadTime && CAUSES_AFTER_RECOVERY.includes(kind)
+        : !isUnrelated && ALL_RULES[kind].proves === "always" ||
+          hadTime && ALL_RULES[kind].proves === "after-recovery"
     );
 }

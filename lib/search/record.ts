@@ -1,18 +1,19 @@
 /** Stores the run that a search shows, in the same form as a run of `gyre test`. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
+import { type Diagnosis, summaryOf } from "../diagnosis/diagnose.ts";
+import type { Grading } from "../diagnosis/summary.ts";
 import { leadOf } from "../inspect/lead.ts";
 import { needsLines } from "../lines/find_lines.ts";
-import type { CommandResult } from "../report/terminal/command_result.ts";
 import { type EndedTest, saveTest } from "../report/store/save.ts";
 import {
   createStore,
   type Store,
   type StoredResults,
 } from "../report/store/store.ts";
-import { type Grading, summaryOf } from "../diagnosis/summary.ts";
 import { TimedLogs } from "../report/store/timed_logs.ts";
-import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
+import type { CommandResult } from "../report/terminal/command_result.ts";
 import type { SearchedChallenge } from "./beyond_challenge.ts";
 import type { Played } from "./engine.ts";
 
@@ -35,7 +36,7 @@ export interface SearchFacts
   challenge: SearchedChallenge | undefined;
   elapsedMs: number;
   /** Returns the verdict, with a timeline of at most `steps` lines. */
-  linesOf(steps: number): string[];
+  linesOf(diagnosis: Diagnosis, steps: number): string[];
 }
 
 /** A run that is ready to be stored. Its verdict can be printed even if `save` fails. */
@@ -52,10 +53,10 @@ export function recordOf(
   { command, challenge: chosen, elapsedMs, linesOf, ...facts }: SearchFacts,
 ): RunRecord {
   const { seed, options, result } = run;
-  const text = linesOf(TERMINAL_STEPS);
   const summary = summaryOf(result, options, SHORT_GRADING, elapsedMs);
+  const text = linesOf(summary.diagnosis, TERMINAL_STEPS);
   const challenge = chosen && { id: chosen.id, changed: chosen.changed };
-  const results: StoredResults = {
+  const results: EndedTest["stored"] = {
     kind: "sim",
     program: facts.invocation.program,
     ...summary,
@@ -74,7 +75,7 @@ export function recordOf(
     result,
     options,
     logs,
-    verdict: linesOf(REPORT_STEPS),
+    verdict: linesOf(summary.diagnosis, REPORT_STEPS),
   };
   return {
     results,

@@ -1,22 +1,23 @@
 /** The steps of `gyre sim`: search, repeat, shrink, explain and store. */
 import { relative } from "node:path";
+import type { Store, StoredResults } from "../report/store/store.ts";
 import {
   type CommandResult,
   detailsLines,
   LateError,
 } from "../report/terminal/command_result.ts";
+import { blindSpotLine } from "../report/text/blind_spots.ts";
 import { isSameRun, isWorthShowing } from "../report/text/short_run.ts";
-import type { Store, StoredResults } from "../report/store/store.ts";
 import type { TestResult } from "../runner/result.ts";
 import { plural } from "../util/plural.ts";
 import { beyondChallenge } from "./beyond_challenge.ts";
 import type { Engine, Played, Smallest } from "./engine.ts";
 import { failureKind, hasOnlyRaces } from "./judge.ts";
+import type { SearchPlan } from "./plan.ts";
 import { CROWDED } from "./programs/draw_run.ts";
 import { MAX_RUNS } from "./real_time/engine.ts";
-import { Seeds } from "./seeds.ts";
-import type { SearchPlan } from "./plan.ts";
 import { recordOf, type RunRecord, type SearchFacts } from "./record.ts";
+import { Seeds } from "./seeds.ts";
 import {
   failureLines,
   failureRemarks,
@@ -76,6 +77,7 @@ export class Search {
   readonly #text: string[] = [];
   #headline = 0;
   #step = "";
+  #unchecked: string[] | undefined;
   #record: RunRecord | undefined;
 
   constructor(plan: SearchPlan, context: SearchContext) {
@@ -122,6 +124,7 @@ export class Search {
       summary: this.#text[this.#headline]!,
       lines: this.#text,
       headline: this.#headline,
+      unchecked: this.#unchecked && blindSpotLine(this.#unchecked),
       ...details,
       lead: this.#record?.lead,
       nodeError: this.#record?.nodeError,
@@ -198,11 +201,9 @@ export class Search {
 
   #passed(last: Played): void {
     const lines = passLines(last, this.#seeds, this.#plan, this.#elapsedMs());
+    this.#unchecked = uncheckedOf(last, this.#seeds, this.#plan);
     if (this.#plan.seeds !== 1) return this.#conclude(lines);
-    const unchecked = [
-      "other seeds (use --seeds)",
-      ...uncheckedOf(last, this.#seeds, this.#plan) ?? [],
-    ];
+    const unchecked = ["other seeds (use --seeds)", ...this.#unchecked ?? []];
     this.#show(last, { linesOf: () => lines, unchecked });
   }
 
@@ -212,12 +213,12 @@ export class Search {
       ...last,
       result: { ...last.result, outcome: "unknown", failure },
     };
-    this.#show(run, { linesOf: (steps) => noVerdictLines(run, steps) });
+    this.#show(run, { linesOf: noVerdictLines.bind(null, run) });
   }
 
   #noVerdict(run: Played): void {
     if (!isWorthShowing(run.result)) this.#conclude([noVerdictLine(run)]);
-    else this.#show(run, { linesOf: (steps) => noVerdictLines(run, steps) });
+    else this.#show(run, { linesOf: noVerdictLines.bind(null, run) });
   }
 
   async #failed(found: Played): Promise<void> {
@@ -236,7 +237,7 @@ export class Search {
     const beyond = shrinks ? await this.#beyondChallenge(small) : [];
     const failure = { found, small, shown, isCutShort, again, beyond };
     this.#show(shown, {
-      linesOf: (steps) => failureLines(failure, this.#seeds, this.#plan, steps),
+      linesOf: failureLines.bind(null, failure, this.#seeds, this.#plan),
       remarks: failureRemarks(failure, this.#seeds),
     });
   }

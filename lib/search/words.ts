@@ -1,7 +1,10 @@
 /** The text of the verdicts of `gyre sim`. */
+import { problemsOf } from "../diagnosis/analysis/problems.ts";
+import type { Diagnosis } from "../diagnosis/diagnose.ts";
+import { NOTHING_CUT, replicationHints } from "../diagnosis/hints.ts";
+import { raceLines } from "../diagnosis/words/thread_lines.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { blindSpotLine, blindSpotsOf } from "../report/text/blind_spots.ts";
-import { NOTHING_CUT, replicationHints } from "../diagnosis/hints.ts";
 import {
   changeLines,
   differenceLines,
@@ -10,13 +13,12 @@ import {
   sizeOfRun,
 } from "../report/text/short_run.ts";
 import type { TestResult } from "../runner/result.ts";
-import { raceKey } from "../runner/threads/races.ts";
+import { type Race, raceKey } from "../runner/threads/races.ts";
 import { plural } from "../util/plural.ts";
-import { problemsOf } from "../diagnosis/test_causes.ts";
 import type { Played, RunProgress } from "./engine.ts";
 import { hasOnlyRaces } from "./judge.ts";
-import type { Seeds } from "./seeds.ts";
 import type { SearchPlan } from "./plan.ts";
+import type { Seeds } from "./seeds.ts";
 
 /** A search that passes with fewer seeds says so. */
 const ENOUGH_SEEDS = 100;
@@ -124,11 +126,15 @@ export function noVerdictLine({ seed, result }: Played): string {
 }
 
 /** Describes a run without a verdict, with a timeline of at most `steps` lines. */
-export function noVerdictLines(run: Played, steps: number): string[] {
+export function noVerdictLines(
+  run: Played,
+  diagnosis: Diagnosis,
+  steps: number,
+): string[] {
   return [
     noVerdictLine(run),
     `The run: ${sizeOfRun(run)}`,
-    ...runLines(run, steps),
+    ...runLines(run, diagnosis, steps),
   ];
 }
 
@@ -137,6 +143,7 @@ export function failureLines(
   failure: Failure,
   seeds: Seeds,
   plan: SearchPlan,
+  diagnosis: Diagnosis,
   steps: number,
 ): string[] {
   const { found, small, shown } = failure;
@@ -144,12 +151,13 @@ export function failureLines(
     ? ofTotal(plan)
     : "";
   return [
-    `Seed ${small.seed}${total} fails: ${problemText(shown.result)}.`,
+    `Seed ${small.seed}${total} fails: ${diagnosis.headline}.`,
     ...small.hangs ? [] : [
       `${small.cut === found.cut ? "The run" : "Smallest failing run"}: ${
         sizeOfRun(shown)
       }`,
-      ...runLines(withAllRaces(shown, seeds), steps),
+      ...runLines(shown, diagnosis, steps),
+      ...raceLines({ races: otherRaces(shown, seeds) }),
     ],
     ...failureRemarks(failure, seeds),
   ];
@@ -197,13 +205,12 @@ function askedAgainLines(
     : [];
 }
 
-/** Adds the data races that only other runs of the search had. */
-function withAllRaces(run: Played, seeds: Seeds): Played {
+/** Returns the data races that only other runs of the search had. */
+function otherRaces(run: Played, seeds: Seeds): Race[] {
   const { races = [] } = run.result;
   const own = new Set(races.map(raceKey));
-  const others = [...seeds.races.values()]
+  return [...seeds.races.values()]
     .filter((race) => !own.has(raceKey(race))).sort((a, b) => a.seed - b.seed);
-  return { ...run, result: { ...run.result, races: [...races, ...others] } };
 }
 
 /** Returns the words after a count of seeds, such as " of 100". */

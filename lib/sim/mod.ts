@@ -89,7 +89,7 @@ export type {
   TracedFault,
   TracedMessage,
 } from "../diagnosis/messages/table.ts";
-export { describeCause } from "../diagnosis/words/cause_words.ts";
+export { describeCause } from "../diagnosis/causes/rules.ts";
 export type { TracedBody, TraceEvent } from "./trace/event.ts";
 export type { Facts, FindingKind } from "../checkers/facts.ts";
 export { type Invariant, INVARIANTS } from "../checkers/invariants.ts";

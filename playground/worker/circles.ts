@@ -1,13 +1,13 @@
 /** Looks for a circle of messages while a run plays. */
+import { describeCause } from "../../lib/diagnosis/causes/rules.ts";
 import { circleEndingIn } from "../../lib/diagnosis/detectors/storm.ts";
-import { Traffic } from "../../lib/diagnosis/messages/table.ts";
-import { describeCause } from "../../lib/diagnosis/words/cause_words.ts";
+import { MessageTable } from "../../lib/diagnosis/messages/table.ts";
 import type { Failure } from "../failure.ts";
 
 /** Reads each line of a trace once. */
 export class Circles {
   readonly #trace: readonly string[];
-  readonly #traffic = new Traffic();
+  readonly #table = new MessageTable();
   #read = 0;
   #found: Failure | undefined;
 
@@ -19,8 +19,8 @@ export class Circles {
   /** Returns the first circle in the first lines of the trace, as an error. */
   within(lines: number): Failure | undefined {
     while (!this.#found && this.#read < lines) {
-      const sent = this.#traffic.add(this.#trace[this.#read++]!);
-      const circle = sent && circleEndingIn(sent, this.#traffic);
+      const sent = this.#table.add(this.#trace[this.#read++]!);
+      const circle = sent && circleEndingIn(sent, this.#table);
       this.#found = circle && {
         message: `${
           describeCause(circle)

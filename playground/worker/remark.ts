@@ -1,7 +1,7 @@
 /** Remarks on a run whose checks have all passed. */
-import { explain } from "../../lib/diagnosis/explain.ts";
+import { describeCause } from "../../lib/diagnosis/causes/rules.ts";
 import { STORM_PER_REQUEST } from "../../lib/diagnosis/detectors/storm.ts";
-import { describeCause } from "../../lib/diagnosis/words/cause_words.ts";
+import { explain } from "../../lib/diagnosis/explain.ts";
 import { fixText } from "../../lib/diagnosis/words/fix_words.ts";
 import type { HistoryEntry, SimulationCounts } from "../../lib/sim/mod.ts";
 import { listed } from "../../lib/util/listed.ts";

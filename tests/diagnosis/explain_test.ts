@@ -1,8 +1,6 @@
 /** The causes that the explainer finds in simulations of faulty nodes. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { Node } from "../../lib/mod.ts";
-import { causeLines } from "../../lib/diagnosis/words/cause_lines.ts";
-import { milliseconds } from "../../lib/diagnosis/words/cause_words.ts";
 import {
   type Cause,
   describeCause,
@@ -15,8 +13,8 @@ import {
   uniqueIdsWorkload,
 } from "../../lib/sim/mod.ts";
 import { byImportance } from "../../lib/sim/shrink.ts";
-import { assertSameCauses } from "./oddities.ts";
 import { peers, tellOnce } from "../verdicts/variant.ts";
+import { assertSameCauses, causeLines } from "./oddities.ts";
 
 type Options = Omit<SimulationOptions, "seed">;
 
@@ -55,8 +53,8 @@ async function causesOf(
     });
     assertEquals(structuredClone(causes), causes);
     assert(
-      !/undefined|NaN/.test(causeLines(causes, milliseconds).join("\n")),
-      causeLines(causes, milliseconds).join("\n"),
+      !/undefined|NaN/.test(causeLines(causes).join("\n")),
+      causeLines(causes).join("\n"),
     );
     return causes;
   }
@@ -306,7 +304,7 @@ const CASES: Record<string, [Options, kinds: Cause["kind"][], words?: string]> =
 for (const [name, [options, kinds, words = ""]] of Object.entries(CASES)) {
   Deno.test(`explain: ${name}`, async () => {
     const causes = await causesOf(options);
-    const lines = causeLines(causes, milliseconds).join("\n");
+    const lines = causeLines(causes).join("\n");
 
     assertEquals(causes.map(({ kind }) => kind), kinds, lines);
     assertStringIncludes(describeCause(causes[0]!), words);

@@ -1,12 +1,16 @@
 /** Adds events to a run that have no effect on any reply, and checks that its causes stay the same. */
 import { assertEquals } from "@std/assert";
-import {
-  type ExplainedRun,
-  explainPrograms,
-} from "../../lib/diagnosis/explain.ts";
-import { isClient } from "../../lib/diagnosis/messages/table.ts";
-import { problemsOf } from "../../lib/diagnosis/test_causes.ts";
-import { causeLines, seconds } from "../../lib/diagnosis/words/cause_lines.ts";
+import { problemsOf } from "../../lib/diagnosis/analysis/problems.ts";
+import { ALL_RULES } from "../../lib/diagnosis/causes/programs.ts";
+import { findCauses } from "../../lib/diagnosis/causes/rules.ts";
+import type { AnyCause } from "../../lib/diagnosis/detectors/programs.ts";
+import type { ExplainedRun } from "../../lib/diagnosis/explain.ts";
+import { subjectOf } from "../../lib/diagnosis/messages/subject.ts";
+import { isClient, MessageTable } from "../../lib/diagnosis/messages/table.ts";
+import { causeNotes } from "../../lib/diagnosis/notes.ts";
+import { evidenceLines } from "../../lib/diagnosis/words/cause_lines.ts";
+import { seconds } from "../../lib/diagnosis/words/cause_words.ts";
+import { noteLines } from "../../lib/diagnosis/words/note.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
 import { eventsOf } from "../../lib/runner/trace.ts";
 import type { TracedBody, TraceEvent } from "../../lib/sim/trace/event.ts";
@@ -86,9 +90,20 @@ function withOddity(trace: readonly TraceEvent[], oddity: Oddity) {
   });
 }
 
+export function causeLines(causes: readonly AnyCause[]) {
+  return noteLines(
+    causes.flatMap((one) =>
+      causeNotes(one, seconds, evidenceLines(one, seconds))
+    ),
+  );
+}
+
 /** Returns the lines that claim a cause or give a fix. Facts, such as counts of all messages, may change. */
 function claimsOn(run: ExplainedRun): string[] {
-  return causeLines(explainPrograms(run), seconds, { hasTimeline: true })
+  const { trace, history, findings, isTruncated } = run;
+  const table = new MessageTable(trace, { history });
+  const subject = subjectOf(table, history, findings, isTruncated);
+  return causeLines(findCauses(ALL_RULES, subject))
     .filter((line) => /^(Cause| {2}Fix): /.test(line))
     .map((line) => line.replace(/\d+ messages per request/, ""));
 }

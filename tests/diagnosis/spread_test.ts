@@ -10,13 +10,20 @@ Deno.test("a message brings nothing new if only a counter in it looked like a ne
   const type: MessageType = { type: "tell", count: 3, failed: 0 };
   for (const message of values) {
     const body = { type: "broadcast", message };
-    const request = { src: "c1", dest: "n0", body, sentMs: 0, arrivedMs: 0 };
+    const request = {
+      m: 0,
+      src: "c1",
+      dest: "n0",
+      body,
+      sentMs: 0,
+      arrivedMs: 0,
+    };
     spread.add(request, undefined);
   }
   [[19], [19], values].forEach((list, round) => {
     const body = { type: "tell", list, round };
     const times = { sentMs: round + 1, arrivedMs: round + 2 };
-    spread.add({ src: "n0", dest: "n1", body, ...times }, type);
+    spread.add({ m: 0, src: "n0", dest: "n1", body, ...times }, type);
   });
   spread.finish(Infinity);
   assertEquals([type.values, type.nothingNew], [22, 1]);

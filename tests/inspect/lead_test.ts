@@ -2,16 +2,16 @@
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { requestOf } from "../../lib/commands/challenges/arguments.ts";
+import { TEST } from "../../lib/commands/test_flags.ts";
 import { canShrink, simArguments } from "../../lib/commands/test_to_sim.ts";
 import { leadOf } from "../../lib/inspect/lead.ts";
-import { blameOf } from "../../lib/diagnosis/blame.ts";
 import { leadLines } from "../../lib/report/terminal/command_result.ts";
+import type { TestResult } from "../../lib/runner/result.ts";
 import { parseFlags } from "../../lib/util/command_line.ts";
+import { diagnosed } from "../diagnosis/diagnosed.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 import { testCommand } from "../support/test_command.ts";
-import type { TestResult } from "../../lib/runner/result.ts";
-import { TEST } from "../../lib/commands/test_flags.ts";
 
 /** Sends each value to all peers, once. The node `deaf` ignores those messages. */
 const sendsOnce = (deaf?: string): FakeProgram => (node) => {
@@ -44,7 +44,7 @@ Deno.test("lead: a lost value leads to its sender, until its last attempt", asyn
     .exec(summary.text)!;
   assertEquals(lead.replay, sender);
   match(show, RegExp(`^--node ${sender} --value ${value} --to [\\d.]+$`));
-  const { symptom, messages: [m] } = blameOf(result)!;
+  const { symptom, messages: [m] } = diagnosed(result).diagnosis.blame!;
   assertEquals(symptom, {
     kind: "withheld",
     value: Number(value),
@@ -73,7 +73,7 @@ Deno.test("lead: a duplicate id shows both operations, and a race gets no replay
   assertEquals(show, "--operation 0,1");
   assert(lead.replay);
   const raced = { ...result, threadSwitch: { unit: "thread" } };
-  assertEquals(leadOf(raced, options, summary).replay, undefined);
+  assertEquals(leadOf(raced, options, diagnosed(raced)).replay, undefined);
 });
 
 Deno.test("lead: a late crash shows only the last two screens of its node", async () => {
@@ -139,6 +139,9 @@ Deno.test("lead: a data race rules out a replay only if the failed operations ov
       node: "n0",
       accesses: [access, access],
     }];
-    assertEquals(blameOf({ ...result, races })!.isRace, isRace);
+    assertEquals(
+      diagnosed({ ...result, races }).diagnosis.blame!.isRace,
+      isRace,
+    );
   }
 });

@@ -2,11 +2,11 @@
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
+import type { Blame } from "../../lib/diagnosis/analysis/pointers.ts";
 import { readScript } from "../../lib/inspect/node_script.ts";
 import { Replay } from "../../lib/inspect/replay.ts";
 import { ReplayView } from "../../lib/inspect/replay_view.ts";
 import { openRun } from "../../lib/inspect/stored_run.ts";
-import type { Blame } from "../../lib/diagnosis/blame.ts";
 import { plainText } from "../../lib/report/text/event_words.ts";
 import { inFolder } from "../commands/folder.ts";
 import { test } from "../support/permissions.ts";

@@ -5,18 +5,19 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { normalize } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Conditions, Filter } from "../../lib/inspect/filter.ts";
+import { readArguments } from "../../lib/commands/test_options.ts";
+import type { Conditions } from "../../lib/diagnosis/analysis/pointers.ts";
+import { Filter } from "../../lib/inspect/filter.ts";
 import { Listing } from "../../lib/inspect/listing.ts";
 import { eachEvent, openRun } from "../../lib/inspect/stored_run.ts";
 import { isWindows } from "../../lib/process/system/system.ts";
 import { writeMessages } from "../../lib/report/store/messages_file.ts";
 import { countFrom, TimedLogs } from "../../lib/report/store/timed_logs.ts";
-import { readArguments } from "../../lib/commands/test_options.ts";
 import { TestRun } from "../../lib/runner/run.ts";
 import { inFolder } from "../commands/folder.ts";
-import { root } from "../support/root.ts";
 import { fakeMachine } from "../runner/fake_machine.ts";
 import { test } from "../support/permissions.ts";
+import { root } from "../support/root.ts";
 import { gyre, message, RUN, storeOf } from "./runs.ts";
 
 const EVENTS = [
@@ -300,7 +301,7 @@ test("a test stores its set-up, its faults, and its log lines between the messag
         logs.add({ atMs: machine.time.nowUs() / 1000, node, text }),
     }).run();
     countFrom(result, logs.lines);
-    writeMessages(folder, result, logs, options, undefined);
+    writeMessages(folder, result, logs, options, {});
     const lines = await listed(folder);
     assertEquals(lines.filter((one) => /^-0.* sent init /.test(one)).length, 3);
     assert(

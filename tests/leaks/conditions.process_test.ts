@@ -160,6 +160,6 @@ test("leaks: the library's fix needs a probe that has seen its table grow", asyn
     { verdict, samples, library, log: [] },
     options,
     "store",
-  );
+  ).lines;
   doesNotMatch(bySize.join("\n"), /cause:|Fix:/i);
 });

@@ -47,5 +47,8 @@ export async function experiment(program: Program, setting: Setting = {}) {
       Promise.resolve(fakeMachine(program, () => new Heap(sampler), onRun)),
   };
   const result = await findLeaks(options, false, () => {}, abandoned);
-  return { ...result, text: verdictLines(result, options, "store").join("\n") };
+  return {
+    ...result,
+    text: verdictLines(result, options, "store").lines.join("\n"),
+  };
 }

@@ -1,6 +1,6 @@
 /** The comparison of a repeat with its failed run. */
 import { assertEquals } from "@std/assert";
-import { matchMessages } from "../../lib/lines/symptoms.ts";
+import { matchMessages } from "../../lib/lines/same_run.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
 
 /** Returns a run in which some nodes send one message each. */

@@ -176,7 +176,7 @@ Deno.test("malformed mentions a Set, which is {} in JSON", () => {
   );
   assertEquals(
     malformed(body, { messages: { listOf: "any" } }),
-    "'messages' must be a list, got {}, which is an empty map or a JavaScript Set",
+    "'messages' must be a list, got {}, which is an empty map, or a set printed as one",
   );
 });
 

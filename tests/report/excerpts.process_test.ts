@@ -152,7 +152,7 @@ test("after a repeat with other messages, a message gets the lines that sent its
   const viewOf = async (byMessage: readonly (number | undefined)[]) => {
     const senders = { ...found.senders!, byMessage };
     const html = await reportOf(tested, {
-      found: { ...found, senders, other: tested.result },
+      found: { ...found, senders, other: { ...tested, ...tested.summary } },
     });
     const { m } = found.lines.sent[0]!;
     return html.split(`<div class="view" data-message="${m}">`)[1]!

@@ -2,9 +2,9 @@
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { tableLines } from "../../lib/commands/challenges/table.ts";
-import { blameOf } from "../../lib/diagnosis/blame.ts";
 import { stuckOf } from "../../lib/diagnosis/analysis/stuck.ts";
 import { gradeOf, shadeOf } from "../../lib/diagnosis/summary.ts";
+import { diagnosed } from "../diagnosis/diagnosed.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 import { echo, NEVER } from "./advice_nodes.ts";
@@ -82,9 +82,9 @@ Deno.test("a second init_ok fails the test, and is called that", async () => {
   });
   const { text, verdict, result } = await testProgram("1", twice(false));
   assertEquals(verdict, "invalid");
-  match(text, /^.*answered "init" twice.*Go library.*only sometimes/);
+  match(text, /^.*answered "init" twice.*only sometimes/);
   doesNotMatch(text, /which is gone/);
-  assertEquals(blameOf(result)?.symptom?.kind, "misprint");
+  assertEquals(diagnosed(result).diagnosis.blame?.symptom?.kind, "misprint");
 });
 
 Deno.test("an error without a text is named by its code", async () => {

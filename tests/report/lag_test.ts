@@ -1,6 +1,7 @@
 /** The limits of a challenge, when Gyre itself is late. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { gradeOf, summaryOf } from "../../lib/diagnosis/summary.ts";
+import { summaryOf } from "../../lib/diagnosis/diagnose.ts";
+import { gradeOf } from "../../lib/diagnosis/summary.ts";
 import { shortVerdict, verdictLines } from "../../lib/report/text/verdict.ts";
 import { TestRun } from "../../lib/runner/run.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
@@ -51,8 +52,8 @@ async function play(
   return (wasFree: boolean) => {
     const grading = { ...command, args, wasFree };
     const summary = summaryOf(result, options, grading, 0);
-    const text = verdictLines(result, options, summary).join("\n");
-    const row = shortVerdict(result, summary);
+    const text = verdictLines(summary, options.nodeIds).join("\n");
+    const row = shortVerdict(summary);
     return { grade: gradeOf(summary), summary, text, row };
   };
 }

@@ -1,10 +1,13 @@
 /** The report page, without its player and without source files. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import { focusOf } from "../../lib/report/pages/focus.ts";
+import { arrowsOf } from "../../lib/report/pages/evidence.ts";
+import { focusOf } from "../../lib/report/pages/player.ts";
 import { briefFields } from "../../lib/report/text/brief_body.ts";
 import type { CausedFault } from "../../lib/runner/nemesis.ts";
 import type { SentMessage } from "../../lib/runner/network.ts";
+import { tableOf } from "../../lib/runner/trace.ts";
+import { diagnosed } from "../diagnosis/diagnosed.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 import { reportOf, rowsOf, textsOf } from "./reports.ts";
@@ -48,7 +51,8 @@ Deno.test("the report has the seed, and a bar for each conflicting operation", a
 });
 
 Deno.test("the player opens at the first of the conflicting operations", () => {
-  const { startMs, lanes } = focusOf(testOn(["-w", "lin-kv"], STALE).result);
+  const { result, summary } = testOn(["-w", "lin-kv"], STALE);
+  const { startMs, lanes } = focusOf(result, summary.diagnosis);
   assertEquals([startMs, lanes], [2, ["n2", "n0"]]);
 });
 
@@ -74,7 +78,7 @@ Deno.test("of 25 nodes, the diagram has the one that lacks a value, a few sender
       result: node === "n24" ? [] : [7],
     })),
   ], { messages, messageCount: messages.length, causedFaults: [partition] });
-  const focus = focusOf(tested.result);
+  const focus = focusOf(tested.result, tested.summary.diagnosis);
   assertEquals(focus.lanes.toSorted(), ["c1", "n0", "n1", "n2", "n24", "n3"]);
   assertEquals(focus.startMs, 100);
   const html = await reportOf(tested);
@@ -83,7 +87,6 @@ Deno.test("of 25 nodes, the diagram has the one that lacks a value, a few sender
     "broadcast message: 7 operation 0",
     ...Array(4).fill("tell message: 7 lost"),
   ]);
-  assertStringIncludes(html, ">5 of 48.");
   // The wall is between n3 and n24, the last of six lanes.
   assertStringIncludes(html, '<i class="wall" style="left:83.3%">');
 });
@@ -125,7 +128,10 @@ Deno.test("a lost value is drawn on its way from the client to the node that los
     { f: "add", value: 7 },
     { f: "read", node: "n3", final: true, result: [], invokedAt: 9000 },
   ], { messages, messageCount: messages.length });
-  assertEquals(focusOf(result).messages.map(({ m }) => m), [0, 2, 3, 4]);
+  assertEquals(
+    arrowsOf(tableOf(result), diagnosed(result).diagnosis).map(({ m }) => m),
+    [0, 2, 3, 4],
+  );
 });
 
 Deno.test("an overdue reply is drawn as rejected output, because it is not among the messages", async () => {
@@ -221,7 +227,12 @@ Deno.test("a race that only a final read reveals shows the requests during the w
     { f: "add", value: 1, process: "c3.0", invokedAt: 12, completedAt: 13 },
     { f: "read", result: 2, final: true, invokedAt: 900, completedAt: 901 },
   ], { messages, isShort: true, threadSwitch: { unit: "thread", place } });
-  assertEquals(focusOf(result).messages.map(({ src }) => src), ["c2", "c3"]);
+  assertEquals(
+    arrowsOf(tableOf(result), diagnosed(result).diagnosis).map(({ src }) =>
+      src
+    ),
+    ["c2", "c3"],
+  );
 });
 
 Deno.test("the end of a node that Gyre has stopped is no crash", async () => {

@@ -1,19 +1,19 @@
 /** Reports for tests, without processes. */
+import type { FoundLines } from "../../lib/diagnosis/analysis/source_lines.ts";
+import type { Diagnosed } from "../../lib/diagnosis/diagnose.ts";
 import {
   type ReportContext,
   reportPage,
 } from "../../lib/report/pages/report_page.ts";
 import type { TestOptions } from "../../lib/runner/options.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
-import type { Summary } from "../../lib/diagnosis/summary.ts";
-import type { FoundLines } from "../../lib/diagnosis/analysis/source_lines.ts";
-import { mainCauseOf } from "../../lib/diagnosis/blame.ts";
+import { tableOf } from "../../lib/runner/trace.ts";
 import { testProgram } from "../runner/test_program.ts";
 
 export interface Tested {
   result: TestResult;
   options: TestOptions;
-  summary: Summary;
+  summary: Diagnosed;
 }
 
 export function reportOf(
@@ -91,8 +91,8 @@ export async function lostValue(file: string, type = "tell", fields = {}) {
     const index = types.indexOf(JSON.parse(line).body.type);
     return index < 0 ? undefined : index;
   });
-  const { m, src, dest } = mainCauseOf(result)!.messages[0]!;
-  const lost = { m: m + result.setUp!.length, src, dest, type };
+  const { m, src, dest } = tableOf(result).at(summary.diagnosis.marks[0]!.m)!;
+  const lost = { m, src, dest, type };
   const found: FoundLines = {
     lines: {
       sent: [{ ...lost, role: "lost", stack: [at(5)] }],

@@ -1,6 +1,6 @@
 /** The results of `gyre test` for a given history, without processes. */
+import { summaryOf } from "../../lib/diagnosis/diagnose.ts";
 import { createWorkload } from "../../lib/maelstrom/workloads.ts";
-import { summaryOf } from "../../lib/diagnosis/summary.ts";
 import { verdictLines } from "../../lib/report/text/verdict.ts";
 import {
   checkHistory,
@@ -44,6 +44,6 @@ export function testOn(
   };
   assertSameCausesOfTest(result);
   const summary = summaryOf(result, options, { ...command, args }, 1000);
-  const lines = verdictLines(result, options, summary);
+  const lines = verdictLines(summary, options.nodeIds);
   return { result, options, summary, lines };
 }

@@ -1,5 +1,6 @@
 /** The timeline of a failing run of `gyre sim`, and the notes below it. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { diagnosed } from "../diagnosis/diagnosed.ts";
 import { changeLines } from "../../lib/report/text/short_run.ts";
 import { timelineOf } from "../../lib/report/text/timeline.ts";
 import { assertMatch, sim } from "../search/fake_sim.ts";
@@ -127,7 +128,10 @@ Deno.test("timeline: a request in real time, which leaves a little late, is show
     messages: [{ sentUs: 40, src, dest, line }],
     messageCount: 1,
   });
-  assertStringIncludes(timelineOf(result, [], 9)[0]!, "operation 0: c1 sent");
+  assertStringIncludes(
+    timelineOf(result, diagnosed(result).diagnosis, [], 9)[0]!,
+    "operation 0: c1 sent",
+  );
 });
 
 test("timeline: a storm shows the error replies that feed it", async () => {

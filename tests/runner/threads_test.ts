@@ -1,9 +1,9 @@
 /** Race reports and stacks as text. `tests/virtual/threads.system.ts` has real programs. */
 import { assertEquals } from "@std/assert";
+import { stuckNodes } from "../../lib/diagnosis/analysis/stuck.ts";
 import {
   raceLines,
   stacksLines,
-  stuckNodes,
   waitLines,
 } from "../../lib/diagnosis/words/thread_lines.ts";
 import { ThreadEvidence } from "../../lib/runner/threads/evidence.ts";

@@ -3,12 +3,11 @@ import {
   type CommandResult,
   detailsLines,
   leadLines,
-  NOT_CHECKED,
 } from "../../report/terminal/command_result.ts";
-import { plainText } from "../../report/text/event_words.ts";
 import { type Paint, PLAIN } from "../../report/terminal/verdict_colour.ts";
-import { stringifyExact } from "../../util/exact_json.ts";
+import { plainText } from "../../report/text/event_words.ts";
 import { alignColumns } from "../../util/columns.ts";
+import { stringifyExact } from "../../util/exact_json.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
@@ -172,11 +171,8 @@ function closingLines(
   const others = hidden.filter((row) => !passed.includes(row)).map(({ id }) =>
     id
   );
-  const unchecked = passed.flatMap(({ result }) => result.lines).find((line) =>
-    line.startsWith(NOT_CHECKED)
-  );
   return [
-    ...unchecked ? [unchecked] : [],
+    ...passed.flatMap(({ result }) => result.unchecked ?? []).slice(0, 1),
     ...others.length > 0
       ? [`For the details of ${listed(others)}: ${command}`]
       : passed.length > 0

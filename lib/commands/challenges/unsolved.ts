@@ -1,6 +1,6 @@
 /** Ends the rows of a table that a program for all challenges doesn't solve yet. */
+import { HOW_TO_PASS } from "../../diagnosis/notes.ts";
 import { plainText } from "../../report/text/event_words.ts";
-import { HOW_TO_PASS } from "../../report/text/beginner_mistakes.ts";
 import { examiner, type Knowledge } from "../../runner/knowledge.ts";
 import { asker } from "../../runner/reaction.ts";
 import { groupBy } from "../../util/group_by.ts";

@@ -5,7 +5,6 @@ import type { Limits } from "../../maelstrom/challenges.ts";
 import { requestsOf } from "../../runner/conclusion.ts";
 import { isComplete } from "../../runner/load.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { messagesPerRequest } from "../test_causes.ts";
 
 /** Maelstrom's percentiles, as fractions. */
 export const POINTS = [0, 0.5, 0.95, 0.99, 1] as const;
@@ -99,4 +98,12 @@ export function limitedFigures(
     medianLatencyMs: stableLatenciesMs?.[0.5],
     maximumLatencyMs: stableLatenciesMs?.[1],
   };
+}
+
+/** Returns the number of messages between nodes, and with services, per request. */
+export function messagesPerRequest(
+  { history, messagesBetweenNodes }: TestResult,
+): number {
+  const requests = requestsOf(history);
+  return requests === 0 ? 0 : messagesBetweenNodes / requests;
 }

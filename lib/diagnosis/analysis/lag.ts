@@ -8,7 +8,7 @@ import type { TestResult } from "../../runner/result.ts";
  * Delays up to these limits affect the figures no more than random variation
  * does.
  */
-const TOLERATED: Lag = { share: 0.03, longestMs: 60 };
+export const TOLERATED: Lag = { share: 0.03, longestMs: 60 };
 /**
  * The looser limits for a verdict that shows no latencies. There, only the
  * approximate number of requests matters.
@@ -62,14 +62,4 @@ export function isClearMiss(
 ): boolean {
   const delayMs = figure === "messagesPerOperation" ? 0 : longestMs;
   return wasFree && (value - delayMs) * (1 - share) >= CLEAR_MISS * limit;
-}
-
-/** Says how late Gyre was. */
-export function lagText({ share, longestMs, sent, planned }: LateRun): string {
-  const [ms, some, all] = [longestMs, sent, planned]
-    .map((number) => number.toLocaleString("en"));
-  const requests = share > TOLERATED.share && sent < planned
-    ? `it sent only ${some} of ${all} requests, and `
-    : "";
-  return `Gyre lacked CPU time: ${requests}its timers were up to ${ms} ms late`;
 }

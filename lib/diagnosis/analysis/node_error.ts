@@ -1,8 +1,6 @@
-/** Finds and describes the crash or uncaught error of a node. */
-import type { ThreadError } from "../../runner/log_errors.ts";
+/** Finds the crash or uncaught error of a node. */
 import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
-import { seconds } from "../words/cause_lines.ts";
-import type { Note } from "../words/note.ts";
+import type { TraceEvent } from "../../sim/trace/event.ts";
 
 /** An exception or a panic, as a verdict quotes it. */
 export interface NodeError {
@@ -14,11 +12,17 @@ export interface NodeError {
 /** The number of characters to keep at each end of a long error. */
 const KEPT = 300;
 
+/** Returns the event in which the first process ended. */
+export function exitOf({ pipeEvents }: NodeErrors): TraceEvent | undefined {
+  return pipeEvents.find(({ e }) => e === "exit");
+}
+
 /** Returns the error that has ended a node, or else one of its threads. */
 export function nodeErrorOf(
-  { pipeEvents, threadError }: NodeErrors,
+  errors: NodeErrors,
 ): NodeError | undefined {
-  const crash = pipeEvents.find(({ e }) => e === "exit")?.text;
+  const { threadError } = errors;
+  const crash = exitOf(errors)?.text;
   if (crash) return { text: crash, isCrash: true };
   return threadError && { text: shortened(threadError.text), isCrash: false };
 }
@@ -28,31 +32,6 @@ export function crashOf(
   { crash, looping, outcome }: TestResult,
 ): NodeCrash | undefined {
   return looping === undefined && outcome !== "unknown" ? crash : undefined;
-}
-
-/**
- * Describes a thread's uncaught error, unless the same error is reported as a
- * crash.
- *
- * @param hasClock Whether to include the error's time, which helps only if the
- * verdict shows other times.
- */
-export function threadErrorNotes(
-  { threadError: error, pipeEvents }: NodeErrors,
-  hasClock = true,
-): Note[] {
-  if (!error || pipeEvents.some(({ text }) => text === error.text)) return [];
-  return [{ label: "Seen", text: threadErrorText(error, hasClock) }];
-}
-
-export function threadErrorText(
-  { node, text, atMs }: ThreadError,
-  hasClock = true,
-): string {
-  const when = atMs < 0 ? " during the set-up" : ` at ${seconds(atMs)}`;
-  return `a thread or task of ${node} had an uncaught error or a panic${
-    hasClock ? when : ""
-  }: ${shortened(text)}`;
 }
 
 /**

@@ -1,7 +1,8 @@
 /** The lines of the user's code that the repeat of a failed run has shown: `lines` in `results.json`. */
 import type { TestResult } from "../../runner/result.ts";
-import type { Place } from "../../runtimes/shared/place.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
+import type { Place } from "../../runtimes/shared/place.ts";
+import type { Blame, Mark, Role } from "./pointers.ts";
 
 export interface SourceLines {
   sent: SentBy[];
@@ -15,34 +16,8 @@ export interface SourceLines {
   lack?: Lack | undefined;
 }
 
-/**
- * The part of a message in a failure.
- * - `lost`: it had the missing value, and was lost.
- * - `carrier`: it had the missing value, and arrived.
- * - `receipt`: it answered a message with the missing value.
- * - `reply`: it answered a failed operation, or one that this contradicts.
- * - `write`, `read`: it went to a service during such an operation.
- * - `access`: it is the request to a service that the cause names.
- * - `last`: it was the node's last step for a request that got no reply.
- * - `kept`: it is an RPC whose callback stayed.
- * - `slow`: it was the longest step of the value that spread most slowly.
- * - `rejected`: Maelstrom doesn't accept it.
- */
-export type Role =
-  | "lost"
-  | "carrier"
-  | "receipt"
-  | "reply"
-  | "write"
-  | "read"
-  | "access"
-  | "last"
-  | "kept"
-  | "slow"
-  | "rejected";
-
 export interface BlamedMessage {
-  role: Role;
+  role: Exclude<Role, "evidence" | "context">;
   src: string;
   /** Its number among the stored messages, or those of the other run. A rejected line has no number, receiver or type. */
   m?: number;
@@ -99,5 +74,8 @@ export interface FoundLines {
   lines: SourceLines;
   senders?: Senders;
   /** The repeat, if it differs from the failed run. The senders are then those of its messages. */
-  other?: TestResult;
+  other?: {
+    result: TestResult;
+    diagnosis: { blame?: Blame; marks: readonly Mark[] };
+  };
 }

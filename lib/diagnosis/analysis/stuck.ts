@@ -1,7 +1,10 @@
 /** Finds the nodes that have stopped answering, which Maelstrom's checks accept. */
+import type { HistoryEntry } from "../../checkers/history.ts";
 import { isNeverAnswered } from "../../runner/resend.ts";
 import type { TestResult } from "../../runner/result.ts";
+import type { Stacks } from "../../runner/threads/stacks.ts";
 import { unansweredOf } from "../../runner/unanswered.ts";
+import { problemsOf } from "./problems.ts";
 
 export interface Stuck {
   nodes: readonly string[];
@@ -35,4 +38,41 @@ export function stuckOf(result: TestResult): Stuck | undefined {
     stuck.waitsForLock && final.length > 0 &&
       !history.some((one) => one.final && one.status === "ok");
   return nodes.length > 0 && leads ? stuck : undefined;
+}
+
+/** Returns the first request that a stuck node left unanswered. */
+export function firstUnanswered(
+  { history }: TestResult,
+  stuck: Stuck | undefined,
+): HistoryEntry | undefined {
+  return history.find(({ node, unanswered }) =>
+    unanswered && stuck?.nodes.includes(node)
+  );
+}
+
+/** Returns the stacks that say most about a run that did not pass. */
+export function firstStuck(result: TestResult): Stacks | undefined {
+  const stuck = stuckNodes(result);
+  return stuck.find(({ node }) => node === result.looping) ??
+    stuck.find(({ waits }) => waits.length > 0) ?? stuck[0];
+}
+
+/**
+ * Returns the stacks of the nodes that seem stuck, starting with the node whose
+ * missing reply is the first problem. In a completed run with faults, other
+ * nodes count only if they missed a final request, since they may just have
+ * been waiting for a fault to end.
+ */
+export function stuckNodes(result: TestResult): Stacks[] {
+  const { stacks = [], history, causedFaults, failure } = result;
+  const silent = history.filter(({ unanswered }) => unanswered);
+  const [operation] = problemsOf(result)[0]?.operations ?? [];
+  const first = silent.find(({ index }) => index === operation)?.node;
+  const isStuck = (id: string) =>
+    causedFaults.length === 0 || failure !== undefined ||
+    silent.some(({ node, final }) => node === id && final);
+  return [
+    ...stacks.filter(({ node }) => node === first),
+    ...stacks.filter(({ node }) => node !== first && isStuck(node)),
+  ];
 }

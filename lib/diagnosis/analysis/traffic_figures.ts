@@ -53,12 +53,12 @@ export function trafficOf(
   // forgets the values it had.
   const follows = isSet && spread.isPossible &&
     !causedFaults.some(({ kind }) => kind === "kill" || kind === "crash");
-  for (const message of all) {
+  for (const [m, message] of all.entries()) {
     const { src, dest, line, sentUs, arrivedUs = Infinity } = message;
     if (!isInternal(message) && !(follows && isClient(src))) continue;
     const body = message.body ?? JSON.parse(line).body;
     const sentMs = sentUs / 1000;
-    const passage = { src, dest, body, sentMs, arrivedMs: arrivedUs / 1000 };
+    const passage = { m, src, dest, body, sentMs, arrivedMs: arrivedUs / 1000 };
     const type = counts.add(passage);
     if (follows) spread.add(passage, type);
   }

@@ -9,8 +9,8 @@ import type { PlainCause } from "./cause.ts";
 import { contentOf, intervalOf } from "./repeats.ts";
 import {
   isClient,
+  type MessageTable,
   type TracedMessage,
-  type Traffic,
 } from "../messages/table.ts";
 
 /** The time that a program may need to pass a message on, in ms. */
@@ -39,16 +39,16 @@ interface Hop {
 /** @param messages The messages between nodes, without replies. */
 export function findCircle(
   messages: readonly TracedMessage[],
-  traffic: Traffic,
+  table: MessageTable,
 ): PlainCause | undefined {
   for (const copies of groupBy(messages, contentOf).values()) {
     // A message with a count of its hops starts at a peer's message, and dies out by itself.
-    const start = traffic.at(copies[0]!.after);
+    const start = table.at(copies[0]!.after);
     if (copies.length < FORWARDED.least || !isClient(start?.src ?? "")) {
       continue;
     }
     // Copies that have died out were in no circle.
-    const halfwayMs = (start!.sentMs + traffic.messages.at(-1)!.sentMs) / 2;
+    const halfwayMs = (start!.sentMs + table.messages.at(-1)!.sentMs) / 2;
     if (copies.at(-1)!.sentMs < halfwayMs) continue;
     // Many nodes skip the sender. Only those that can't have done so have a circle of two.
     const hops = paired(copies, true) ?? paired(copies, false);

@@ -11,7 +11,7 @@ const REACTION_MS = 100;
 
 /** Finds a wrong sum that has only the additions of its node, and doesn't stem from a store. */
 export function ownSum(
-  { problem, operations: [read], history, traffic }: Subject,
+  { problem, operations: [read], history, table }: Subject,
   stores: Stores,
 ): Cause | undefined {
   if (problem.check !== "counter" || !read) return undefined;
@@ -20,14 +20,14 @@ export function ownSum(
     one.value && one.invokedAt < completedAt
   );
   const own = adds.filter((one) => one.node === node).map(({ value }) => value);
-  const wasTold = traffic.messages.some((one) =>
+  const wasTold = table.messages.some((one) =>
     one.dest === node && one.arrivals > 0 && isInternal(one) &&
     one.body.type !== "error" && contains(one.body, problem.values?.[1])
   );
   const isOwn = result === amountOf(own) && own.length < adds.length;
   if (!isOwn || wasTold || stores.sumKeys(read).length > 0) return undefined;
   const quietMs = adds.at(-1)!.invokedAt + REACTION_MS;
-  const shares = traffic.messages.some((one) =>
+  const shares = table.messages.some((one) =>
     isBetweenNodes(one) && one.body.type !== "error" &&
     Object.keys(one.body).some((field) => !ENVELOPE.includes(field)) &&
     (one.sentMs > quietMs || one.dest === node && one.arrivals > 0)
@@ -38,17 +38,17 @@ export function ownSum(
 
 /** Returns the problem's operations, and a crash between them. */
 export function factsOf(
-  { problem, operations, history, traffic }: Subject,
+  { problem, operations, history, table }: Subject,
 ): Cause | undefined {
   const [first, other] = operations;
   if (first === undefined) return undefined;
   const isId = problem.kind === "duplicate" && problem.check === "unique-ids";
   const replies = operations.flatMap((entry) =>
-    traffic.at(traffic.requestOf(entry)?.reply) ?? []
+    table.at(table.requestOf(entry)?.reply) ?? []
   );
   const messages = !isId ? replies : replies.map((reply) => {
     // The node may have passed on the reply of another node.
-    const before = traffic.at(reply.after);
+    const before = table.at(reply.after);
     const isSource = before?.request !== undefined && isInternal(before) &&
       contains(before.body, first.result);
     return isSource ? before : reply;
@@ -66,7 +66,7 @@ export function factsOf(
     node: first.node,
     operations,
     crash: other &&
-      traffic.crashOf(other.node, other.invokedAt, first.invokedAt),
+      table.crashOf(other.node, other.invokedAt, first.invokedAt),
     messages,
     remedy: needsOwnIds ? { kind: "own-ids" } : undefined,
   };

@@ -13,15 +13,15 @@ export interface KeptCallback extends Evidence {
 }
 
 export function keptCallback(
-  { problem: { kind, keys = [] }, operations, traffic }: Subject,
+  { problem: { kind, keys = [] }, operations, table }: Subject,
 ): KeptCallback | undefined {
   if (kind !== "kept-callback") return undefined;
   const { node, invokedAt } = operations[0]!;
-  const rpc = traffic.messages.find((one) =>
+  const rpc = table.messages.find((one) =>
     one.src === node && isInternal(one) && one.body.msg_id === keys.at(-1)
   );
   if (rpc === undefined) return undefined;
-  const reply = traffic.at(rpc.reply);
+  const reply = table.at(rpc.reply);
   return {
     kind,
     node,

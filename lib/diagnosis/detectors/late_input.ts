@@ -26,10 +26,10 @@ export interface LateInput extends Evidence {
  * so the node must wait for no reply, and must have answered that type quickly at other times.
  */
 export function lateInput(
-  { traffic, isTruncated }: Subject,
+  { table, isTruncated }: Subject,
 ): LateInput | undefined {
-  const { messages, faults } = traffic;
-  const replyTo = ({ reply }: TracedMessage) => traffic.at(reply);
+  const { messages, faults } = table;
+  const replyTo = ({ reply }: TracedMessage) => table.at(reply);
   const tookMs = (one: TracedMessage) =>
     (replyTo(one)?.sentMs ?? NaN) - one.arrivedMs;
   const requests = messages.filter((one) =>

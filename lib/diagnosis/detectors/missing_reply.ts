@@ -5,8 +5,8 @@ import {
   isClient,
   isInternal,
   isRequest,
+  type MessageTable,
   type TracedMessage,
-  type Traffic,
 } from "../messages/table.ts";
 
 /** A node's message counts as a reaction to the last one that it got within this time, in ms. */
@@ -16,26 +16,26 @@ const REPEATED_ERRORS = 10;
 
 /** Returns the request whose missing answer is the problem. */
 export function unansweredRequest(
-  { problem, operations: [first], history, traffic }: Subject,
+  { problem, operations: [first], history, table }: Subject,
 ): TracedMessage | undefined {
   if (problem.kind === "no-set-up") {
-    return traffic.messages.findLast((one) =>
+    return table.messages.findLast((one) =>
       isClient(one.src) && isRequest(one) && one.dest === problem.nodes?.[0]
     );
   }
   const entry = problem.kind === "no-final-read"
     ? history.find(({ final }) => final)
     : first;
-  return entry?.unanswered && traffic.requestOf(entry);
+  return entry?.unanswered && table.requestOf(entry);
 }
 
 /** Returns the point at which that request got stuck. */
 export function missingReply(subject: Subject): PlainCause | undefined {
-  const { traffic, isTruncated, operations } = subject;
+  const { table, isTruncated, operations } = subject;
   const request = unansweredRequest(subject);
   if (request === undefined) return undefined;
   const { dest: node, sentMs: atMs, arrivedMs } = request;
-  const reply = traffic.at(request.reply);
+  const reply = table.at(request.reply);
   const way = reply ? [request, reply] : [request];
   const common = {
     node,
@@ -45,34 +45,37 @@ export function missingReply(subject: Subject): PlainCause | undefined {
   };
   if (way.at(-1)!.lost !== undefined) return { ...common, kind: "undelivered" };
   if (reply || isTruncated || arrivedMs === Infinity) return undefined;
-  const step = lastStep(request, traffic);
+  const step = lastStep(request, table);
   if (step.length > 0) {
     return { ...common, kind: "waiting", messages: [request, ...step] };
   }
-  const isSilent = !traffic.messages.some(({ src, sentMs }) =>
-    src === node && sentMs >= arrivedMs
+  const isSilent = !table.messages.some(({ m, src, sentMs }) =>
+    m > request.m && src === node && sentMs >= arrivedMs
   );
   return isSilent
     ? {
       ...common,
       kind: "silent",
-      crash: traffic.crashOf(node, arrivedMs, Infinity),
+      crash: table.crashOf(node, arrivedMs, Infinity),
     }
     : undefined;
 }
 
 /** Follows the RPCs that a request has caused. Returns one that fails again and again, the first unanswered one, or the last one. */
-function lastStep(request: TracedMessage, traffic: Traffic): TracedMessage[] {
+function lastStep(
+  request: TracedMessage,
+  table: MessageTable,
+): TracedMessage[] {
   const awaited = new Set([request.m]);
   let step: TracedMessage[] = [];
   let errors = 0;
-  for (const message of traffic.messages) {
+  for (const message of table.messages) {
     const { after, sentMs } = message;
     if (!awaited.has(after!) || !isInternal(message) || !isRequest(message)) {
       continue;
     }
-    if (sentMs > traffic.at(after)!.arrivedMs + REACTION_MS) continue;
-    const reply = traffic.at(message.reply);
+    if (sentMs > table.at(after)!.arrivedMs + REACTION_MS) continue;
+    const reply = table.at(message.reply);
     step = reply ? [message, reply] : [message];
     if (!reply?.arrivals) break;
     if (reply.body.type === "error" && ++errors === REPEATED_ERRORS) break;

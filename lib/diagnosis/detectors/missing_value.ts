@@ -17,8 +17,8 @@ import type { Subject } from "../messages/subject.ts";
 import {
   isBetweenNodes,
   isClient,
+  type MessageTable,
   type TracedMessage,
-  type Traffic,
 } from "../messages/table.ts";
 
 /** A value is still spreading if it reached a new node this shortly before the read, in ms. */
@@ -45,14 +45,14 @@ export function missingAddition(
 
 /** Returns the fate of that value. */
 export function missingValue(subject: Subject): ValueCause | undefined {
-  const { operations: [read], traffic, isTruncated } = subject;
+  const { operations: [read], table, isTruncated } = subject;
   const add = missingAddition(subject);
   if (add === undefined || read === undefined) return undefined;
   const { node, result, invokedAt: readMs } = read;
   const { value } = add;
   const common = { node, value, operations: [add], atMs: readMs };
   if (typeof value === "number" && (result as unknown[]).includes(`${value}`)) {
-    const reply = traffic.at(traffic.requestOf(read)?.reply);
+    const reply = table.at(table.requestOf(read)?.reply);
     return {
       ...common,
       kind: "value-as-string",
@@ -65,7 +65,7 @@ export function missingValue(subject: Subject): ValueCause | undefined {
   const toNode = all.filter(({ dest }) => dest === node);
   const arrived = toNode.findLast(({ arrivedMs }) => arrivedMs <= readMs);
   if (arrived) {
-    const crash = traffic.crashOf(node, arrived.arrivedMs, readMs);
+    const crash = table.crashOf(node, arrived.arrivedMs, readMs);
     const kind = crash ? "value-forgotten" : "value-ignored";
     return {
       ...common,
@@ -105,13 +105,13 @@ export function missingValue(subject: Subject): ValueCause | undefined {
     lastMs > readMs - SPREADING_MS && lastMs > add.invokedAt + SPREADING_MS;
   // An ordinary read counts only if no final one succeeded. It may well be too early for the value.
   if (isSpreading && !read.final) return undefined;
-  if (!isSpreading && mayHide(add, node, all, traffic)) return undefined;
+  if (!isSpreading && mayHide(add, node, all, table)) return undefined;
   return {
     ...common,
     kind: isSpreading ? "value-spreading" : "value-not-sent",
     messages: all.slice(1),
-    crash: traffic.crashOf(add.node, 0, readMs),
-    remedy: isSpreading ? remedyForDelay(all, traffic) : undefined,
+    crash: table.crashOf(add.node, 0, readMs),
+    remedy: isSpreading ? remedyForDelay(all, table) : undefined,
   };
 }
 
@@ -124,20 +124,20 @@ function remedyForLoss(
   retry: TracedMessage | undefined,
   subject: Subject,
 ): Remedy | undefined {
-  const { traffic, operations: [read] } = subject;
+  const { table, operations: [read] } = subject;
   const { src, sentMs } = lost.at(-1)!;
-  if (isDisturbed(src, sentMs, traffic)) return undefined;
+  if (isDisturbed(src, sentMs, table)) return undefined;
   if (retry) {
     const isRepeat = lost.some((one) => one.src === retry.src);
-    return isRepeat ? remedyForLateTry(retry, traffic) : undefined;
+    return isRepeat ? remedyForLateTry(retry, table) : undefined;
   }
   const tries = lost.filter((one) => one.src === src);
   if (tries.length > 1) {
-    return remedyForLastTry(tries, read!.invokedAt, traffic);
+    return remedyForLastTry(tries, read!.invokedAt, table);
   }
   // A reply to another message may have cancelled the first retry by mistake.
   const hadTime = read!.invokedAt - sentMs >= STOPPED_MS &&
-    !precedesReply(tries[0]!, FIRST_RETRY_MS, traffic);
+    !precedesReply(tries[0]!, FIRST_RETRY_MS, table);
   return hadTime && !repeatsValues(subject) ? { kind: "repeat" } : undefined;
 }
 
@@ -145,7 +145,7 @@ function remedyForLoss(
 function isDisturbed(
   node: string,
   sinceMs: number,
-  { faults }: Traffic,
+  { faults }: MessageTable,
 ): boolean {
   return faults.some((fault) =>
     fault.node === node && fault.untilMs >= sinceMs
@@ -158,7 +158,7 @@ function repeatsValues(subject: Subject): boolean {
   const added = new Set(subject.history.map(({ value }) => `${value}`));
   const sent = new Set<string>();
   for (
-    const message of subject.traffic.messages.filter(isBetweenNodes)
+    const message of subject.table.messages.filter(isBetweenNodes)
   ) {
     if (isReply(message)) continue;
     const { src, dest, body } = message;
@@ -174,7 +174,7 @@ function repeatsValues(subject: Subject): boolean {
 /** Finds a node that kept a value for long, and for longer than its message then travelled. */
 function remedyForDelay(
   carriers: readonly TracedMessage[],
-  traffic: Traffic,
+  table: MessageTable,
 ): Remedy | undefined {
   for (
     const [node, [first]] of groupBy(
@@ -187,7 +187,7 @@ function remedyForDelay(
     const { sentMs, arrivedMs, request } = first!;
     const ms = sentMs - gotMs;
     // A node that is polled can't answer before it is asked.
-    if (request !== undefined || isDisturbed(node, gotMs, traffic)) continue;
+    if (request !== undefined || isDisturbed(node, gotMs, table)) continue;
     if (ms >= Math.max(KEPT_MS, arrivedMs - sentMs)) {
       return { kind: "send-sooner", node, ms };
     }
@@ -201,12 +201,12 @@ function wordsIn(fields: object): string[] {
 
 /** Returns a function that picks the fields of a body that may hold added values. */
 function payloadReader(
-  { traffic, history }: Subject,
+  { table, history }: Subject,
 ): (body: TracedBody) => object {
   // A field that mostly has other numbers than the added ones is a counter.
   const added = new Set(history.map(({ value }) => value));
   const excess: Record<string, number> = {};
-  for (const { body } of traffic.messages) {
+  for (const { body } of table.messages) {
     for (const [field, one] of Object.entries(body)) {
       const sign = typeof one === "number" && !added.has(one) ? 1 : -1;
       excess[body.type + field] = (excess[body.type + field] ?? 0) + sign;
@@ -225,7 +225,7 @@ function mayHide(
   add: HistoryEntry,
   node: string,
   carriers: readonly TracedMessage[],
-  { messages }: Traffic,
+  { messages }: MessageTable,
 ): boolean {
   const isPlain = carriers.slice(1).some(({ dest }) => !dest.endsWith("-kv"));
   return messages.some(({ src, dest, body, sentMs }) => {
@@ -246,13 +246,13 @@ function carriersOf(
   add: HistoryEntry,
   subject: Subject,
 ): TracedMessage[] {
-  const { traffic } = subject;
-  const request = traffic.requestOf(add);
+  const { table } = subject;
+  const request = table.requestOf(add);
   if (request === undefined) return [];
   const payloadOf = payloadReader(subject);
   const knownSince = new Map([[request.dest, request.arrivedMs]]);
   const carriers = [request];
-  for (const message of traffic.messages) {
+  for (const message of table.messages) {
     const { src, dest, body, sentMs, arrivedMs } = message;
     const knows = (knownSince.get(src) ?? Infinity) <= sentMs;
     if (!knows || isClient(dest) || body.type === "error") continue;

@@ -6,11 +6,12 @@ import type { Subject } from "../messages/subject.ts";
 import {
   isInternal,
   isRequest,
+  type MessageTable,
   type TracedMessage,
-  type Traffic,
 } from "../messages/table.ts";
 import type { Cause, Evidence } from "./cause.ts";
 import { findCircle } from "./circle.ts";
+import type { KeptCallback } from "./kept_callback.ts";
 import { isRounded } from "./rounding.ts";
 import { isDuring, Stores } from "./stores.ts";
 import { storm } from "./storm.ts";
@@ -23,6 +24,7 @@ import { storm } from "./storm.ts";
  * - `slow`: the reply came after the time limit.
  * - `no-line-break`: instead of a reply, the program printed `text` without a line break.
  * - `late-input`: the reply came only when the next input arrived, which is the third message.
+ * - `no-type`: the node crashed at this message, which has no `type`.
  * - `reused-id`: two different requests have the same `msg_id`.
  * - `rounded-id`: a duplicate id has the digits of a printed float.
  * - `unsynced-read`: a correct final read relied on another node's key in seq-kv.
@@ -35,12 +37,18 @@ export interface ProgramCause extends Evidence {
     | "slow"
     | "no-line-break"
     | "late-input"
+    | "no-type"
     | "reused-id"
     | "rounded-id"
     | "unsynced-read";
   text?: string;
   ms?: number;
 }
+
+/** A cause in a run of either engine. It `isUnrelated` if its messages don't concern the failed operations. */
+export type AnyCause = (Cause | ProgramCause | KeptCallback) & {
+  isUnrelated?: boolean;
+};
 
 /** The longest time from the end of a program's input to the output that it causes, in ms. */
 const FLUSH_MS = 400;
@@ -53,18 +61,18 @@ export function floodOf(subject: Subject): Cause | undefined {
 /** Finds a reply that its client could not recognize. */
 export function wrongReply(
   request: TracedMessage,
-  traffic: Traffic,
+  table: MessageTable,
 ): ProgramCause | undefined {
   if (request.reply !== undefined) return undefined;
   const { src: client, dest: node, body: { type, msg_id }, sentMs: atMs } =
     request;
   const common = { node, atMs };
   for (
-    const reply of traffic.messages.slice(traffic.messages.indexOf(request) + 1)
+    const reply of table.messages.slice(table.messages.indexOf(request) + 1)
   ) {
     const { src, dest, body } = reply;
     if (src === client && isRequest(reply)) break; // its next request
-    if (traffic.at(reply.request)?.reply === reply.m) continue; // of an earlier request
+    if (table.at(reply.request)?.reply === reply.m) continue; // of an earlier request
     const messages = [request, reply];
     if (src === node && dest === client) {
       return {
@@ -88,7 +96,7 @@ export function wrongReply(
     }
   }
   const { text } =
-    traffic.pipeEvents.find((event) =>
+    table.pipeEvents.find((event) =>
       event.e === "unfinished" && event.node === node
     ) ?? {};
   if (text === undefined) return undefined;
@@ -107,19 +115,19 @@ export function wrongReply(
 /** Finds a correct reply that came after its client had timed out. */
 export function lateReply(
   request: TracedMessage,
-  { traffic }: Subject,
+  { table }: Subject,
 ): ProgramCause | undefined {
-  const reply = traffic.at(request.reply);
+  const reply = table.at(request.reply);
   if (!reply?.arrivals || reply.body.type !== `${request.body.type}_ok`) {
     return undefined;
   }
   const { src: node, sentMs } = reply;
-  const isPaused = traffic.faults.some((fault) =>
+  const isPaused = table.faults.some((fault) =>
     fault.node === node && fault.fromMs < sentMs &&
     fault.untilMs > request.sentMs
   );
   if (isPaused) return undefined;
-  const isFlushed = traffic.pipeEvents.some((event) =>
+  const isFlushed = table.pipeEvents.some((event) =>
     event.e === "eof" && event.node === node && event.t <= sentMs &&
     sentMs < event.t + FLUSH_MS
   );
@@ -148,19 +156,19 @@ export function roundedId(
 }
 
 /** Finds different requests with the same `msg_id`. A retry may keep its id, and a restarted node may count from the start. */
-export function reusedId(traffic: Traffic): ProgramCause | undefined {
+export function reusedId(table: MessageTable): ProgramCause | undefined {
   const earlier = new ByRequest<TracedMessage>();
-  for (const message of traffic.messages) {
+  for (const message of table.messages) {
     if (!isInternal(message) || !isRequest(message)) continue;
     const { src: node, dest, body, sentMs: atMs } = message;
     const before = earlier.get(node, dest, body.msg_id);
     earlier.set(node, dest, body.msg_id, message);
     if (
       !before || canonical(before.body) === canonical(body) ||
-      traffic.crashOf(node, before.sentMs, atMs)
+      table.crashOf(node, before.sentMs, atMs)
     ) continue;
     // A node that passes bodies on unchanged doesn't choose their ids.
-    const isPassedOn = traffic.messages.some((one) =>
+    const isPassedOn = table.messages.some((one) =>
       one.dest === node && one.arrivedMs <= atMs &&
       canonical(one.body) === canonical(body)
     );
@@ -201,4 +209,20 @@ export function unsyncedRead(subject: Subject): ProgramCause | undefined {
     };
   }
   return undefined;
+}
+
+/** Finds a crash that complains about the type of a message that has none. */
+export function missingType({ table }: Subject): ProgramCause | undefined {
+  const { node, text = "" } = table.pipeEvents.find(({ e }) => e === "exit") ??
+    {};
+  // An error that quotes a message with a type is about another message.
+  const isComplaint = /["'`]type["'`]|no handler/i.test(text) &&
+    !/"type":\s*"\w/.test(text);
+  const last = isComplaint &&
+    table.messages.findLast((one) =>
+      one.dest === node && isInternal(one) && one.arrivals > 0
+    );
+  if (!last || "type" in (last.body as object)) return undefined;
+  const evidence = { node: last.dest, atMs: last.sentMs, messages: [last] };
+  return { kind: "no-type", ...evidence, remedy: { kind: "add-type" } };
 }

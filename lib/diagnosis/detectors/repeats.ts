@@ -4,8 +4,8 @@ import { ErrorCode } from "../../util/errors.ts";
 import type { Remedy } from "./remedy.ts";
 import {
   isClient,
+  type MessageTable,
   type TracedMessage,
-  type Traffic,
 } from "../messages/table.ts";
 
 /** A node that hasn't repeated a message for this long has stopped, in ms, */
@@ -43,17 +43,17 @@ export function intervalOf(
 /** @param copies The copies on one link of a message that is sent too often. */
 export function remedyForRepeats(
   copies: readonly TracedMessage[],
-  traffic: Traffic,
+  table: MessageTable,
 ): Remedy | undefined {
   const { src: node, dest, body } = copies[0]!;
   if (copies.length < MIN_COPIES || body.in_reply_to != null) return undefined;
   if (dest.endsWith("-kv")) {
-    return isStaleCas(copies, traffic) ? { kind: "read-again" } : undefined;
+    return isStaleCas(copies, table) ? { kind: "read-again" } : undefined;
   }
   const everyMs = intervalOf(copies);
   // Fewer repeats would only hide an error.
-  const fails = traffic.at(copies[0]!.reply)?.body.type === "error";
-  if (everyMs === undefined || fails || mayBeForwarded(copies, traffic)) {
+  const fails = table.at(copies[0]!.reply)?.body.type === "error";
+  if (everyMs === undefined || fails || mayBeForwarded(copies, table)) {
     return undefined;
   }
   // The gaps within a burst are no timer's.
@@ -62,7 +62,7 @@ export function remedyForRepeats(
     return undefined;
   }
   const [, replyMs] = quartilesOf(
-    copies.map((one) => roundTripMs(one, traffic)),
+    copies.map((one) => roundTripMs(one, table)),
   );
   const isAnswered = replyMs < Infinity;
   if (isAnswered && everyMs <= replyMs) {
@@ -78,7 +78,7 @@ export function remedyForRepeats(
 /** Whether the last copies each left just after an equal message had arrived, as in a circle. */
 function mayBeForwarded(
   copies: readonly TracedMessage[],
-  { messages }: Traffic,
+  { messages }: MessageTable,
 ): boolean {
   const content = contentOf(copies[0]!);
   return copies.slice(-MIN_COPIES).every(({ src, sentMs }) =>
@@ -98,22 +98,22 @@ export function contentOf({ src, body }: TracedMessage): string {
 
 function roundTripMs(
   { reply, sentMs }: TracedMessage,
-  traffic: Traffic,
+  table: MessageTable,
 ): number {
-  return (traffic.at(reply)?.arrivedMs ?? Infinity) - sentMs;
+  return (table.at(reply)?.arrivedMs ?? Infinity) - sentMs;
 }
 
 /** Whether a failing `cas` rests on one old read. A `cas` that waits for a lock rests on none. */
 function isStaleCas(
   copies: readonly TracedMessage[],
-  traffic: Traffic,
+  table: MessageTable,
 ): boolean {
   const { src, dest, body, m, reply } = copies[0]!;
-  if (traffic.at(reply)?.body["code"] !== ErrorCode.preconditionFailed) {
+  if (table.at(reply)?.body["code"] !== ErrorCode.preconditionFailed) {
     return false;
   }
   const key = canonical(body["key"]);
-  const reads = traffic.messages.filter((one) =>
+  const reads = table.messages.filter((one) =>
     one.src === src && one.dest === dest && one.body.type === "read" &&
     one.m < copies.at(-1)!.m && canonical(one.body["key"]) === key
   );
@@ -125,9 +125,9 @@ function isStaleCas(
 export function precedesReply(
   { src, dest, sentMs }: TracedMessage,
   withinMs: number,
-  traffic: Traffic,
+  table: MessageTable,
 ): boolean {
-  return traffic.messages.some((one) =>
+  return table.messages.some((one) =>
     one.src === dest && one.dest === src && isReply(one) &&
     one.body.type !== "error" &&
     sentMs <= one.arrivedMs && one.arrivedMs <= sentMs + withinMs
@@ -146,14 +146,14 @@ export function isReply({ body }: TracedMessage): boolean {
 export function remedyForLastTry(
   tries: readonly TracedMessage[],
   untilMs: number,
-  traffic: Traffic,
+  table: MessageTable,
 ): Remedy | undefined {
   const { src: node, sentMs } = tries.at(-1)!;
   const gapMs = gapsOf(tries).reduce((a, b) => Math.max(a, b));
   if (untilMs - sentMs < Math.max(STOPPED_MS, MAX_BACKOFF * gapMs)) {
     return undefined;
   }
-  const followsOtherReply = precedesReply(tries.at(-1)!, gapMs, traffic);
+  const followsOtherReply = precedesReply(tries.at(-1)!, gapMs, table);
   return {
     kind: "keep-repeating",
     node,
@@ -165,15 +165,15 @@ export function remedyForLastTry(
 /** @param retry The repeat of a lost message, which came too late. */
 export function remedyForLateTry(
   retry: TracedMessage,
-  traffic: Traffic,
+  table: MessageTable,
 ): Remedy | undefined {
   const { src: node, sentMs } = retry;
-  const input = traffic.messages.find(({ src, dest, arrivedMs }) =>
+  const input = table.messages.find(({ src, dest, arrivedMs }) =>
     isClient(src) && dest === node && arrivedMs <= sentMs &&
     sentMs < arrivedMs + REACTION_MS
   );
   if (input === undefined) return undefined;
-  const last = traffic.messages.findLast((one) =>
+  const last = table.messages.findLast((one) =>
     one.src === node && one.sentMs < input.arrivedMs
   );
   const ms = input.arrivedMs - (last?.sentMs ?? Infinity);

@@ -2,16 +2,11 @@
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
-import type { StoreCause } from "./cause.ts";
-import {
-  contains,
-  isCollection,
-  nameIn,
-  valuesOf,
-} from "../messages/relevance.ts";
-import type { Remedy } from "./remedy.ts";
-import type { Subject } from "../messages/subject.ts";
+import { contains, isCollection } from "../messages/relevance.ts";
+import { nameIn, type Subject, valuesOf } from "../messages/subject.ts";
 import type { TracedMessage } from "../messages/table.ts";
+import type { StoreCause } from "./cause.ts";
+import type { Remedy } from "./remedy.ts";
 
 /** The number of failures of `cas` that are examined. Each costs a pass over the run. */
 const MAX_CONFLICTS = 1000;
@@ -42,8 +37,8 @@ export class Stores {
   constructor(subject: Subject) {
     this.#subject = subject;
     const changes = new Map<string, Access>();
-    for (const reply of subject.traffic.messages) {
-      const request = subject.traffic.at(reply.request);
+    for (const reply of subject.table.messages) {
+      const request = subject.table.at(reply.request);
       if (!request || !reply.src.endsWith("-kv")) continue;
       const { type, to, value: written } = request.body;
       const place = storeAndKey(request);
@@ -196,10 +191,10 @@ export class Stores {
     read: Access | undefined,
     isTied: boolean,
   ): StoreCause | undefined {
-    const { traffic, history } = this.#subject;
+    const { table, history } = this.#subject;
     const { request, value } = access;
     const { src: node, body, sentMs } = request;
-    const crash = traffic.crashOf(node, latest.request.sentMs, sentMs);
+    const crash = table.crashOf(node, latest.request.sentMs, sentMs);
     const cause = {
       ...causeOf("overwrite", access),
       messages: [request, latest.request],
@@ -213,11 +208,9 @@ export class Stores {
     // A program may get several messages before it reacts to the first.
     const received = isTied && read!.reply.arrivedMs <= sentMs
       ? read!.reply
-      : traffic.at(request.after);
+      : table.at(request.after);
     const isRecent = received && sentMs - received.arrivedMs < BASIS_MS;
-    const asked = isTied || isRecent
-      ? traffic.at(received?.request)
-      : undefined;
+    const asked = isTied || isRecent ? table.at(received?.request) : undefined;
     if (asked?.body.type === "read" && storeAndKey(asked) === access.place) {
       // Nodes that find no value may all store the same empty one.
       const seen = received!.body["value"];

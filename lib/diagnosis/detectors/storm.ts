@@ -7,8 +7,8 @@ import type { Subject } from "../messages/subject.ts";
 import {
   isClient,
   isInternal,
+  type MessageTable,
   type TracedMessage,
-  type Traffic,
 } from "../messages/table.ts";
 
 /** The least number of messages per request in a storm. */
@@ -25,20 +25,20 @@ const ROUNDS = 4;
 /** Finds a circle among some messages between nodes. */
 export type CircleFinder = (
   messages: readonly TracedMessage[],
-  traffic: Traffic,
+  table: MessageTable,
 ) => PlainCause | undefined;
 
 /** Returns a circle or the most repeated message, if there are too many messages. */
 export function storm(
-  { problem, history, traffic }: Subject,
+  { problem, history, table }: Subject,
   findCircle: CircleFinder = firstCircle,
 ): PlainCause | undefined {
-  const sent = traffic.messages.filter(isInternal);
+  const sent = table.messages.filter(isInternal);
   const isError = ({ body }: TracedMessage) => body.type === "error";
   // An error that answers an ordinary request would be poor evidence.
   const isRefusal = (one: TracedMessage) => {
-    const request = traffic.at(one.request) ?? one;
-    const reply = traffic.at(request.reply);
+    const request = table.at(one.request) ?? one;
+    const reply = table.at(request.reply);
     return reply !== undefined && isError(reply) && !isError(request);
   };
   const errors = findErrorLoop(sent.filter((one) => !isRefusal(one)), isError);
@@ -47,15 +47,15 @@ export function storm(
     const remedy = { kind: "ignore-replies" } as const;
     return { kind: "circle", node, atMs, messages: errors, remedy };
   }
-  const lastMs = traffic.messages.at(-1)?.sentMs ?? 0;
+  const lastMs = table.messages.at(-1)?.sentMs ?? 0;
   const perRequest = perRequestOf(sent.length, history, lastMs);
   if (perRequest < STORM_PER_REQUEST) return undefined;
   const asked = sent.filter(({ body }) => body.in_reply_to == null);
-  const circle = findCircle(asked, traffic);
+  const circle = findCircle(asked, table);
   if (circle) return circle;
   // Far more replies than requests answer each other.
   const searched = 3 * asked.length < sent.length ? sent : asked;
-  const errorOf = ({ reply }: TracedMessage) => traffic.at(reply)?.body["code"];
+  const errorOf = ({ reply }: TracedMessage) => table.at(reply)?.body["code"];
   const copies = new Map<string, TracedMessage[]>();
   for (const message of searched) {
     const key = [
@@ -82,11 +82,11 @@ export function storm(
     node,
     atMs,
     messages: most.slice(0, 2).flatMap((one) =>
-      [one, traffic.at(one.reply) ?? []].flat()
+      [one, table.at(one.reply) ?? []].flat()
     ),
     count: most.length,
     perRequest,
-    remedy: remedyForRepeats(most, traffic),
+    remedy: remedyForRepeats(most, table),
   };
 }
 
@@ -104,11 +104,11 @@ export function perRequestOf(
 
 function firstCircle(
   messages: readonly TracedMessage[],
-  traffic: Traffic,
+  table: MessageTable,
 ): PlainCause | undefined {
   const last = messages.slice(0, SEARCHED)
-    .find((one) => circleEndingIn(one, traffic));
-  return last && circleEndingIn(last, traffic);
+    .find((one) => circleEndingIn(one, table));
+  return last && circleEndingIn(last, table);
 }
 
 /**
@@ -117,12 +117,12 @@ function firstCircle(
  */
 export function circleEndingIn(
   last: TracedMessage,
-  traffic: Traffic,
+  table: MessageTable,
 ): PlainCause | undefined {
   if (!isInternal(last) || last.body.in_reply_to != null) return undefined;
   const chain = [last];
   for (;;) {
-    const before = traffic.at(chain[0]!.after);
+    const before = table.at(chain[0]!.after);
     if (!before || before.arrivedMs < chain[0]!.sentMs) return;
     if (isClient(before.src)) break;
     if (contentOf(before) !== contentOf(last)) return undefined;

@@ -5,7 +5,7 @@ import { isInternal, labelOf, type TracedMessage } from "./table.ts";
 /** The parts of a message that figures need. */
 export type Passage = Pick<
   TracedMessage,
-  "src" | "dest" | "body" | "sentMs" | "arrivedMs"
+  "m" | "src" | "dest" | "body" | "sentMs" | "arrivedMs"
 >;
 
 export interface MessageType {

@@ -1,7 +1,5 @@
 /** Decides whether a key or a value in a message concerns the failed operations. */
 import { canonical } from "../../util/canonical.ts";
-import type { Subject } from "./subject.ts";
-import type { TracedMessage } from "./table.ts";
 
 /** Fields of a message that carry no values. */
 export const ENVELOPE: readonly string[] = ["type", "msg_id", "in_reply_to"];
@@ -24,17 +22,4 @@ export function contains(body: unknown, value: unknown): boolean {
 
 export function isCollection(value: unknown): value is object {
   return typeof value === "object" && value !== null;
-}
-
-/** Returns the log or register that a store's key is named after: "7" for "log/7/0". A node's id is none. */
-export function nameIn({ body }: TracedMessage): string | undefined {
-  return /(?<![n\d])\d+/.exec(canonical(body["key"]))?.[0];
-}
-
-/** Returns the values of a problem, and those that its operations have sent. */
-export function valuesOf(
-  { problem, operations }: Pick<Subject, "problem" | "operations">,
-): unknown[] {
-  const sent = operations.flatMap(({ value = [] }) => value).flat();
-  return [...problem.values?.slice(0, 1) ?? [], ...sent];
 }

@@ -16,6 +16,8 @@ const MAX_PAIRS = 10_000_000;
 
 /** A message on the way of a value. */
 export interface Hop {
+  /** The message's number. */
+  m: number;
   src: string;
   dest: string;
   /** The time from the value's arrival at `src` until this message left. */
@@ -66,7 +68,7 @@ export class Spread {
 
   /** @param type Its type, if it is between nodes. */
   add(
-    { src, dest, body, sentMs, arrivedMs }: Passage,
+    { m, src, dest, body, sentMs, arrivedMs }: Passage,
     type: MessageType | undefined,
   ): void {
     if (type && arrivedMs < Infinity) {
@@ -75,6 +77,7 @@ export class Spread {
     const numbers = type ? this.#fields.read(type, body) : requested(src, body);
     if (numbers.length === 0) return;
     this.#carriers.push({
+      m,
       src,
       dest,
       sentMs,
@@ -179,10 +182,11 @@ export class Spread {
     const hops: Hop[] = [];
     let carrier = last;
     while (carrier.type) {
-      const { src, dest, sentMs, arrivedMs } = carrier;
+      const { m, src, dest, sentMs, arrivedMs } = carrier;
       carrier = firstAt(src)!;
       const keptMs = rounded(sentMs - carrier.arrivedMs);
       hops.unshift({
+        m,
         src,
         dest,
         keptMs,

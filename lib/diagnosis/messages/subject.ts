@@ -1,7 +1,8 @@
 /** The input of each explanation. */
 import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
-import type { Traffic } from "./table.ts";
+import { canonical } from "../../util/canonical.ts";
+import type { MessageTable, TracedMessage } from "./table.ts";
 
 /** A problem, and the run in which it occurred. */
 export interface Subject {
@@ -10,7 +11,41 @@ export interface Subject {
   /** The problem's operations. The first one shows it. */
   operations: readonly HistoryEntry[];
   history: readonly HistoryEntry[];
-  traffic: Traffic;
+  table: MessageTable;
   /** Whether the trace ends before the run. */
   isTruncated: boolean;
+}
+
+/** Selects a run's first problem that has a kind. */
+export function subjectOf(
+  table: MessageTable,
+  history: readonly HistoryEntry[] = [],
+  findings: readonly (Subject["problem"] & { outcome?: string })[] = [],
+  isTruncated = false,
+): Subject {
+  const problem = findings.find((one) => one.outcome !== "pass" && one.kind) ??
+    { check: "" };
+  const operations = entriesOf(history, problem.operations);
+  return { problem, operations, history, table, isTruncated };
+}
+
+/** Looks operations up by their numbers. */
+export function entriesOf(
+  history: readonly HistoryEntry[],
+  numbers: readonly number[] = [],
+): HistoryEntry[] {
+  return numbers.flatMap((n) => history.find(({ index }) => index === n) ?? []);
+}
+
+/** Returns the log or register that a store's key is named after: "7" for "log/7/0". A node's id is none. */
+export function nameIn({ body }: TracedMessage): string | undefined {
+  return /(?<![n\d])\d+/.exec(canonical(body["key"]))?.[0];
+}
+
+/** Returns the values of a problem, and those that its operations have sent. */
+export function valuesOf(
+  { problem, operations }: Pick<Subject, "problem" | "operations">,
+): unknown[] {
+  const sent = operations.flatMap(({ value = [] }) => value).flat();
+  return [...problem.values?.slice(0, 1) ?? [], ...sent];
 }

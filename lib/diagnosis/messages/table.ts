@@ -2,6 +2,8 @@
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import type { TracedBody, TraceEvent } from "../../sim/trace/event.ts";
+import { canonical } from "../../util/canonical.ts";
+import { contains } from "./relevance.ts";
 import { ByRequest } from "./by_request.ts";
 
 /** A fault in a trace. */
@@ -72,8 +74,18 @@ export function clientOf({ process }: HistoryEntry): string {
   return process.split(".")[0]!;
 }
 
+/** The facts about a run that its trace lacks. */
+export interface RunFacts {
+  history?: readonly HistoryEntry[];
+  /** The nodes' ids. Without them, every id is a node's that is no client's or service's. */
+  nodes?: readonly string[] | undefined;
+}
+
+/** Times are whole µs, but their differences in ms are not exact. */
+const ROUNDING_MS = 0.0005;
+
 /** Reads a trace, event by event. */
-export class Traffic {
+export class MessageTable {
   /** The messages, in the order of sending. */
   readonly messages: TracedMessage[] = [];
   readonly faults: TracedFault[] = [];
@@ -85,7 +97,15 @@ export class Traffic {
   /** By receiver: the number of its last message. */
   readonly #received = new Map<string, number>();
 
-  constructor(trace: Iterable<string | TraceEvent> = []) {
+  readonly #history: readonly HistoryEntry[];
+  readonly #nodes: ReadonlySet<string> | undefined;
+
+  constructor(
+    trace: Iterable<string | TraceEvent> = [],
+    { history = [], nodes }: RunFacts = {},
+  ) {
+    this.#history = history;
+    this.#nodes = nodes && new Set(nodes);
     for (const event of trace) this.add(event);
   }
 
@@ -97,11 +117,79 @@ export class Traffic {
   /** Returns the message that started an operation. */
   requestOf(entry: HistoryEntry): TracedMessage | undefined {
     const client = clientOf(entry);
-    const fromMs = entry.invokedAt - 0.0005; // times are whole µs
+    const fromMs = entry.invokedAt - ROUNDING_MS;
     return this.messages.find(({ src, dest, sentMs, body }) =>
       sentMs > fromMs && src === client && dest === entry.node &&
       body.type === (entry.request ?? body).type
     );
+  }
+
+  /** Returns the first reply to an operation's request. */
+  replyTo(entry: HistoryEntry): TracedMessage | undefined {
+    return this.at(this.requestOf(entry)?.reply);
+  }
+
+  /** Returns the operation of a client's request, or of a reply to it. */
+  operationOf(message: TracedMessage): HistoryEntry | undefined {
+    const request = this.at(message.request) ?? message;
+    return this.#history.find((entry) =>
+      clientOf(entry) === request.src &&
+      Math.abs(entry.invokedAt - request.sentMs) < 100 &&
+      this.requestOf(entry) === request
+    );
+  }
+
+  /** Returns a node's requests to services during an operation, if it had no other operation then, or if they have its value. */
+  callsOf(entry: HistoryEntry): TracedMessage[] {
+    const isDuring = (
+      { node, invokedAt, completedAt }: HistoryEntry,
+      { src, sentMs }: TracedMessage,
+    ) =>
+      src === node && invokedAt - ROUNDING_MS < sentMs &&
+      sentMs < completedAt + ROUNDING_MS;
+    return this.messages.filter((one) => {
+      if (!SERVICES.has(one.dest) || !isDuring(entry, one)) return false;
+      const hasValueOf = ({ value }: HistoryEntry) =>
+        value != null && contains(one.body, value);
+      const others = this.#history.filter((other) =>
+        other !== entry && isDuring(other, one)
+      );
+      return others.length === 0 ||
+        hasValueOf(entry) && !others.some(hasValueOf);
+    });
+  }
+
+  roleOf(id: string): "client" | "node" | "service" {
+    if (this.#nodes?.has(id)) return "node";
+    return isClient(id) ? "client" : SERVICES.has(id) ? "service" : "node";
+  }
+
+  isReply({ request, body }: TracedMessage): boolean {
+    return request !== undefined || Boolean(body.in_reply_to);
+  }
+
+  /** Returns a text that the copies of a message share. It has no bookkeeping. */
+  contentOf({ body }: TracedMessage): string {
+    return canonical({ ...body, msg_id: undefined, in_reply_to: undefined });
+  }
+
+  /** Whether a message has one of the workload's values. False if that is unclear. */
+  carries({ body }: TracedMessage, value: unknown): boolean {
+    return contains(body, value);
+  }
+
+  /** Returns the first arrivals that brought a set's value from its client's node to a node. None if that is unclear. */
+  routeTo(node: string, value: unknown): TracedMessage[] {
+    const route: TracedMessage[] = [];
+    for (;;) {
+      const [first] = this.messages.filter((one) =>
+        one.dest === node && one.arrivals > 0 && this.carries(one, value)
+      ).sort((a, b) => a.arrivedMs - b.arrivedMs);
+      if (!first || route.includes(first)) return [];
+      if (isClient(first.src)) return route;
+      route.unshift(first);
+      node = first.src;
+    }
   }
 
   /** Returns a node's first crash in a period. */
@@ -142,7 +230,9 @@ export class Traffic {
     } else if (e === "heal") {
       const fault = this.#faultByNumber.get(event.fault);
       if (fault) fault.untilMs = t;
-    } else if (e === "eof" || e === "unfinished") this.pipeEvents.push(event);
+    } else if (["eof", "exit", "unfinished"].includes(e)) {
+      this.pipeEvents.push(event);
+    }
     return undefined;
   }
 

@@ -94,7 +94,7 @@ export function fixNotes(
   remedy: Remedy | undefined,
   usesLibrary = false,
 ): Note[] {
-  return remedy
-    ? [{ label: "Fix", text: `${fixText(remedy, usesLibrary)}.` }]
-    : [];
+  if (remedy === undefined) return [];
+  const text = `${fixText(remedy, usesLibrary)}.`;
+  return [{ label: "Fix", kind: remedy.kind, text }];
 }

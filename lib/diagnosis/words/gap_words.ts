@@ -1,5 +1,7 @@
 /** Says what a valid test has shown, and what it hasn't. */
 import type { Gap } from "../../maelstrom/gaps.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { listed } from "../../util/listed.ts";
 
 const MISSING: Readonly<Record<Exclude<Gap["kind"], "no-final-read">, string>> =
   {
@@ -37,4 +39,14 @@ export function shownText(gap: Gap | undefined, claim: string): string {
     ? `. ${claim.charAt(0).toUpperCase()}${claim.slice(1)}`
     : "";
   return `${gapText(gap)}, which Maelstrom's checks miss${rest}`;
+}
+
+/** Names the cases that a passed run was too short for, if there are any. */
+export function missedCases({ findings }: TestResult): string[] {
+  const cases = findings
+    .filter(({ outcome, kind }) => outcome === "pass" && kind === "unchecked")
+    .map(({ text }) => text);
+  return cases.length > 0
+    ? [`${listed(cases)}, as this run had too few requests`]
+    : [];
 }

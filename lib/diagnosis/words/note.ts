@@ -2,9 +2,14 @@
 
 export interface Note {
   label?: "Cause" | "Seen" | "Hint" | "Fix" | "Error" | "More" | "Also";
+  /** The kind of the cause or remedy that it states, if any. */
+  kind?: string;
+  /** It is empty if the note has only evidence. */
   text: string;
-  /** The evidence, such as a table or a node's output. */
+  /** A table, or a node's output. */
   rows?: readonly string[];
+  /** Messages and stacks, laid out for the terminal. A report draws them instead. */
+  evidence?: readonly string[];
 }
 
 export function noteText({ label, text }: Note): string {
@@ -14,7 +19,8 @@ export function noteText({ label, text }: Note): string {
 /** Lays notes out for the terminal. A fix is indented below its cause. */
 export function noteLines(notes: readonly Note[]): string[] {
   return notes.flatMap((note) => [
-    `${note.label === "Fix" ? "  " : ""}${noteText(note)}`,
+    ...note.text ? [(note.label === "Fix" ? "  " : "") + noteText(note)] : [],
     ...(note.rows ?? []).map((row) => `  ${row}`),
+    ...note.evidence ?? [],
   ]);
 }

@@ -1,9 +1,9 @@
 /** Describes the thread switch that triggers a failure. */
 import type { ThreadSwitch } from "../../runner/threads/switch.ts";
 import type { Place } from "../../runtimes/shared/place.ts";
-import { type Note, noteText } from "./note.ts";
-import { fileAndLine } from "./thread_lines.ts";
 import { indentedTable } from "../../util/columns.ts";
+import type { Note } from "./note.ts";
+import { fileAndLine } from "./thread_lines.ts";
 
 /**
  * Matches a source line that takes a lock, or that is truncated and so might.
@@ -19,31 +19,26 @@ export const FOR_SWITCH_LINE =
 export function switchNote({ unit, place }: ThreadSwitch): Note {
   if (place === undefined) {
     const text = `the failure depends on the order of ${unit}s.`;
-    return { label: "Seen", text };
+    return { label: "Seen", kind: "thread-switch", text };
   }
-  const code = place.frames[0]?.code;
+  const { frames } = place;
+  const code = frames[0]?.code;
   const step = !code || LOCK.test(code) ? "took a lock" : "used shared state";
   return {
     label: "Cause",
+    kind: "thread-switch",
     text: `a ${unit} of ${place.node} was overtaken just before it ${step}.`,
+    evidence: [
+      ...indentedTable(
+        frames.toReversed().map((frame) => [
+          labelOf(frame),
+          frame.line ? frame.code ?? frame.name ?? "" : "",
+        ]),
+      ),
+      "  The run fails if it waits only there, and passes if it doesn't.",
+      ...frames[0]?.line ? [] : [`  ${FOR_SWITCH_LINE}`],
+    ],
   };
-}
-
-export function switchLines(threadSwitch: ThreadSwitch): string[] {
-  const statement = noteText(switchNote(threadSwitch));
-  if (threadSwitch.place === undefined) return [statement];
-  const { frames } = threadSwitch.place;
-  return [
-    statement,
-    ...indentedTable(
-      frames.toReversed().map((frame) => [
-        labelOf(frame),
-        frame.line ? frame.code ?? frame.name ?? "" : "",
-      ]),
-    ),
-    "  The run fails if it waits only there, and passes if it doesn't.",
-    ...frames[0]?.line ? [] : [`  ${FOR_SWITCH_LINE}`],
-  ];
 }
 
 /** Describes where a thread was held up, for a line of a timeline. */

@@ -1,35 +1,22 @@
 /** Data races and blocked threads in words. */
 import { basename } from "node:path";
-import type { TestResult } from "../../runner/result.ts";
-import type { Frame } from "../../runtimes/runtime.ts";
+import type { ThreadError } from "../../runner/log_errors.ts";
+import type { NodeErrors, TestResult } from "../../runner/result.ts";
 import type { Race } from "../../runner/threads/races.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
+import type { Frame } from "../../runtimes/runtime.ts";
+import { indentedTable } from "../../util/columns.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
-import { problemsOf } from "../test_causes.ts";
-import { indentedTable } from "../../util/columns.ts";
+import { shortened } from "../analysis/node_error.ts";
+import { seconds } from "./cause_words.ts";
+import type { Note } from "./note.ts";
 
 /** The maximum number of distinct stacks or blocking calls to show. */
 const MAX_PLACES = 8;
 /** The largest number of frames of a stack that are shown. */
 const MAX_FRAMES = 4;
 const NUMBERS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
-
-/** Describes the data races and the blocked threads of a run that did not pass. */
-export function threadLines(result: TestResult): string[] {
-  const first = firstStuck(result);
-  return [
-    ...first ? stacksLines(first, result.looping) : [],
-    ...raceLines(result),
-  ];
-}
-
-/** Returns the stacks that say most about a run that did not pass. */
-export function firstStuck(result: TestResult): Stacks | undefined {
-  const stuck = stuckNodes(result);
-  return stuck.find(({ node }) => node === result.looping) ??
-    stuck.find(({ waits }) => waits.length > 0) ?? stuck[0];
-}
 
 /**
  * Shows where a node's threads run or are blocked, or else points to its log.
@@ -73,31 +60,11 @@ export function stackLines(
   return [heading, ...indentedTable(rows)];
 }
 
-/**
- * Returns the stacks of the nodes that seem stuck, starting with the node whose
- * missing reply is the first problem. In a completed run with faults, other
- * nodes count only if they missed a final request, since they may just have
- * been waiting for a fault to end.
- */
-export function stuckNodes(result: TestResult): Stacks[] {
-  const { stacks = [], history, causedFaults, failure } = result;
-  const silent = history.filter(({ unanswered }) => unanswered);
-  const [operation] = problemsOf(result)[0]?.operations ?? [];
-  const first = silent.find(({ index }) => index === operation)?.node;
-  const isStuck = (id: string) =>
-    causedFaults.length === 0 || failure !== undefined ||
-    silent.some(({ node, final }) => node === id && final);
-  return [
-    ...stacks.filter(({ node }) => node === first),
-    ...stacks.filter(({ node }) => node !== first && isStuck(node)),
-  ];
-}
-
 /** Describes each data race of a run. */
-export function raceLines({ races = [] }: TestResult): string[] {
+export function raceLines({ races = [] }: Pick<TestResult, "races">): string[] {
   if (races.length === 0) return [];
-  const forLines = races.find(({ forLines }) => forLines)?.forLines;
   const logged = races.filter(({ seed }) => seed === undefined);
+  const forLines = logged.find(({ forLines }) => forLines)?.forLines;
   const nodes = [...new Set(logged.map(({ node }) => node))];
   const notes = [
     nodes.length === 1 && `The log of ${nodes[0]} has their stacks.`,
@@ -112,7 +79,7 @@ export function raceLines({ races = [] }: TestResult): string[] {
       ...frame ? [fileAndLine(frame), frame.name] : ["?", "?"],
       isWrite ? "write" : "read",
     ])),
-    ...race === (logged.at(-1) ?? races.at(-1)) && notes ? [`  ${notes}`] : [],
+    ...race === logged.at(-1) && notes ? [`  ${notes}`] : [],
   ]);
 }
 
@@ -159,4 +126,29 @@ export function fileAndLine(
   { file, line }: Pick<Frame, "file" | "line">,
 ): string {
   return file && line ? `${basename(file)}:${line}` : "?";
+}
+
+/**
+ * Describes a thread's uncaught error, unless the same error is reported as a
+ * crash.
+ *
+ * @param hasClock Whether to include the error's time, which helps only if the
+ * verdict shows other times.
+ */
+export function threadErrorNotes(
+  { threadError: error, pipeEvents }: NodeErrors,
+  hasClock = true,
+): Note[] {
+  if (!error || pipeEvents.some(({ text }) => text === error.text)) return [];
+  return [{ label: "Seen", text: threadErrorText(error, hasClock) }];
+}
+
+export function threadErrorText(
+  { node, text, atMs }: ThreadError,
+  hasClock = true,
+): string {
+  const when = atMs < 0 ? " during the set-up" : ` at ${seconds(atMs)}`;
+  return `a thread or task of ${node} had an uncaught error or a panic${
+    hasClock ? when : ""
+  }: ${shortened(text)}`;
 }

@@ -3,12 +3,12 @@
  * messages to measure.
  */
 import type { Cause } from "../../diagnosis/detectors/cause.ts";
-import { subjectOf } from "../../diagnosis/explain.ts";
 import { floodOf } from "../../diagnosis/detectors/programs.ts";
+import { subjectOf } from "../../diagnosis/messages/subject.ts";
 import { isClient, isInternal } from "../../diagnosis/messages/table.ts";
 import { MessageLog } from "../../runner/message_log.ts";
 import type { SentMessage } from "../../runner/network.ts";
-import { eventsOf } from "../../runner/trace.ts";
+import { tableOf } from "../../runner/trace.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { asksForReply, type Counts, noCounts } from "../sample.ts";
 import type { Flow, Storm } from "../verdict.ts";
@@ -61,8 +61,7 @@ export class Traffic {
 
 /** Explains the messages of a round as `gyre test` explains a flood. */
 function causeOf(messages: readonly SentMessage[]): Cause | undefined {
-  const trace = eventsOf(messages, []);
-  const cause = floodOf(subjectOf({ findings: [], history: [], trace }));
+  const cause = floodOf(subjectOf(tableOf({ messages })));
   if (cause?.kind !== "storm") return cause;
   const requests = messages.filter(({ src }) => isClient(src)).length;
   const perRequest = messages.filter(isInternal).length / Math.max(1, requests);

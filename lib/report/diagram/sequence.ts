@@ -3,9 +3,9 @@
  * Unlike an SVG, it keeps its text legible at any width.
  */
 import { isClient } from "../../diagnosis/messages/table.ts";
+import { preciseSeconds } from "../../diagnosis/words/cause_words.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import { type Content, type Html, markup } from "../pages/html.ts";
-import { preciseSeconds } from "../text/event_words.ts";
 
 /** With more lanes, all clients share one. */
 const MAX_LANES = 6;

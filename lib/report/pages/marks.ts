@@ -1,18 +1,16 @@
 /** Collects the lines of the user's code that a test's verdict names. */
+import { crashOf } from "../../diagnosis/analysis/node_error.ts";
+import { problemsOf } from "../../diagnosis/analysis/problems.ts";
+import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
+import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { plural } from "../../util/plural.ts";
-import { crashOf } from "../../diagnosis/analysis/node_error.ts";
-import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
-import type { Summary } from "../../diagnosis/summary.ts";
-import { problemsOf } from "../../diagnosis/test_causes.ts";
 import { type Item, shownItems } from "../text/place_lines.ts";
-import { firstStuck } from "../../diagnosis/words/thread_lines.ts";
 import { type Mark, stackMarks } from "./excerpts.ts";
-import { firstUnanswered } from "./focus.ts";
 
 /** The largest number of places at which threads wait or run, and of data races. */
 const MAX_PLACES = 4;
@@ -24,16 +22,13 @@ const LABELS: Readonly<Record<Item["kind"], string>> = {
 };
 
 /** Returns them by importance. */
-export function marksOf(
+export function codeMarksOf(
   result: TestResult,
-  { stuck }: Summary,
+  { stacksOf }: Diagnosis,
   lines: SourceLines | undefined,
 ): Mark[] {
-  const { outcome, threadError, threadSwitch, looping } = result;
-  const silent = firstUnanswered(result, stuck)?.node;
-  const stacks = outcome === "valid"
-    ? result.stacks?.find(({ node }) => node === silent)
-    : firstStuck(result);
+  const { threadError, threadSwitch, looping } = result;
+  const stacks = result.stacks?.find(({ node }) => node === stacksOf);
   const { unit, place } = threadSwitch ?? {};
   return [
     ...stackMarks(

@@ -1,14 +1,17 @@
 /** The player in a report: it shows the messages of a test in an animated picture of the network. */
 import { gzipSync } from "node:zlib";
+import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import { endsOf } from "../../diagnosis/marks.ts";
+import { entriesOf } from "../../diagnosis/messages/subject.ts";
+import { MAX_LINE } from "../../diagnosis/words/cause_words.ts";
 import { readAsset } from "../../process/assets.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { tableOf } from "../../runner/trace.ts";
 import { thousands } from "../../util/thousands.ts";
 import { logText } from "../text/event_words.ts";
-import type { Focus } from "./focus.ts";
-import type { Hide } from "./secrets.ts";
-import { MAX_LINE } from "../../diagnosis/hints.ts";
 import type { LogLine } from "../text/timeline.ts";
+import type { Hide } from "./secrets.ts";
 
 /** The largest number of messages in the player, and of log lines. */
 const MAX_MESSAGES = 20_000;
@@ -19,20 +22,21 @@ const BEFORE_US = 1_000_000;
 /** The level of compression. The default takes three times as long, and saves a fifth of the size. */
 const LEVEL = 2;
 
-/** Returns the player as HTML. It opens at the focus. */
+/** Returns the player as HTML. It opens at the first marked message or operation. */
 export function playerPart(
-  { messages, messageCount, causedFaults }: TestResult,
+  result: TestResult,
   nodeIds: readonly string[],
-  focus: Focus,
+  diagnosis: Diagnosis,
   logs: readonly LogLine[] = [],
   hide?: Hide,
 ): string {
+  const { messages, messageCount, causedFaults } = result;
   if (messages.length === 0) return "<p>No messages were sent.</p>";
   const page = readPlayer();
   if (page === undefined) {
     return "<p>The player could not be built. In a checkout, the first build needs access to an npm registry.</p>";
   }
-  const startMs = startMsOf(messages, focus);
+  const { startMs, lanes } = focusOf(result, diagnosis);
   const part = partOf(messages, startMs * 1000);
   const recording = JSON.stringify({
     nodes: nodeIds,
@@ -52,7 +56,7 @@ export function playerPart(
     )),
     faults: causedFaults,
     startMs,
-    involved: focus.lanes,
+    involved: lanes,
     logs: logsDuring(part, logs, part.length === messageCount).map((log) =>
       hide ? { ...log, text: hide(log.text) } : log
     ),
@@ -63,11 +67,11 @@ export function playerPart(
   const [from, to] = [part[0]!, part.at(-1)!]
     .map(({ sentUs }) => (sentUs / 1e6).toFixed(1));
   const leftOut = part.length < messageCount
-    ? ` It contains ${thousands(part.length)} of ${
-      thousands(messageCount)
-    } messages, from ${from} to ${to} s; the others would make this page too large.`
+    ? ` The player has only those from ${from} to ${to} s; the others would make this page too large.`
     : "";
-  return `<p>Press Play to watch all messages. Without latency, a message is shown for 40 ms.${leftOut}</p>
+  const total = thousands(diagnosis.counts.internal);
+  return `<p>The nodes sent ${total} messages, counting those with services.
+Press Play to watch them, and the clients' requests and replies. Without latency, a message is shown for 40 ms.${leftOut}</p>
 <iframe id="player" title="Player" data-start-ms="${startMs}"></iframe>
 <script type="text/plain" id="player-page">${page}</script>
 <script type="text/plain" id="recording">${data}</script>`;
@@ -82,9 +86,25 @@ function hiddenIn(json: string, hide: Hide): string {
   });
 }
 
-/** A long test's last messages were not kept, so the focus may be after them. */
-function startMsOf(messages: readonly SentMessage[], focus: Focus): number {
-  return Math.min(focus.startMs, messages.at(-1)!.sentUs / 1000);
+/** Returns the start of a failure, and the nodes, clients and services in it. */
+export function focusOf(
+  result: TestResult,
+  { marks, operations }: Diagnosis,
+): { startMs: number; lanes: string[] } {
+  const table = tableOf(result);
+  const marked = marks.map(({ m }) => table.at(m)!);
+  const entries = entriesOf(result.history, operations);
+  const [firstMs = (result.messages[0]?.sentUs ?? 0) / 1000] = [
+    ...marked.map(({ sentMs }) => sentMs).filter((ms) => ms >= 0),
+    ...entries.map(({ invokedAt }) => invokedAt),
+  ].sort((a, b) => a - b);
+  return {
+    // A long test's last messages were not kept, so the failure may be after them.
+    startMs: Math.min(firstMs, table.messages.at(-1)?.sentMs ?? Infinity),
+    lanes: [
+      ...new Set([...entries.map(({ node }) => node), ...endsOf(marked)]),
+    ],
+  };
 }
 
 /** Returns the first log lines in the time of some messages. */

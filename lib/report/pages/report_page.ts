@@ -1,17 +1,17 @@
 /** Renders the report of a test as one self-contained HTML file. */
+import type { FoundLines } from "../../diagnosis/analysis/source_lines.ts";
+import type { Diagnosed, Diagnosis } from "../../diagnosis/diagnose.ts";
+import { entriesOf } from "../../diagnosis/messages/subject.ts";
+import { FOR_SWITCH_LINE } from "../../diagnosis/words/switch_lines.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { thousands } from "../../util/thousands.ts";
-import type { FoundLines } from "../../diagnosis/analysis/source_lines.ts";
-import type { Summary } from "../../diagnosis/summary.ts";
-import { causesOfTest } from "../../diagnosis/test_causes.ts";
+import { tableOf } from "../../runner/trace.ts";
 import { conflictChart } from "../diagram/conflict_chart.ts";
 import { sequence } from "../diagram/sequence.ts";
 import { isWorthAdding } from "../text/added_lines.ts";
 import { plainText } from "../text/event_words.ts";
 import { lineCaveats } from "../text/place_lines.ts";
 import { requestCount, sizeText } from "../text/short_run.ts";
-import { FOR_SWITCH_LINE } from "../../diagnosis/words/switch_lines.ts";
 import type { LogLine } from "../text/timeline.ts";
 import { chartsOf } from "./charts.ts";
 import { arrowsOf, periodsOf } from "./evidence.ts";
@@ -27,9 +27,8 @@ import {
   roomBelow,
   uncheckedPane,
 } from "./first_screen.ts";
-import { type Focus, focusOf } from "./focus.ts";
 import { type Content, Html, markup } from "./html.ts";
-import { marksOf } from "./marks.ts";
+import { codeMarksOf } from "./marks.ts";
 import { playerPart } from "./player.ts";
 import { hiderOf } from "./secrets.ts";
 import { selectionOf } from "./selection.ts";
@@ -38,7 +37,7 @@ import { trafficParts } from "./traffic_part.ts";
 
 /** A report's contents besides the result. */
 export interface ReportContext {
-  summary: Summary;
+  summary: Diagnosed;
   options: TestOptions;
   invocation: Invocation;
   commands: Report["commands"];
@@ -67,14 +66,17 @@ export async function reportPage(
   context: ReportContext,
 ): Promise<string> {
   const { summary, options, invocation, commands, found, logs } = context;
-  const focus = focusOf(result, summary.stuck, found?.lines);
+  const { diagnosis } = summary;
   const excerpts = new Excerpts({ ...options, ...invocation });
-  const marks = marksOf(result, summary, found?.lines);
+  const marks = codeMarksOf(result, diagnosis, found?.lines);
   const isPass = summary.passed && !summary.stuck;
-  const { unchecked = isPass ? uncheckedOf(result, options) : [] } = context;
+  const { unchecked = isPass ? uncheckedOf(result, options, diagnosis) : [] } =
+    context;
   // A missed limit is shown by its figures.
   const isOverLimit = summary.limits.some(({ met }) => !met);
-  const messages = isPass || isOverLimit ? [] : focus.messages;
+  const table = tableOf(result);
+  const arrows = isPass || isOverLimit ? [] : arrowsOf(table, diagnosis);
+  const messages = arrows.map(({ m }) => table.at(m)!);
   const verdict = verdictOf(result, options, summary, context.remarks);
   const room = roomBelow(verdict);
   const { views, style } = await selectionOf(messages, found, excerpts, room);
@@ -87,19 +89,19 @@ export async function reportPage(
     panes: isPass ? [figuresPane(summary), uncheckedPane(unchecked)] : [
       codePane(code, caveats, views, found),
       messages.length > 0
-        ? messagesPane(result, focus, found)
+        ? messagesPane(sequence(arrows, periodsOf(result, messages)), found)
         : summary.verdict === "valid" && figuresPane(summary),
     ],
     style,
     commands,
     sections: {
       "The lines of the hints": isPass && marks.length > 0 && code,
-      "The operations that conflict": conflictPart(result),
+      "The operations that conflict": conflictPart(result, diagnosis),
       "All messages": new Html(
         playerPart(
           result,
           options.nodeIds,
-          focus,
+          diagnosis,
           context.logLines,
           hiderOf(invocation),
         ),
@@ -180,28 +182,22 @@ function caveatsOf(
     : ["Gyre knows no line of your code for this run."];
 }
 
-function messagesPane(
-  result: TestResult,
-  focus: Focus,
-  found: FoundLines | undefined,
-): Html {
-  const { messageCount, setUp = [] } = result;
-  const total = thousands(messageCount + setUp.length);
+function messagesPane(diagram: Html, found: FoundLines | undefined): Html {
   return pane(
     "messages",
-    markup`<h2>Messages</h2><span class="soft">${focus.messages.length} of ${total}. Select one to see ${
+    markup`<h2>Messages</h2><span class="soft">An excerpt. Select a message to see ${
       found?.senders?.stacks.length ? "its code" : "all of it"
     }.</span>
 <input type="radio" name="shown" id="failure" value="" aria-label="The lines of the failure" checked>`,
-    sequence(arrowsOf(result, focus), periodsOf(result, focus)),
+    diagram,
   );
 }
 
 /** Draws the operations that are not linearizable. */
-function conflictPart(result: TestResult): Content {
-  const conflict = causesOfTest(result).find(({ kind }) => kind === "conflict");
-  return conflict?.operations &&
+function conflictPart({ history }: TestResult, diagnosis: Diagnosis): Content {
+  const operations = entriesOf(history, diagnosis.operations);
+  return diagnosis.notes.some(({ kind }) => kind === "conflict") &&
     markup`<p>Each operation must take effect at one moment between its request and its reply.
 No such moment explains the red one. Time is not to scale.</p>
-<div class="wide">${new Html(conflictChart(conflict.operations))}</div>`;
+<div class="wide">${new Html(conflictChart(operations))}</div>`;
 }

@@ -1,16 +1,17 @@
 /** The views that replace the failure's lines while a message is selected: its body, and the code that sent it. */
-import { isClient, labelOf } from "../../diagnosis/messages/table.ts";
-import { SERVICES } from "../../node/reply_limits.ts";
-import type { SentMessage } from "../../runner/network.ts";
-import { bodyOf } from "../../runner/trace.ts";
-import type { Stack } from "../../runtimes/shared/observer.ts";
 import type { FoundLines } from "../../diagnosis/analysis/source_lines.ts";
-import { shown } from "../../diagnosis/words/cause_words.ts";
-import { fateOf, plainText, preciseSeconds } from "../text/event_words.ts";
+import {
+  isClient,
+  type TracedMessage,
+} from "../../diagnosis/messages/table.ts";
+import { preciseSeconds, shown } from "../../diagnosis/words/cause_words.ts";
+import { SERVICES } from "../../node/reply_limits.ts";
+import { tableOf } from "../../runner/trace.ts";
+import type { Stack } from "../../runtimes/shared/observer.ts";
+import { fateOf, plainText } from "../text/event_words.ts";
 import type { Excerpts } from "./excerpts.ts";
 import { type Html, markup } from "./html.ts";
 import { repeatMarks } from "./marks.ts";
-import type { NumberedMessage } from "./message_index.ts";
 
 /** The largest length of a body, in characters. */
 const MAX_BODY = 1000;
@@ -21,7 +22,7 @@ const MAX_SENDERS = 3;
 
 /** Returns the views, and the rules that show each while its radio button is checked. */
 export async function selectionOf(
-  messages: readonly NumberedMessage[],
+  messages: readonly TracedMessage[],
   found: FoundLines | undefined,
   excerpts: Excerpts,
   room: number,
@@ -37,7 +38,7 @@ export async function selectionOf(
       markup`<div class="view" data-message="${m}"><p><b>${
         plainText(`${src} → ${dest}`)
       }</b> <span class="soft">${timesOf(message)}</span></p>
-<pre>${plainText(shown(bodyOf(message), MAX_BODY))}</pre>
+<pre>${plainText(shown(message.body, MAX_BODY))}</pre>
 <p class="soft">${originOf(src, marks.length > 0, found)}</p>
 ${await excerpts.show([...distinct.values()], room - BODY_ROWS)}</div>`,
     );
@@ -48,12 +49,11 @@ ${await excerpts.show([...distinct.values()], room - BODY_ROWS)}</div>`,
   return { views, style };
 }
 
-function timesOf({ sentUs, arrivedUs, againUs, lost }: SentMessage): string {
-  if (sentUs < 0) return "sent during the set-up";
-  const arrivals = [arrivedUs, againUs].filter((us) => us !== undefined).length;
+function timesOf({ sentMs, arrivedMs, arrivals, lost }: TracedMessage): string {
+  if (sentMs < 0) return "sent during the set-up";
   return [
-    `sent at ${preciseSeconds(sentUs / 1000)}`,
-    arrivals > 0 && `arrived at ${preciseSeconds(arrivedUs! / 1000)}`,
+    `sent at ${preciseSeconds(sentMs)}`,
+    arrivals > 0 && `arrived at ${preciseSeconds(arrivedMs)}`,
     fateOf({ lost, arrivals }),
   ].filter(Boolean).join(", ");
 }
@@ -79,23 +79,20 @@ function originOf(
  * the stacks of those with the same type and the same kind of receiver.
  */
 function sendersOf(
-  message: NumberedMessage,
+  message: TracedMessage,
   { senders, other }: Partial<FoundLines> = {},
 ): Stack[] {
   if (!senders || isClient(message.src) || SERVICES.has(message.src)) return [];
   const { stacks, byMessage } = senders;
   const stackOf = (index: number | undefined) => stacks[index!] ?? [];
   if (!other) return [stackOf(byMessage[message.m])];
-  const kindOf = (id: string) =>
-    isClient(id) ? "client" : SERVICES.has(id) ? id : "node";
-  const type = labelOf(bodyOf(message));
-  const indices = new Set<number | undefined>();
-  (other.setUp ?? []).concat(other.messages).forEach((one, m) => {
-    const isNew = !indices.has(byMessage[m]) && kindOf(one.src) === "node" &&
-      kindOf(one.dest) === kindOf(message.dest) &&
-      one.line.includes(JSON.stringify(type));
-    if (isNew && labelOf(bodyOf(one)) === type) indices.add(byMessage[m]);
-  });
+  const table = tableOf(other.result);
+  const kindOf = (id: string) => SERVICES.has(id) ? id : table.roleOf(id);
+  const similar = table.messages.filter((one) =>
+    kindOf(one.src) === "node" && kindOf(one.dest) === kindOf(message.dest) &&
+    one.body.type === message.body.type
+  );
+  const indices = new Set(similar.map(({ m }) => byMessage[m]));
   const isComplete = !indices.has(undefined) && indices.size <= MAX_SENDERS;
   return isComplete ? [...indices].map(stackOf) : [];
 }

@@ -1,18 +1,18 @@
 /** Writes `messages.jsonl`: the messages, faults and log lines of a run, in the order of time. */
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Blame, Mark } from "../../diagnosis/analysis/pointers.ts";
+import type { Senders } from "../../diagnosis/analysis/source_lines.ts";
+import { isClient } from "../../diagnosis/messages/table.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { plainFaults } from "../../runner/trace.ts";
+import { plainFaults, tableOf } from "../../runner/trace.ts";
 import type { NodeCommand } from "../../runtimes/runtime.ts";
 import type { Fault } from "../../sim/trace/fault.ts";
 import { parseExact, stringifyExact } from "../../util/exact_json.ts";
-import { type Blame, blameOf } from "../../diagnosis/blame.ts";
-import type { Senders } from "../../diagnosis/analysis/source_lines.ts";
 import type { Envelope } from "../text/event_words.ts";
 import type { TimedLogs } from "./timed_logs.ts";
-import { operationsOf } from "../text/timeline.ts";
 
 export const MESSAGES_FILE = "messages.jsonl";
 /** The messages of the repeat that has shown the user's lines, if they differ from the run's own. */
@@ -35,6 +35,8 @@ export interface RunHeader {
   program?: NodeCommand | undefined;
   /** The node that the failure points to. Runs of earlier versions lack it. */
   blame?: Blame | undefined;
+  /** The marks of the diagnosis. Earlier runs lack them, too. */
+  marks?: readonly Mark[] | undefined;
   /** The calls that sent messages, if Gyre knows them. */
   stacks?: Senders["stacks"] | undefined;
   /**
@@ -87,21 +89,20 @@ export function writeMessages(
   result: TestResult,
   logs: TimedLogs,
   { nodeIds, named }: TestOptions,
-  challenge: string | undefined,
-  isStrict = false,
+  { challenge, blame, marks }: Pick<RunHeader, "challenge" | "blame" | "marks">,
   senders?: Senders,
   name: string = MESSAGES_FILE,
 ): void {
-  const messages = (result.setUp ?? []).concat(result.messages);
   const others = eventsBetween(result, logs);
   const header: RunHeader = {
     e: "run",
     format: FORMAT,
-    events: messages.length + others.length,
+    events: tableOf(result).messages.length + others.length,
     nodes: nodeIds,
     challenge,
     program: named,
-    blame: blameOf(result, isStrict),
+    blame,
+    marks,
     stacks: senders?.stacks,
     leftOut: {
       messages: result.messageCount - result.messages.length,
@@ -112,15 +113,7 @@ export function writeMessages(
   const file = openSync(join(directory, name), "w");
   try {
     let batch = `${stringifyExact(header)}\n`;
-    for (
-      const line of linesOf(
-        result.history,
-        messages,
-        others,
-        -Infinity,
-        senders,
-      )
-    ) {
+    for (const line of linesOf(result, others, -Infinity, senders)) {
       batch += `${line}\n`;
       if (batch.length < BATCH) continue;
       writeFileSync(file, ENCODER.encode(batch));
@@ -141,21 +134,20 @@ export function* storedEvents(
   logs: TimedLogs,
   fromMs: number,
 ): Generator<StoredEvent> {
-  const messages = (result.setUp ?? []).concat(result.messages);
   const others = eventsBetween(result, logs);
-  for (const line of linesOf(result.history, messages, others, fromMs)) {
+  for (const line of linesOf(result, others, fromMs)) {
     yield parseExact(line) as StoredEvent;
   }
 }
 
 function* linesOf(
-  history: TestResult["history"],
-  messages: readonly SentMessage[],
+  result: TestResult,
   others: readonly Between[],
   fromMs: number,
   senders?: Senders,
 ): Generator<string> {
-  const operations = operationsOf(history, messages);
+  const messages = (result.setUp ?? []).concat(result.messages);
+  const table = tableOf(result);
   let next = 0;
   for (const [m, message] of messages.entries()) {
     const t = message.sentUs / 1000;
@@ -164,14 +156,11 @@ function* linesOf(
       if (event.t > t || event.t === t && sent > m) break;
       yield JSON.stringify(event);
     }
-    if (t >= fromMs) {
-      yield messageLine(
-        message,
-        m,
-        operations.get(m)?.index,
-        senders?.byMessage[m],
-      );
-    }
+    if (t < fromMs) continue;
+    const entry = isClient(message.src)
+      ? table.operationOf(table.at(m)!)
+      : undefined;
+    yield messageLine(message, m, entry?.index, senders?.byMessage[m]);
   }
   for (const [event] of others.slice(next)) yield JSON.stringify(event);
 }

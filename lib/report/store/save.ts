@@ -7,12 +7,13 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join, relative } from "node:path";
+import type { FoundLines } from "../../diagnosis/analysis/source_lines.ts";
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
-import type { FoundLines } from "../../diagnosis/analysis/source_lines.ts";
-import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
 import { type ReportContext, reportPage } from "../pages/report_page.ts";
 import { type Lead, leadCommands } from "../terminal/command_result.ts";
+import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
 import { logsOf, type StoredResults, writeResults } from "./store.ts";
 import { TimedLogs } from "./timed_logs.ts";
 
@@ -21,7 +22,7 @@ export interface EndedTest extends
     ReportContext,
     "invocation" | "remarks" | "unchecked" | "needsRepeat"
   > {
-  stored: StoredResults;
+  stored: StoredResults & Diagnosed;
   result: TestResult;
   options: TestOptions;
   logs: TimedLogs;
@@ -39,14 +40,8 @@ export async function saveTest(
 ): Promise<void> {
   const { stored, result, options, logs } = test;
   writeResults(directory, stored, result.history);
-  writeMessages(
-    directory,
-    result,
-    logs,
-    options,
-    stored.challenge?.id,
-    stored.strict,
-  );
+  const facts = { challenge: stored.challenge?.id, ...stored.diagnosis };
+  writeMessages(directory, result, logs, options, facts);
   // This encodes several times as fast as `writeFileSync` does in Deno.
   const page = new TextEncoder().encode(await pageOf(directory, test));
   writeFileSync(join(directory, "index.html"), page);
@@ -78,11 +73,10 @@ export async function saveLines(
     if (senders?.stacks.length) {
       writeMessages(
         draft,
-        other ?? result,
+        other?.result ?? result,
         other ? new TimedLogs() : logs,
         options,
-        stored.challenge?.id,
-        stored.strict,
+        { challenge: stored.challenge?.id, ...(other ?? stored).diagnosis },
         senders,
         other && REPEAT_FILE,
       );

@@ -20,6 +20,8 @@ export interface CommandResult {
   lines: readonly string[];
   /** The index of the verdict in `lines`. The default is 0. */
   headline?: number;
+  /** The line of a pass that names its limits. */
+  unchecked?: string | undefined;
   /** The output of `--json`. It is missing if an error came before the verdict. */
   json?: object;
   /** The directory of the stored run, as the user should see it. */

@@ -1,13 +1,13 @@
 /** The words for messages, log lines and faults. Timelines, `gyre show` and `gyre replay` share them. */
 import { stripVTControlCharacters } from "node:util";
+import { bodyText } from "../../diagnosis/words/cause_lines.ts";
+import { MAX_LINE } from "../../diagnosis/words/cause_words.ts";
 import type { TracedBody } from "../../sim/trace/event.ts";
 import {
   describeFault,
   type Fault,
   partitionText,
 } from "../../sim/trace/fault.ts";
-import { bodyText } from "../../diagnosis/words/cause_lines.ts";
-import { MAX_LINE } from "../../diagnosis/hints.ts";
 
 /** The date and time at the start of a log line. */
 const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;
@@ -35,13 +35,6 @@ export interface Envelope {
   src: string;
   dest: string;
   body: TracedBody;
-}
-
-/** Formats a time in seconds, with whole ms. `toFixed` would be five times as slow. */
-export function preciseSeconds(ms: number): string {
-  if (!Number.isFinite(ms)) return `${ms} s`;
-  const digits = String(Math.round(Math.abs(ms))).padStart(4, "0");
-  return `${ms < 0 ? "-" : ""}${digits.slice(0, -3)}.${digits.slice(-3)} s`;
 }
 
 /**

@@ -1,9 +1,4 @@
 /** The lines of the user's code behind a failure, in words. */
-import type { Place } from "../../runtimes/shared/place.ts";
-import { RUNTIMES } from "../../runtimes/runtimes.ts";
-import type { Stack } from "../../runtimes/shared/observer.ts";
-import { indentedTable } from "../../util/columns.ts";
-import { listed } from "../../util/listed.ts";
 import type {
   BlamedMessage,
   Block,
@@ -11,6 +6,12 @@ import type {
   SourceLines,
 } from "../../diagnosis/analysis/source_lines.ts";
 import { shown } from "../../diagnosis/words/cause_words.ts";
+import { RUNTIMES } from "../../runtimes/runtimes.ts";
+import type { Stack } from "../../runtimes/shared/observer.ts";
+import type { Place } from "../../runtimes/shared/place.ts";
+import { indentedTable } from "../../util/columns.ts";
+import { listed } from "../../util/listed.ts";
+import { thousands } from "../../util/thousands.ts";
 import { plainText } from "./event_words.ts";
 
 const MAX_PLACES = 5;
@@ -110,7 +111,11 @@ export function placeNamer(places: readonly Place[]): (place: Place) => string {
   };
 }
 
-function itemsOf({ stuck, sent, frequent }: SourceLines): Item[] {
+function itemsOf(lines: SourceLines): Item[] {
+  const { stuck, sent, frequent, fromOtherRun } = lines;
+  // The counts of another run would contradict the verdict's.
+  const amountOf = (count: number) =>
+    fromOtherRun === "all" ? "The" : thousands(count);
   const hasCause = sent[0]?.role === "access";
   return [
     ...stuck.map(({ node, isRunning, stack }): Item => ({
@@ -127,7 +132,7 @@ function itemsOf({ stuck, sent, frequent }: SourceLines): Item[] {
     ...frequent.map(({ type, count, share, stack }, i): Item => ({
       kind: "sent",
       isMinor: i > 0,
-      heading: `${count.toLocaleString("en")} messages ${shown(type)}, ${
+      heading: `${amountOf(count)} messages ${shown(type)}, ${
         Math.round(100 * share)
       } % of the nodes' traffic`,
       stack,

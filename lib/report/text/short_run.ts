@@ -1,24 +1,17 @@
 /** The text of a run of `gyre sim`, for both engines. */
 import type { HistoryEntry } from "../../checkers/history.ts";
+import { messagesPerRequest } from "../../diagnosis/analysis/figures.ts";
+import { natureOf } from "../../diagnosis/analysis/problems.ts";
 import { STORM_PER_REQUEST } from "../../diagnosis/detectors/storm.ts";
+import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import { causesOfTest } from "../../diagnosis/test_causes.ts";
+import { MAX_LINE } from "../../diagnosis/words/cause_words.ts";
+import { problemLines } from "../../diagnosis/words/problem_words.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { plural } from "../../util/plural.ts";
-import { causeLines } from "../../diagnosis/words/cause_lines.ts";
-import { preciseSeconds } from "./event_words.ts";
-import { beginnerMistakeNotes } from "./beginner_mistakes.ts";
-import { noteLines } from "../../diagnosis/words/note.ts";
-import { MAX_LINE } from "../../diagnosis/hints.ts";
-import { switchLines } from "../../diagnosis/words/switch_lines.ts";
-import {
-  causesOfTest,
-  messagesPerRequest,
-  problemsOf,
-} from "../../diagnosis/test_causes.ts";
-import { threadLines } from "../../diagnosis/words/thread_lines.ts";
 import { type LogLine, timelineOf } from "./timeline.ts";
-import { problemLines } from "./verdict.ts";
-import { threadErrorNotes } from "../../diagnosis/analysis/node_error.ts";
+import { detailLines } from "./verdict.ts";
 
 /** A run of `gyre sim`. */
 export interface ShortRun {
@@ -78,23 +71,14 @@ export function isWorthShowing(result: TestResult): boolean {
  */
 export function runLines(
   { result, logs, notes = [] }: ShortRun,
+  diagnosis: Diagnosis,
   maxSteps: number,
 ): string[] {
-  const [first, ...others] = problemLines(result);
+  const own = logs.filter(({ isDump }) => !isDump);
   return [
-    ...timelineOf(result, logs.filter(({ isDump }) => !isDump), maxSteps),
-    `Result: ${first}.`,
-    ...others.map((line) => `  ${line}`),
-    ...causeLines(causesOfTest(result), preciseSeconds, {
-      hasTimeline: true,
-      usesLibrary: result.causes !== undefined,
-    }),
-    ...result.threadSwitch ? switchLines(result.threadSwitch) : [],
-    ...noteLines([
-      ...threadErrorNotes(result),
-      ...beginnerMistakeNotes(result),
-    ]),
-    ...threadLines(result),
+    ...timelineOf(result, diagnosis, own, maxSteps),
+    `Result: ${diagnosis.headline}.`,
+    ...detailLines(diagnosis),
     ...notes,
   ];
 }
@@ -106,24 +90,6 @@ export function changeLines(first: TestResult, small: TestResult): string[] {
       problemText(first)
     }.`,
   ];
-}
-
-/**
- * Returns a key that identifies the kind of a failure, regardless of the
- * values, nodes and operations involved.
- */
-export function natureOf(result: TestResult): string {
-  const [fault] = result.faults;
-  const [finding] = problemsOf(result);
-  const { kind, type, keys, values = [] } = fault ?? finding ?? {};
-  const exit = result.pipeEvents.find(({ e }) => e === "exit");
-  const crash = finding ? "" : exit?.text ?? result.failure ?? "";
-  // Two malformed replies count as the same bug if they lack the same fields,
-  // and their other values have the same types.
-  const defect = kind === "malformed-reply" &&
-    [type, keys, values.map((value) => value === null ? null : typeof value)];
-  return JSON.stringify([crash, kind, defect])
-    .replace(/0x[\da-f]+|\d+/g, "0");
 }
 
 /** Whether two runs have the same outcome, and the same messages at the same times. */

@@ -1,39 +1,34 @@
 /** The timeline of a run: its faults, requests, messages and log lines, with repetition folded. */
 import type { HistoryEntry } from "../../checkers/history.ts";
-import {
-  clientOf,
-  type TracedMessage,
-  Traffic,
-} from "../../diagnosis/messages/table.ts";
-import { isSetUpClient } from "../../maelstrom/clients.ts";
-import type { CausedFault } from "../../runner/nemesis.ts";
-import type { Fault, SentMessage } from "../../runner/network.ts";
-import type { TestResult } from "../../runner/result.ts";
-import { eventsOf } from "../../runner/trace.ts";
-import { listed } from "../../util/listed.ts";
-import { plural } from "../../util/plural.ts";
-import { groupBy } from "../../util/group_by.ts";
+import { type Silence, silencesOf } from "../../diagnosis/analysis/silences.ts";
+import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import { entriesOf } from "../../diagnosis/messages/subject.ts";
+import type { TracedMessage } from "../../diagnosis/messages/table.ts";
 import {
   bodyText,
   operationText,
   stepLine,
 } from "../../diagnosis/words/cause_lines.ts";
+import { MAX_LINE, preciseSeconds } from "../../diagnosis/words/cause_words.ts";
+import { waitText } from "../../diagnosis/words/switch_lines.ts";
+import { isSetUpClient } from "../../maelstrom/clients.ts";
+import type { CausedFault } from "../../runner/nemesis.ts";
+import type { Fault } from "../../runner/network.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { tableOf } from "../../runner/trace.ts";
+import { listed } from "../../util/listed.ts";
+import { plural } from "../../util/plural.ts";
 import {
   contentText,
   fateOf,
   faultText,
   logText,
   plainText,
-  preciseSeconds,
   rejectionText,
   repeatsMessage,
   sentText,
   verbOf,
 } from "./event_words.ts";
-import { MAX_LINE } from "../../diagnosis/hints.ts";
-import { type Silence, silencesOf } from "../../diagnosis/analysis/silences.ts";
-import { waitText } from "../../diagnosis/words/switch_lines.ts";
-import { causesOfTest, problemsOf } from "../../diagnosis/test_causes.ts";
 
 /** A line of a node's log. */
 export interface LogLine {
@@ -87,8 +82,8 @@ const EVIDENCE = 3;
 const RELATED = 2;
 const UNUSUAL = 1;
 const PLAIN = 0;
-/** The largest number of messages of a cause, and of operations of a problem, that count as evidence. */
-const MAX_EVIDENCE = 6;
+/** Up to this many waits of a thread aren't folded. */
+const MAX_WAITS = 6;
 /**
  * The maximum number of lines to show from one burst of logging, such as a
  * stack trace.
@@ -98,6 +93,7 @@ const MAX_BURST = 8;
 /** Returns at most `most` lines about the events of a run, and one about those that it leaves out. */
 export function timelineOf(
   result: TestResult,
+  diagnosis: Diagnosis,
   logs: readonly LogLine[],
   most: number,
 ): string[] {
@@ -106,7 +102,7 @@ export function timelineOf(
   const all = [
     ...result.causedFaults.map(faultStep),
     ...result.faults.flatMap(rejectionStep),
-    ...trafficSteps(result),
+    ...trafficSteps(result, diagnosis),
     ...silencesOf(result).map(silenceStep),
     ...switchSteps(result),
     ...logged,
@@ -206,7 +202,7 @@ function switchSteps({ threadSwitch }: TestResult): Step[] {
     order: Infinity,
     text: `until ${preciseSeconds(untilMs)}, ${what}`,
     keys: [what, what, what],
-    alike: MAX_EVIDENCE,
+    alike: MAX_WAITS,
     weight: RELATED,
   }));
 }
@@ -226,18 +222,13 @@ function rejectionStep({ atUs, nodes, line }: Fault): Step[] {
 }
 
 /** Returns a step for each operation, and for each other message with its reply. */
-function trafficSteps(result: TestResult): Step[] {
-  const traffic = new Traffic(eventsOf(result.messages, []));
-  const causes = causesOfTest(result);
-  const named = [result.faults[0], problemsOf(result)[0]]
-    .flatMap((facts) => facts?.operations ?? []);
-  const suspects = [
-    ...result.history.filter(({ index }) => named.includes(index)),
-    ...causes.flatMap(({ operations = [] }) => operations),
-  ].slice(0, MAX_EVIDENCE);
+function trafficSteps(result: TestResult, diagnosis: Diagnosis): Step[] {
+  const table = tableOf(result);
+  const suspects = entriesOf(result.history, diagnosis.operations);
   const evidence = new Set(
-    causes.flatMap(({ messages }) => messages.slice(0, MAX_EVIDENCE))
-      .map(({ m, request }) => request ?? m),
+    diagnosis.marks.filter(({ role }) => role !== "context").map(({ m }) =>
+      table.at(m)!.request ?? m
+    ),
   );
   const weightOf = ({ m, src, sentMs, lost, body, reply }: TracedMessage) => {
     if (evidence.has(m)) return EVIDENCE;
@@ -246,47 +237,25 @@ function trafficSteps(result: TestResult): Step[] {
       completedAt < Infinity
     );
     if (isDuring) return RELATED;
-    const { type } = traffic.at(reply)?.body ?? body;
+    const { type } = table.at(reply)?.body ?? body;
     return lost || type === "error" ? UNUSUAL : PLAIN;
   };
-  const operations = operationsOf(result.history, result.messages);
-  return traffic.messages.flatMap((message) => {
+  return table.messages.slice(result.setUp?.length).flatMap((message) => {
     const { m, src, dest, request } = message;
-    const entry = operations.get(m);
-    if (entry) {
-      const isSuspect = suspects.some(({ index }) => index === entry.index);
-      return operationStep(entry, message, isSuspect);
+    const asked = table.operationOf(message);
+    if (asked && request === undefined) {
+      return operationStep(asked, message, suspects.includes(asked));
     }
-    const asked = operations.get(request!);
     const isSetUp = result.history.length > 0 &&
       (isSetUpClient(src) || isSetUpClient(dest));
     // A request's line already shows its first reply. That reply gets its own
     // line only if the client didn't accept it.
-    const isCovered = traffic.at(request)?.reply === m &&
+    const isCovered = table.at(request)?.reply === m &&
       (!asked || asked.status !== "info" || asked.code !== undefined);
     return isSetUp || isCovered
       ? []
-      : messageStep(message, traffic.at(message.reply), weightOf(message));
+      : messageStep(message, table.at(message.reply), weightOf(message));
   });
-}
-
-/** Maps the index of each client request in `messages` to its operation. */
-export function operationsOf(
-  history: readonly HistoryEntry[],
-  messages: readonly SentMessage[],
-): Map<number, HistoryEntry> {
-  // Reverse the history, so that pop() returns each client's next operation.
-  const waiting = groupBy(history.toReversed(), clientOf);
-  const operations = new Map<number, HistoryEntry>();
-  messages.forEach(({ src, sentUs }, m) => {
-    const entries = waiting.get(src);
-    // In real time, a request is sent slightly after its operation begins. The
-    // extra half µs allows for rounding.
-    if ((entries?.at(-1)?.invokedAt ?? Infinity) < sentUs / 1000 + 0.0005) {
-      operations.set(m, entries!.pop()!);
-    }
-  });
-  return operations;
 }
 
 function operationStep(

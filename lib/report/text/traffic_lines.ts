@@ -2,17 +2,17 @@
  * Describes the traffic that explains a test's figures. These lines state
  * facts, and give no advice.
  */
+import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import type { MessageType } from "../../diagnosis/messages/message_types.ts";
 import type { Route } from "../../diagnosis/messages/spread.ts";
+import type { CheckedLimit } from "../../diagnosis/summary.ts";
+import { seconds } from "../../diagnosis/words/cause_words.ts";
 import type { Limits } from "../../maelstrom/challenges.ts";
+import { alignColumns } from "../../util/columns.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
 import { thousands } from "../../util/thousands.ts";
-import { seconds } from "../../diagnosis/words/cause_lines.ts";
 import { plainText } from "./event_words.ts";
-import type { CheckedLimit } from "../../diagnosis/summary.ts";
-import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
-import { alignColumns } from "../../util/columns.ts";
 
 const MAX_NAME = 40;
 /**
@@ -98,7 +98,8 @@ function typeLines({ types, operations }: TrafficFigures): string[] {
 
 function routeLines(subject: string, route: Route | undefined): string[] {
   if (route === undefined || route.hops.length === 0) return [];
-  const { value, totalMs, hops } = route;
+  const { value, hops } = route;
+  const totalMs = Math.round(route.totalMs);
   const way = [hops[0]!.src, ...hops.map(({ dest }) => dest)].join(" → ");
   const waitedMs = Math.round(hops.reduce((sum, hop) => sum + hop.keptMs, 0));
   const keepers = hops

@@ -1,33 +1,17 @@
 /** The verdict of a test in words. */
-import { NOT_CHECKED } from "../terminal/command_result.ts";
-import { canonical } from "../../util/canonical.ts";
-import { plural } from "../../util/plural.ts";
-import type { Finding, HistoryEntry } from "../../checkers/history.ts";
+import type { Figures } from "../../diagnosis/analysis/figures.ts";
+import { type LateRun, TOLERATED } from "../../diagnosis/analysis/lag.ts";
+import type { Stuck } from "../../diagnosis/analysis/stuck.ts";
+import type { Diagnosed, Diagnosis } from "../../diagnosis/diagnose.ts";
+import { gradeOf, type Summary } from "../../diagnosis/summary.ts";
+import { gapText } from "../../diagnosis/words/gap_words.ts";
+import { noteLines } from "../../diagnosis/words/note.ts";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
-import type { TestWorkload } from "../../maelstrom/test_workload.ts";
-import { createWorkload } from "../../maelstrom/workloads.ts";
-import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
-import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../util/listed.ts";
-import { causeLines, seconds } from "../../diagnosis/words/cause_lines.ts";
-import type { Figures } from "../../diagnosis/analysis/figures.ts";
-import { beginnerMistakeNotes } from "./beginner_mistakes.ts";
-import { noteLines } from "../../diagnosis/words/note.ts";
-import { gapText, shownText } from "../../diagnosis/words/gap_words.ts";
-import {
-  cautionsOf,
-  MAX_LINE,
-  MAX_SHOWN,
-  rejectionsOf,
-} from "../../diagnosis/hints.ts";
-import { lagText } from "../../diagnosis/analysis/lag.ts";
+import { plural } from "../../util/plural.ts";
+import { NOT_CHECKED } from "../terminal/command_result.ts";
 import { limitLines } from "./limits_table.ts";
-import { threadErrorNotes } from "../../diagnosis/analysis/node_error.ts";
-import type { Stuck } from "../../diagnosis/analysis/stuck.ts";
-import { gradeOf, type Summary } from "../../diagnosis/summary.ts";
-import { causesOfTest, problemsOf } from "../../diagnosis/test_causes.ts";
-import { threadLines } from "../../diagnosis/words/thread_lines.ts";
 import { lackLines, serviceLines } from "./traffic_lines.ts";
 
 const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
@@ -49,34 +33,19 @@ const PARTIAL_LATENCIES =
  * @param last The previous run of the challenge.
  */
 export function verdictLines(
-  result: TestResult,
-  options: TestOptions,
-  summary: Summary,
+  summary: Diagnosed,
+  nodeIds: readonly string[],
   last?: Pick<Summary, "limits" | "traffic">,
 ): string[] {
-  const { outcome, history } = result;
-  const { limits, hints, figures, passed } = summary;
+  const { limits, figures, gap, traffic, challenge, diagnosis } = summary;
   const cost = costOf(summary);
-  const headline = (text: string) => headlineOf(summary, text, options.nodeIds);
-  if (outcome !== "valid") {
-    const [first, ...others] = problemLines(result);
-    return [
-      `${headline(first!)}.`,
-      ...others.map((line) => `  ${line}`),
-      ...causeLines(causesOfTest(result), seconds),
-      ...noteLines([
-        ...threadErrorNotes(result),
-        ...beginnerMistakeNotes(result),
-      ]),
-      ...threadLines(result),
-      ...result.failure === undefined ? [cost, ...lateLines(summary)] : [],
-      ...challengeNotes(summary),
-    ];
+  const headline = headlineOf(summary, diagnosis.headline, nodeIds);
+  const notes = detailLines(diagnosis);
+  const end = challengeNotes(summary);
+  if (summary.verdict !== "valid") {
+    const costs = summary.failure ? [] : [cost, ...lateLines(summary)];
+    return [`${headline}.`, ...notes, ...costs, ...end];
   }
-  const { gap, traffic, challenge } = summary;
-  const workload = createWorkload(options.workload, options);
-  const claim = workload.summary(history);
-  const shown = shownText(gap, claim);
   const figureLines = limits.length > 0
     ? [
       ...limitLines(limits, traffic, last?.limits ?? []),
@@ -88,28 +57,20 @@ export function verdictLines(
     ? []
     : latencyLines(figures);
   const table = [...figureLines, ...lateLines(summary)];
-  const hintLines = hints.flatMap((hint) =>
-    `Hint: ${hint.replaceAll("\n", "\n  ")}`.split("\n")
-  );
-  if (passed) {
-    const first = `${headline(shown)}. ${cost}`;
-    return [
-      first,
-      ...table,
-      ...hintLines,
-      ...uncheckedLines(result, workload, options),
-      ...challengeNotes(summary),
-    ];
+  if (summary.passed) {
+    const unchecked = uncheckedLines(summary);
+    return [`${headline}. ${cost}`, ...table, ...notes, ...unchecked, ...end];
   }
   const but = summary.undecided ? "but the limits can't be judged" : "but";
   const reasons = limits.every(({ met }) => met)
-    ? [
-      `${headline(shown)}, but --strict allows no hints:`,
-      ...hintLines,
-      ...table,
-    ]
-    : [`${headline(shown)}, ${but}:`, ...table, ...hintLines];
-  return [...reasons, cost, ...challengeNotes(summary)];
+    ? [`${headline}, but --strict allows no hints:`, ...notes, ...table]
+    : [`${headline}, ${but}:`, ...table, ...notes];
+  return [...reasons, cost, ...end];
+}
+
+/** Returns the lines below a headline. */
+export function detailLines({ problems, notes }: Diagnosis): string[] {
+  return noteLines([{ text: "", rows: problems }, ...notes]);
 }
 
 /** Returns the verdict in a word or two. */
@@ -119,12 +80,12 @@ export function gradeText(summary: Summary): string {
 }
 
 /** Returns the verdict for a row of a table. */
-export function shortVerdict(result: TestResult, summary: Summary): string {
-  const { verdict, passed, stuck, gap } = summary;
+export function shortVerdict(summary: Diagnosed): string {
+  const { diagnosis, verdict, passed, stuck, gap } = summary;
   const text = briefVerdict(summary);
   if (stuck || gap) return text;
-  if (verdict !== "valid") return `${text}: ${problemLines(result)[0]}`;
-  return passed && cautionsOf(result).has("stuck")
+  if (verdict !== "valid") return `${text}: ${diagnosis.headline}`;
+  return passed && diagnosis.notes.some(({ kind }) => kind === "stuck")
     ? `${text}: a request got no reply`
     : text;
 }
@@ -202,29 +163,14 @@ export function lateLines({ late }: Summary): string[] {
  * Returns the "Not checked" line for a workload with requirements that can't be
  * verified from messages.
  */
-function uncheckedLines(
-  result: TestResult,
-  { unchecked }: TestWorkload,
-  { workload }: TestOptions,
-): string[] {
-  if (unchecked === undefined) return [];
+export function uncheckedLines({ diagnosis, workload }: Diagnosed): string[] {
+  if (diagnosis.unchecked.length === 0) return [];
   const all = [
-    ...missedCases(result),
-    ...unchecked,
+    ...diagnosis.unchecked,
     `races between threads (use gyre sim -w ${workload})`,
     `memory that the counts leave out, such as old timestamps (use gyre leaks -w ${workload})`,
   ];
   return [`${NOT_CHECKED} ${all.join("; ")}.`];
-}
-
-/** Names the cases that a passed run was too short for, if there are any. */
-export function missedCases({ findings }: TestResult): string[] {
-  const cases = findings
-    .filter(({ outcome, kind }) => outcome === "pass" && kind === "unchecked")
-    .map(({ text }) => text);
-  return cases.length > 0
-    ? [`${listed(cases)}, as this run had too few requests`]
-    : [];
 }
 
 /** Says how a run differs from the official challenge. */
@@ -240,76 +186,6 @@ export function challengeNotes(
       isExempt ? " The limits don't apply with faults." : ""
     }`,
   ];
-}
-
-/**
- * Returns the lines that describe a run's problems. Rejected output comes
- * before the checkers' findings, because it loses replies and so may have
- * caused them.
- */
-export function problemLines(result: TestResult): string[] {
-  const { failure, faults, history, warnings } = result;
-  const problems = problemsOf(result);
-  const [first] = problems;
-  const isCrash = failure !== undefined && first === undefined;
-  const lines = [
-    ...isCrash ? [failure] : [],
-    ...rejectionsOf(faults).flat(),
-    ...first?.check === "set" && first.kind === "missing-values"
-      ? [describeMissing(first, history)]
-      : listOf(problems.filter(({ check }) => check !== OUTPUT_CHECK)),
-    ...result.outcome === "invalid" && failure !== undefined
-      ? [
-        `The test ended early (${failure}), so only the replies until then were checked.`,
-      ]
-      : [],
-  ];
-  const isUnanswered = first?.kind === "no-final-read" ||
-    first?.kind === "no-set-up" ||
-    history.some(({ index, unanswered }) =>
-      unanswered && index === first?.operations?.[0]
-    );
-  const node = [first?.nodes?.[0] ?? "", ...Object.keys(warnings)].find((id) =>
-    id in warnings
-  );
-  if (isUnanswered && node !== undefined && !result.threadError) {
-    lines.push(`The log of ${node}: ${warnings[node]!.slice(0, MAX_LINE)}`);
-  }
-  return lines;
-}
-
-/** Returns the texts of the first problems, and the number of the others. */
-function listOf(problems: readonly Finding[]): string[] {
-  const texts = problems.filter(({ unlisted }) => unlisted === undefined)
-    .map(({ text }) => text);
-  const shown = texts.slice(0, MAX_SHOWN);
-  const others = texts.length - shown.length +
-    problems.reduce((sum, { unlisted = 0 }) => sum + unlisted, 0);
-  // A text can have several lines: it may list a cycle, or come from a user's
-  // own check. Drop trailing colons, as callers end the first line with a period.
-  const lines = shown.flatMap((text) => text.split(/:?\n/));
-  return others > 0
-    ? [...lines, `and ${plural(others, "other problem")}`]
-    : lines;
-}
-
-function describeMissing(
-  { nodes, values = [], operations = [] }: Finding,
-  history: readonly HistoryEntry[],
-): string {
-  const adds = history.filter(({ f, status }) =>
-    f === "add" && status === "ok"
-  );
-  const read = history.find(({ index }) => index === operations[0]);
-  const who = read?.final === false
-    ? `no final read succeeded, so the last other one counts: operation ${read.index}, a read of ${read.node},`
-    : nodes![0];
-  const acknowledged = new Set(adds.map(({ value }) => canonical(value)));
-  // A value also counts once a read has returned it.
-  const what = values.every((value) => acknowledged.has(canonical(value)))
-    ? `${values.length} of ${plural(adds.length, "acknowledged message")}`
-    : `${plural(values.length, "message")} that had been acknowledged or read`;
-  return `${who} is missing ${what}, for example ${canonical(values[0])}`;
 }
 
 function costOf({ figures, durationMs, virtualMs }: Summary): string {
@@ -328,4 +204,14 @@ function latencyLines({ stableLatenciesMs: ms }: Figures): string[] {
       ms[1]
     } ms (maximum) after a client knew that it was stored.`,
   ];
+}
+
+/** Says how late Gyre was. */
+function lagText({ share, longestMs, sent, planned }: LateRun): string {
+  const [ms, some, all] = [longestMs, sent, planned]
+    .map((number) => number.toLocaleString("en"));
+  const requests = share > TOLERATED.share && sent < planned
+    ? `it sent only ${some} of ${all} requests, and `
+    : "";
+  return `Gyre lacked CPU time: ${requests}its timers were up to ${ms} ms late`;
 }

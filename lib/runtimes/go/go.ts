@@ -50,7 +50,9 @@ export const go: Runtime = {
       imports: /^go(js)?\.runtime\.wasmExit$/,
       fix: "use GOOS=wasip1 instead of GOOS=js",
     },
-    rounding: "Reply in Maelstrom's Go library",
+    rounding: "Reply in Maelstrom's Go library rounds large numbers.",
+    secondInit:
+      `Maelstrom's Go library answers "init" by itself, so a handler for it must not reply.`,
     fixFor(crash) {
       const [, reply] = /No handler for .*"type":"(\w+_ok)"/.exec(crash) ?? [];
       if (/"in_reply_to":[1-9]/.test(crash)) return undefined;

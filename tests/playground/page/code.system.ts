@@ -1227,7 +1227,7 @@ inPage(
   node.on("read", () => ({ messages: new Set() }));
 }`);
     await playground.page.locator(".code .error").getByText(
-      /^Line 3: .*a JavaScript Set/,
+      /^Line 3: .*a set printed as one/,
     ).waitFor();
   },
 );

@@ -1,0 +1,90 @@
+/** The parts of a diagnosis that point into its run. */
+
+/**
+ * The part of a message in a failure.
+ * - `lost`: it had the missing value, and was lost.
+ * - `carrier`: it had the missing value, and arrived.
+ * - `receipt`: it answered a message with the missing value.
+ * - `reply`: it answered a failed operation, or one that this contradicts.
+ * - `write`, `read`: it went to a service during such an operation.
+ * - `access`: it is the request to a service that the cause names.
+ * - `last`: it was the node's last step for a request that got no reply.
+ * - `kept`: it is an RPC whose callback stayed.
+ * - `slow`: it was the longest step of the value that spread most slowly.
+ * - `rejected`: Maelstrom doesn't accept it.
+ * - `evidence`: it shows the cause, but the line that sent it doesn't matter.
+ * - `context`: it only helps to follow the others.
+ */
+export type Role =
+  | "lost"
+  | "carrier"
+  | "receipt"
+  | "reply"
+  | "write"
+  | "read"
+  | "access"
+  | "last"
+  | "kept"
+  | "slow"
+  | "rejected"
+  | "evidence"
+  | "context";
+
+export interface Mark {
+  /** The message's number in `messages.jsonl`. */
+  m: number;
+  role: Role;
+  /** A few words on what is wrong with it, or on why it matters. */
+  label?: string | undefined;
+  /** The operation to which it belongs. */
+  operation?: number | undefined;
+}
+
+/** The behaviour that a replay looks for to tell whether a node fails again. */
+export type Symptom =
+  /** The node crashes with this error, or prints this invalid line. */
+  | { kind: "crash" | "misprint"; text: string }
+  /** The node sends the marked messages and replies again. */
+  | { kind: "messages" }
+  /** The node doesn't answer a marked request. */
+  | { kind: "silence" }
+  /**
+   * The node makes no more attempts to send `value` to `dest` than in the
+   * stored run.
+   */
+  | { kind: "withheld"; value: unknown; dest: string };
+
+export interface Blame {
+  node: string;
+  /** The time of the mistake. */
+  atMs: number;
+  /** The operations that show the failure, at any node. */
+  operations: readonly number[];
+  /** The messages of the cause, by their numbers in `messages.jsonl`. */
+  messages: readonly number[];
+  /**
+   * Undefined if replaying one node can't reproduce the failure, for example if
+   * a reply was merely late.
+   */
+  symptom?: Symptom | undefined;
+  /**
+   * Whether the failure depends on thread scheduling, which a replay doesn't
+   * control.
+   */
+  isRace?: boolean;
+}
+
+/** The filters of `gyre show`. An event must meet all conditions that are given. */
+export interface Conditions {
+  /**
+   * The ids of nodes, clients or services. The filters of `gyre show`. An event must involve at least one
+   * of them.
+   */
+  ends?: readonly string[] | undefined;
+  operations?: readonly number[] | undefined;
+  types?: readonly string[] | undefined;
+  value?: string | undefined;
+  key?: string | undefined;
+  fromMs?: number | undefined;
+  toMs?: number | undefined;
+}

@@ -1,0 +1,72 @@
+/** The causes of too many messages. */
+import type { Mark } from "../analysis/pointers.ts";
+import type { PlainCause } from "../detectors/cause.ts";
+import { storm } from "../detectors/storm.ts";
+import {
+  labelOf,
+  MessageTable,
+  type TracedMessage,
+} from "../messages/table.ts";
+import { errorText, typeText } from "../words/cause_words.ts";
+import { mark, MAX_EVIDENCE, type Rule, type Rules } from "./rule.ts";
+
+/** The number of later messages that are searched for copies. */
+const SEARCHED = 5000;
+
+const FLOOD: Omit<Rule<PlainCause>, "words" | "marks" | "proves"> = {
+  find: storm,
+  // A message that has arrived may still wait in the node's input.
+  hides: ["value-ignored", "waiting", "silent"],
+  label: "Cause",
+  code: "frequent",
+  suspect({ messages }) {
+    const { body, sentMs } = messages[0]!;
+    return { atMs: sentMs, filter: { types: [labelOf(body)], fromMs: sentMs } };
+  },
+};
+
+export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
+  circle: {
+    ...FLOOD,
+    proves: "always",
+    words: ({ node, messages }) => [
+      messages[0]!.body.type === "error"
+        ? "Errors answer errors without end: "
+        : `The same ${typeText(messages[0])} goes round and round: `,
+      [...messages.map(({ src }) => src), node].join(" → "),
+    ],
+    marks: ({ messages }, { table }) =>
+      copyMarks(messages.slice(0, MAX_EVIDENCE), 6, table),
+  },
+  storm: {
+    ...FLOOD,
+    proves: "never",
+    words({ node, perRequest, count = 0, messages: [first, reply] }) {
+      const same = `the same ${typeText(first)} to ${first!.dest}`;
+      return [
+        `The nodes sent ${perRequest} messages per request`,
+        count > 1 ? `. ${node} sent ${same} at least ${count} times` : "",
+        reply?.body.type === "error" ? `, and got ${errorText(reply)}` : "",
+      ];
+    },
+    marks: ({ messages }, { table }) => copyMarks([messages[0]!], 3, table),
+  },
+};
+
+/** Marks the repeats in a round of messages, and `more` later copies that take its links in turn. */
+function copyMarks(
+  round: readonly TracedMessage[],
+  more: number,
+  table: MessageTable,
+): Mark[] {
+  const content = table.contentOf(round[0]!);
+  const isCopy = (one: TracedMessage) => table.contentOf(one) === content;
+  const copies = [...round];
+  const next = round.at(-1)!.m + 1;
+  for (const one of table.messages.slice(next, next + SEARCHED)) {
+    const { src, dest } = round[copies.length % round.length]!;
+    if (one.src === src && one.dest === dest && isCopy(one)) copies.push(one);
+  }
+  return copies.slice(1, round.length + more).filter(isCopy)
+    .flatMap((copy) => mark(copy, "evidence", { label: "the same again" }));
+}

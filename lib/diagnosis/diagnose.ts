@@ -1,0 +1,155 @@
+/** Turns a finished run of either engine into plain data. All outputs only render that. */
+import type { Facts } from "../checkers/facts.ts";
+import { WORKLOADS } from "../maelstrom/workloads.ts";
+import type { TestOptions } from "../runner/options.ts";
+import type { TestResult } from "../runner/result.ts";
+import type { Blame, Conditions, Mark } from "./analysis/pointers.ts";
+import { firstProblemOf } from "./analysis/problems.ts";
+import { firstStuck, firstUnanswered } from "./analysis/stuck.ts";
+import { blameOf } from "./blame.ts";
+import type { AnyCause } from "./detectors/programs.ts";
+import { hintsOf, warningsOf } from "./hints.ts";
+import { marksOf, MAX_OPERATIONS, slowestMarks } from "./marks.ts";
+import { entriesOf, type Subject } from "./messages/subject.ts";
+import { failureNotes } from "./notes.ts";
+import { gradedOf, gradeOf, type Grading, type Summary } from "./summary.ts";
+import { type Symptoms, symptomsOf } from "./symptoms.ts";
+import { causesOfTest, mainCauseOf, subjectOfTest } from "./test_causes.ts";
+import { missedCases, shownText } from "./words/gap_words.ts";
+import type { Note } from "./words/note.ts";
+import { problemLines } from "./words/problem_words.ts";
+
+export interface Diagnosis {
+  /** The outcome that the exit code shows. */
+  grade: TestResult["outcome"];
+  /** The first problem, or else what the run has shown. It has no full stop. */
+  headline: string;
+  /** The further lines about the problems. */
+  problems: readonly string[];
+  /** The first of the notes that proves a cause, and the first that gives a fix. */
+  cause: Pick<Note, "kind" | "text"> | undefined;
+  fix: Diagnosis["cause"];
+  notes: readonly Note[];
+  /** The requirements of the workload that a valid run has not checked. */
+  unchecked: readonly string[];
+  /** These include the set-up. `internal` messages have no client, and `stored` ones are in `messages.jsonl`. */
+  counts: Record<"requests" | "messages" | "internal" | "stored", number>;
+  /** The operations and the messages that show the first problem or hint, by importance. */
+  operations: readonly number[];
+  marks: readonly Mark[];
+  /** The keys and values that it concerns. */
+  values: readonly unknown[];
+  /** The node whose stacks show it. */
+  stacksOf: string | undefined;
+  blame?: Blame;
+  filter: Conditions;
+  symptoms: Symptoms | undefined;
+}
+
+export interface Diagnosed extends Summary {
+  diagnosis: Diagnosis;
+}
+
+export function summaryOf(
+  result: TestResult,
+  options: TestOptions,
+  grading: Grading,
+  durationMs: number,
+): Diagnosed {
+  const isValid = result.outcome === "valid";
+  const causes = causesOfTest(result);
+  const mistakes = isValid ? hintsOf(result, causes) : [];
+  const summary = gradedOf(
+    result,
+    options,
+    grading,
+    durationMs,
+    mistakes.length > 0,
+  );
+  const subject = shownSubject(result);
+  const notes = isValid
+    ? [...mistakes, ...warningsOf(result)]
+    : failureNotes(result, subject, causes, options.bin);
+  // The simulator has workloads that programs don't have.
+  const workload = WORKLOADS[options.workload]?.create(options);
+  const claim = () =>
+    workload?.summary(result.history) ?? "no check has failed";
+  const [headline = "", ...problems] = isValid
+    ? [shownText(summary.gap, claim())]
+    : problemLines(result);
+  const [cause, fix] = ["Cause", "Fix"].map((wanted) => {
+    const note = notes.find(({ label }) => label === wanted);
+    return note && { kind: note.kind!, text: note.text };
+  });
+  const { length: inSetUp } = result.setUp ?? [];
+  return {
+    ...summary,
+    hints: isValid
+      ? notes.map(({ text, rows = [] }) => [text, ...rows].join("\n"))
+      : [],
+    diagnosis: {
+      ...{ grade: gradeOf(summary), headline, problems, cause, fix, notes },
+      unchecked: isValid
+        ? missedCases(result).concat(workload?.unchecked ?? [])
+        : [],
+      counts: {
+        requests: summary.figures.operations,
+        messages: inSetUp + result.messageCount,
+        internal: result.messagesBetweenNodes,
+        stored: inSetUp + result.messages.length,
+      },
+      ...evidenceOf(result, summary, subject, causes),
+    },
+  };
+}
+
+/** Returns the problem that a verdict starts with. Wrong output comes before any finding. */
+function shownSubject(result: TestResult): Subject {
+  const facts: Facts = result.faults[0] ?? firstProblemOf(result) ?? {};
+  const problem = { check: "", ...facts };
+  const numbers = problem.operations?.slice(0, MAX_OPERATIONS - 1);
+  const operations = entriesOf(result.history, numbers);
+  return { ...subjectOfTest(result), problem, operations };
+}
+
+function evidenceOf(
+  result: TestResult,
+  summary: Summary,
+  subject: Subject,
+  causes: readonly AnyCause[],
+): Pick<
+  Diagnosis,
+  | "operations"
+  | "marks"
+  | "values"
+  | "stacksOf"
+  | "blame"
+  | "filter"
+  | "symptoms"
+> {
+  const main = mainCauseOf(result, causes);
+  const cause = main ?? causes[0];
+  const suspect = blameOf(result, summary, subject, main);
+  const symptoms = symptomsOf(result, summary, main);
+  const unanswered = firstUnanswered(result, summary.stuck);
+  const numbers = [
+    unanswered,
+    ...subject.operations,
+    ...cause?.operations ?? [],
+  ].flatMap((entry) => entry?.index ?? []);
+  const operations = [...new Set(numbers)].slice(0, MAX_OPERATIONS);
+  const involved = entriesOf(result.history, operations);
+  const slowest = symptoms?.isSlow && summary.traffic?.slowest;
+  const { values = [], keys = [] } = subject.problem;
+  return {
+    operations,
+    marks: slowest
+      ? slowestMarks(slowest)
+      : marksOf(result, { ...subject, cause, blame: suspect.blame, involved }),
+    values: [...values.slice(0, 3), ...keys.slice(0, 1)],
+    stacksOf: (result.outcome === "valid" ? unanswered : firstStuck(result))
+      ?.node,
+    ...suspect,
+    symptoms,
+  };
+}

@@ -1,0 +1,187 @@
+/** Chooses the messages that show a run's first problem or hint. */
+import type { HistoryEntry } from "../checkers/history.ts";
+import type { TestResult } from "../runner/result.ts";
+import { groupBy } from "../util/group_by.ts";
+import { crashOf } from "./analysis/node_error.ts";
+import type { Blame, Mark } from "./analysis/pointers.ts";
+import type { BlamedMessage } from "./analysis/source_lines.ts";
+import { ALL_RULES } from "./causes/programs.ts";
+import {
+  exchangeOf,
+  mark,
+  MAX_EVIDENCE,
+  operationMarks,
+} from "./causes/rule.ts";
+import { missingAddition } from "./detectors/missing_value.ts";
+import type { AnyCause } from "./detectors/programs.ts";
+import type { Route } from "./messages/spread.ts";
+import type { Subject } from "./messages/subject.ts";
+import { isClient, type TracedMessage } from "./messages/table.ts";
+import { MAX_WORD, shown } from "./words/cause_words.ts";
+
+/** The numbers of messages, and of nodes and services, that fit on a laptop's screen. */
+const MAX_MESSAGES = 14;
+const MAX_LANES = 5;
+export const MAX_OPERATIONS = 4;
+/** The number of a node's last inputs, and of its last outputs. */
+const MAX_LAST = 3;
+
+/** A failure, and the conclusions about it so far. */
+interface Failure extends Subject {
+  cause: AnyCause | undefined;
+  blame: Blame | undefined;
+  /** The failed operations, and those that the cause affected. */
+  involved: readonly HistoryEntry[];
+}
+
+/** Returns the marks, by importance. */
+export function marksOf(result: TestResult, failure: Failure): Mark[] {
+  const { cause, table } = failure;
+  const own = cause
+    ? ALL_RULES[cause.kind].marks(cause, failure)
+    : operationMarks(failure);
+  const chosen = choose(result, failure, own);
+  const marks = [
+    ...own,
+    ...cause?.messages.flatMap((one) => mark(one, "evidence")) ?? [],
+    ...[...chosen].flatMap((m) => mark(table.at(m), "context")),
+  ].filter(({ m }) => chosen.has(m));
+  return [...groupBy(marks, ({ m }) => m)].map(([m, same]) => {
+    const message = table.at(m)!;
+    const { role, operation = table.operationOf(message)?.index } = same[0]!;
+    const label = [
+      defectOf(message, failure),
+      ...new Set(same.map(({ label }) => label)),
+      message.lost && message.arrivals === 0 && "lost",
+    ].filter(Boolean).join(", ");
+    return { m, role, label: label || undefined, operation };
+  });
+}
+
+/** Says what is wrong with a client's request, or with its reply. */
+function defectOf(message: TracedMessage, subject: Subject): string | false {
+  const entry = subject.table.operationOf(message);
+  if (entry === undefined) return false;
+  const name = `operation ${entry.index}`;
+  if (message.dest === entry.node) {
+    return !!entry.unanswered && "no reply in time";
+  }
+  const add = missingAddition(subject);
+  return add && entry === subject.operations[0]
+    ? `lacks the value ${shown(add.value, MAX_WORD)}`
+    : entry !== add && subject.operations.includes(entry) && name;
+}
+
+/** Takes groups of messages in the order of their importance, as long as they fit. */
+function choose(
+  result: TestResult,
+  failure: Failure,
+  own: readonly Mark[],
+): Set<number> {
+  const { cause, table, history, blame } = failure;
+  let chosen = new Set<number>();
+  const add = (group: readonly number[]) => {
+    const more = new Set([...chosen, ...group]);
+    if (more.size > MAX_MESSAGES) return;
+    const ends = endsOf([...more].map((m) => table.at(m)!));
+    if (ends.filter((id) => !isClient(id)).length <= MAX_LANES) chosen = more;
+  };
+  const alone = ({ m }: { m: number }) => [m];
+  const withClient = (entry: HistoryEntry) =>
+    [table.requestOf(entry) ?? []].flat().flatMap(exchangeOf);
+  const calls = (entry: HistoryEntry) =>
+    table.callsOf(entry).flatMap(exchangeOf);
+  const racing = racingOperations(result, failure.involved);
+  const operations = [...racing, ...failure.involved];
+  const isFlood = cause && ALL_RULES[cause.kind].code === "frequent";
+  const evidence = (cause?.messages ?? []).slice(0, MAX_EVIDENCE).map(
+    isFlood ? alone : exchangeOf,
+  );
+  // Further messages of one role and type probably come from the same line of code.
+  const leading = groupBy(
+    own.filter(hasLine),
+    ({ m, role }) => `${role} ${table.at(m)!.body.type}`,
+  );
+  [
+    ...lastOf(errorOf(result), failure).map(alone),
+    ...evidence.slice(0, 2),
+    ...[...leading.values()].map(([first]) => alone(first!)),
+    ...operations.map(withClient),
+    ...evidence.slice(2),
+    ...operations.map(calls),
+    ...own.map(alone),
+  ].forEach(add);
+  // Unless a cause has its messages, any part of a shrunken run may matter.
+  const isExplained = racing.length > 0 ||
+    cause?.messages.length && ALL_RULES[cause.kind].label;
+  if (result.isShort && result.outcome !== "valid" && !isExplained) {
+    const all = table.messages.slice(result.setUp?.length);
+    add(all.flatMap(alone));
+    all.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS).map(alone).forEach(
+      add,
+    );
+    for (const entry of history.slice(0, MAX_MESSAGES)) {
+      add([...withClient(entry), ...calls(entry)]);
+    }
+  }
+  if (chosen.size === 0) lastOf(blame, failure).map(alone).forEach(add);
+  return chosen;
+}
+
+/** Whether the line of code that sent a marked message is worth showing. */
+export function hasLine(
+  mark: Mark,
+): mark is Mark & Pick<BlamedMessage, "role"> {
+  return mark.role !== "evidence" && mark.role !== "context";
+}
+
+/** Returns the senders and receivers of some messages. */
+export function endsOf(messages: readonly TracedMessage[]): string[] {
+  return [...new Set(messages.flatMap(({ src, dest }) => [src, dest]))];
+}
+
+/** Returns the operations of a race: the involved ones, or else those that a node was serving while a thread waited. */
+function racingOperations(
+  { threadSwitch, history }: TestResult,
+  involved: readonly HistoryEntry[],
+): HistoryEntry[] {
+  const { node, waits = [] } = threadSwitch?.place ?? {};
+  const own = history.filter((one) => one.node === node && !one.final);
+  const groups = waits.map(({ fromMs, untilMs }) =>
+    own.filter((one) => one.invokedAt <= untilMs && fromMs <= one.completedAt)
+  );
+  const group = [own.filter((one) => involved.includes(one)), ...groups].find((
+    { length },
+  ) => length > 1) ?? groups[0] ?? [];
+  return group.slice(0, MAX_OPERATIONS);
+}
+
+type Moment = Pick<Blame, "node" | "atMs"> | undefined;
+
+/** Returns the moment of a crash, an uncaught error or a rejected output. */
+function errorOf(result: TestResult): Moment {
+  const { atUs, nodes } = result.faults[0] ?? {};
+  return crashOf(result) ?? result.threadError ??
+    (atUs === undefined ? undefined : { node: nodes![0]!, atMs: atUs / 1000 });
+}
+
+/** Returns the last messages that a node got until a moment, the latest first, and then those that it sent. */
+function lastOf(moment: Moment, subject: Subject): TracedMessage[] {
+  const { table: { messages }, isTruncated } = subject;
+  if (moment === undefined) return [];
+  const { node } = moment;
+  const ms = Math.round(moment.atMs * 1000) / 1000;
+  // The last of the kept messages need not be the node's last.
+  if (isTruncated && ms > (messages.at(-1)?.sentMs ?? 0)) return [];
+  return [
+    messages.filter(({ dest, arrivedMs }) => dest === node && arrivedMs <= ms)
+      .sort((a, b) => a.arrivedMs - b.arrivedMs),
+    messages.filter(({ src, sentMs }) => src === node && sentMs <= ms),
+  ].flatMap((all) => all.slice(-MAX_LAST).reverse());
+}
+
+/** Marks the longest step of a value's route. */
+export function slowestMarks({ hops }: Route): Mark[] {
+  return hops.toSorted((a, b) => b.keptMs + b.travelMs - a.keptMs - a.travelMs)
+    .slice(0, 1).map(({ m }) => ({ m, role: "slow" }));
+}

@@ -1,0 +1,116 @@
+/** The statements below the headline of a run that is not valid. */
+import { runtimeAt } from "../process/stack_signals.ts";
+import { USAGE } from "../runner/log_errors.ts";
+import type { TestResult } from "../runner/result.ts";
+import { allAdvice } from "../runtimes/runtimes.ts";
+import { exitOf } from "./analysis/node_error.ts";
+import { remedyOf } from "./analysis/remedies.ts";
+import { firstStuck } from "./analysis/stuck.ts";
+import { ALL_RULES } from "./causes/programs.ts";
+import type { AnyCause } from "./detectors/programs.ts";
+import type { Subject } from "./messages/subject.ts";
+import { evidenceLines, type TimeFormat } from "./words/cause_lines.ts";
+import { preciseSeconds, seconds, textOf } from "./words/cause_words.ts";
+import { fixNotes, fixText } from "./words/fix_words.ts";
+import type { Note } from "./words/note.ts";
+import { switchNote } from "./words/switch_lines.ts";
+import {
+  raceLines,
+  stacksLines,
+  threadErrorNotes,
+} from "./words/thread_lines.ts";
+
+/** The advice for a program that has printed its usage. */
+export const HOW_TO_PASS =
+  "To pass arguments or variables, test one challenge at a time: gyre test 1 --bin PROGRAM --env NAME=VALUE -- ARGUMENTS";
+
+const DATA_RACE =
+  "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them.";
+const OTHER_RACE = "a data race, which may be a separate bug.";
+
+export function failureNotes(
+  result: TestResult,
+  subject: Subject,
+  causes: readonly AnyCause[],
+  bin: string,
+): Note[] {
+  const { isShort, threadSwitch, looping } = result;
+  const usesLibrary = result.causes !== undefined;
+  const stacks = firstStuck(result);
+  // Bare evidence must come directly below the problem that it illustrates.
+  const rank = ({ kind }: AnyCause) =>
+    ALL_RULES[kind].label === "Hint" ? 2 : ALL_RULES[kind].label ? 1 : 0;
+  return [
+    ...causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) =>
+      // A short run has a whole timeline in place of the evidence.
+      isShort
+        ? causeNotes(cause, preciseSeconds, [], usesLibrary)
+        : causeNotes(cause, seconds, evidenceLines(cause, seconds))
+    ),
+    ...threadSwitch ? [switchNote(threadSwitch)] : [],
+    ...threadErrorNotes(result),
+    ...languageNotes(result, causes, bin),
+    ...adviceNotes(result, subject),
+    ...stacks ? [{ text: "", evidence: stacksLines(stacks, looping) }] : [],
+    ...raceNotes(result, subject),
+  ];
+}
+
+/** Returns the statement of a cause, and its fix. */
+export function causeNotes(
+  cause: AnyCause,
+  timeOf: TimeFormat = seconds,
+  evidence: readonly string[] = [],
+  usesLibrary = false,
+): Note[] {
+  const { kind, isUnrelated, remedy } = cause;
+  const { label, words } = ALL_RULES[kind];
+  if (label === undefined) return [{ kind, text: "", evidence }];
+  if (label === "Hint") return [hintOf(cause)];
+  const text = `${textOf(words(cause), timeOf)}.`;
+  return [
+    { label: isUnrelated ? "Seen" : label, kind, text, evidence },
+    ...fixNotes(remedy, usesLibrary),
+  ];
+}
+
+/** Describes a cause and its fix in one line. */
+export function hintOf(cause: AnyCause): Note {
+  const { kind, remedy } = cause;
+  const sentence = textOf(ALL_RULES[kind].words(cause), seconds);
+  const fix = remedy ? ` Fix: ${fixText(remedy)}.` : "";
+  return { label: "Hint", kind, text: `${sentence}.${fix}` };
+}
+
+/** Names a pitfall of the program's own language. */
+function languageNotes(
+  { faults }: TestResult,
+  causes: readonly AnyCause[],
+  bin: string,
+): Note[] {
+  const pitfall = faults[0]?.pitfall ??
+    (causes.some(({ kind }) => kind === "rounded-id") && "rounding");
+  const text = pitfall && runtimeAt(bin)?.advice?.[pitfall];
+  return text ? [{ label: "Hint", text }] : [];
+}
+
+/** Returns the fix for a mistake that the problem itself names. */
+function adviceNotes(result: TestResult, subject: Subject): Note[] {
+  const { problem: { kind, nodes }, history } = subject;
+  const crash = exitOf(result)?.text ?? "";
+  if (history.length === 0 && USAGE.test(crash)) return [{ text: HOW_TO_PASS }];
+  // A node that never answered "init" may have caught its error, and logged it.
+  const error = kind === "no-set-up" ? result.warnings[nodes![0]!] : crash;
+  const [fix] = allAdvice("fixFor").flatMap((find) => find(error ?? "") ?? []);
+  return fix
+    ? [{ label: "Fix", kind: "known-error", text: `${fix}.` }]
+    : fixNotes(remedyOf(result, subject));
+}
+
+function raceNotes(result: TestResult, { problem }: Subject): Note[] {
+  const race = { kind: "data-race", evidence: raceLines(result) };
+  if (race.evidence.length === 0) return [];
+  return problem.kind === race.kind
+    ? [{ ...race, label: "Cause", text: DATA_RACE }]
+    : [{ ...race, label: "Also", text: OTHER_RACE }];
+}

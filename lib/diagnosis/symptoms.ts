@@ -1,0 +1,101 @@
+/** Decides which lines a failure needs, and whether a repeat has failed in the same way. */
+import type { FindingKind } from "../checkers/facts.ts";
+import { isNeverAnswered } from "../runner/resend.ts";
+import type { TestResult } from "../runner/result.ts";
+import { messagesPerRequest } from "./analysis/figures.ts";
+import { exitOf } from "./analysis/node_error.ts";
+import {
+  firstProblemOf,
+  natureOf,
+  problemsOf,
+  silentNode,
+} from "./analysis/problems.ts";
+import { ALL_RULES } from "./causes/programs.ts";
+import type { AnyCause } from "./detectors/programs.ts";
+import { STORM_PER_REQUEST } from "./detectors/storm.ts";
+import type { Summary } from "./summary.ts";
+
+/** The problems in which something has failed to happen. */
+const OMISSIONS: readonly (FindingKind | undefined)[] = [
+  "missing-values",
+  "kept-callback",
+  "wrong-sum",
+  "disagreement",
+  "stale-read",
+  "none-succeeded",
+];
+
+export interface Symptoms {
+  /** Runs that fail in the same way have the same key. */
+  key: string;
+  /** Whether the nodes sent too many messages. */
+  isFlood?: boolean;
+  /** Whether something has failed to happen. */
+  isOmission?: boolean;
+  /** Whether that is the removal of a callback. */
+  keepsCallback?: boolean;
+  /** The node that has stopped answering. */
+  silent?: string;
+  /** Whether a value has spread too slowly. */
+  isSlow?: boolean;
+}
+
+/** Returns `undefined` if the run shows no mistake of a node. */
+export function symptomsOf(
+  result: TestResult,
+  summary: Summary,
+  cause: AnyCause | undefined,
+): Symptoms | undefined {
+  const { outcome, faults, looping } = result;
+  const missed = summary.limits.filter(({ met, doubtful }) =>
+    !met && !doubtful
+  );
+  if (missed.length > 0) {
+    return missed.some(({ figure }) => figure === "messagesPerOperation")
+      ? { key: "message limit", isFlood: true }
+      : { key: "latency limit", isSlow: true };
+  }
+  if (!summary.stuck && (summary.passed || summary.undecided)) return undefined;
+  const code = cause ? ALL_RULES[cause.kind].code : "stuck";
+  const problem = firstProblemOf(result);
+  const isCutShort = outcome === "unknown" && !problem;
+  if (
+    outcome !== "valid" && code === "frequent" ||
+    isCutShort && messagesPerRequest(result) >= STORM_PER_REQUEST
+  ) {
+    return { key: "flood", isFlood: true };
+  }
+  if (faults.length > 0) return { key: natureOf(result) };
+  if (isCutShort && looping) return { key: "silence", silent: looping };
+  const silent = summary.stuck?.nodes[0] ?? silentNode(result);
+  // Other causes mean that the node did reply, but in the wrong way.
+  if (
+    silent && code === "stuck"
+  ) {
+    return { key: "silence", silent: looping ?? silent, isOmission: !looping };
+  }
+  if (problem === undefined || problem.kind === "unchecked") return undefined;
+  const isOmission = !silent && code !== "senders" &&
+    OMISSIONS.includes(problem.kind);
+  const stuck = result.history.find((one) => one.final && isNeverAnswered(one));
+  return {
+    key: `${problem.kind} ${cause?.kind} ${natureOf(result)}`,
+    isOmission,
+    keepsCallback: problem.kind === "kept-callback",
+    ...stuck && !silent && { silent: stuck.node },
+  };
+}
+
+/** Whether a verdict already has the lines of a crash, a race, a deadlock or a loop. */
+export function hasLines(result: TestResult, { silent }: Symptoms): boolean {
+  const { threadSwitch, threadError, looping, stacks = [] } = result;
+  const isShown = stacks.some(({ node, waits, threads, running = threads }) =>
+    node === silent &&
+    (node === looping ? running.length > 0 : waits.some(({ isLock }) => isLock))
+  );
+  return isShown || threadSwitch?.place !== undefined ||
+    silent !== undefined && silent === threadError?.node ||
+    problemsOf(result)[0]?.kind === "data-race" ||
+    // Gyre itself ends a node that loops.
+    exitOf(result) !== undefined && looping === undefined;
+}

@@ -1,0 +1,88 @@
+/** The problems of a run in words. */
+import type { Finding, HistoryEntry } from "../../checkers/history.ts";
+import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
+import type { Fault } from "../../runner/network.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { canonical } from "../../util/canonical.ts";
+import { plural } from "../../util/plural.ts";
+import { problemsOf, silentNode } from "../analysis/problems.ts";
+import { MAX_LINE } from "./cause_words.ts";
+
+/** The maximum number of problems, and of hints from checks. */
+export const MAX_SHOWN = 5;
+
+/**
+ * Returns the lines that describe a run's problems. Rejected output comes
+ * before the checkers' findings, because it loses replies and so may have
+ * caused them.
+ */
+export function problemLines(result: TestResult): string[] {
+  const { failure, faults, history, warnings } = result;
+  const problems = problemsOf(result);
+  const [first] = problems;
+  const isCrash = failure !== undefined && first === undefined;
+  const lines = [
+    ...isCrash ? [failure] : [],
+    ...rejectionsOf(faults).flat(),
+    ...first?.check === "set" && first.kind === "missing-values"
+      ? [describeMissing(first, history)]
+      : listOf(problems.filter(({ check }) => check !== OUTPUT_CHECK)),
+    ...result.outcome === "invalid" && failure !== undefined
+      ? [
+        `The test ended early (${failure}), so only the replies until then were checked.`,
+      ]
+      : [],
+  ];
+  const isUnanswered = first?.kind === "no-final-read" || silentNode(result);
+  const node = [first?.nodes?.[0] ?? "", ...Object.keys(warnings)].find((id) =>
+    id in warnings
+  );
+  if (isUnanswered && node !== undefined && !result.threadError) {
+    lines.push(`The log of ${node}: ${warnings[node]!.slice(0, MAX_LINE)}`);
+  }
+  return lines;
+}
+
+/** Returns the texts of the first problems, and the number of the others. */
+function listOf(problems: readonly Finding[]): string[] {
+  const own = problems.filter(({ unlisted }) => unlisted === undefined);
+  const texts = [...new Set(own.map(({ text }) => text))];
+  const shown = texts.slice(0, MAX_SHOWN);
+  const others = texts.length - shown.length +
+    problems.reduce((sum, { unlisted = 0 }) => sum + unlisted, 0);
+  // A text can have several lines: it may list a cycle, or come from a user's
+  // own check. Drop trailing colons, as callers end the first line with a period.
+  const lines = shown.flatMap((text) => text.split(/:?\n/));
+  return others > 0
+    ? [...lines, `and ${plural(others, "other problem")}`]
+    : lines;
+}
+
+function describeMissing(
+  { nodes, values = [], operations = [] }: Finding,
+  history: readonly HistoryEntry[],
+): string {
+  const adds = history.filter(({ f, status }) =>
+    f === "add" && status === "ok"
+  );
+  const read = history.find(({ index }) => index === operations[0]);
+  const who = read?.final === false
+    ? `no final read succeeded, so the last other one counts: operation ${read.index}, a read of ${read.node},`
+    : nodes![0];
+  const acknowledged = new Set(adds.map(({ value }) => canonical(value)));
+  // A value also counts once a read has returned it.
+  const what = values.every((value) => acknowledged.has(canonical(value)))
+    ? `${values.length} of ${plural(adds.length, "acknowledged message")}`
+    : `${plural(values.length, "message")} that had been acknowledged or read`;
+  return `${who} is missing ${what}, for example ${canonical(values[0])}`;
+}
+
+/** Describes the first rejected output of each kind, followed by the line that the node printed. */
+export function rejectionsOf(faults: readonly Fault[]): string[][] {
+  return [...new Set(faults.map(({ kind }) => kind))].map((kind) => {
+    const group = faults.filter((fault) => fault.kind === kind);
+    const [{ text, line }] = group as [Fault];
+    const more = group.length > 1 ? ` (${group.length} times)` : "";
+    return [text + more, ...line === "" ? [] : [line.slice(0, MAX_LINE)]];
+  });
+}
