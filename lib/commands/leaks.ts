@@ -1,9 +1,11 @@
 /** `gyre leaks`: finds leaked callbacks in any program. */
 import process from "node:process";
+import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
+import type { ChosenChallenge } from "../diagnosis/summary.ts";
 import { THRESHOLDS } from "../leaks/by_line/thresholds.ts";
-import type { LeakOptions } from "../leaks/sample.ts";
 import { findLeaks } from "../leaks/find_leaks.ts";
 import { saveLeaks } from "../leaks/report.ts";
+import type { LeakOptions } from "../leaks/sample.ts";
 import type { LeakResult, NoVerdict } from "../leaks/verdict.ts";
 import { progressText, verdictLines } from "../leaks/words.ts";
 import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
@@ -11,11 +13,9 @@ import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
-import type { Invocation } from "../report/pages/first_screen.ts";
-import { withStore } from "../report/terminal/command_result.ts";
-import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
+import { type Invocation, invocationOf } from "../report/pages/first_screen.ts";
 import { createStore, LEAK_GRADES } from "../report/store/store.ts";
-import type { ChosenChallenge } from "../diagnosis/summary.ts";
+import { withStore } from "../report/terminal/command_result.ts";
 import type { TestOptions } from "../runner/options.ts";
 import { sourceAt } from "../runtimes/source.ts";
 import {
@@ -28,6 +28,7 @@ import {
 import { deferred } from "../util/deferred.ts";
 import { onAbort } from "../util/on_abort.ts";
 import { quoted } from "../util/shell.ts";
+import { withSeed } from "./challenges/arguments.ts";
 import type {
   ChallengeCommand,
   Request,
@@ -36,11 +37,10 @@ import type {
   TaskResult,
   Workshop,
 } from "./challenges/command.ts";
-import { withSeed } from "./challenges/arguments.ts";
 import { COMMANDS, type Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
-import { NO_WORDS, randomSeed, testCommandOf } from "./test_options.ts";
 import { TEST } from "./test_flags.ts";
+import { NO_WORDS, randomSeed, testCommandOf } from "./test_options.ts";
 import { typedCommand } from "./typed_command.ts";
 
 /**
@@ -156,12 +156,7 @@ async function prepare(
   { warn, build, gyre }: Workshop,
 ): Promise<Task<Experiment>> {
   const { parsed, args } = request;
-  const invocation = {
-    gyre,
-    program: parsed.values.bin,
-    env: Object.fromEntries(request.parsed.values.env),
-    startedMs: Date.now(),
-  };
+  const invocation = invocationOf(gyre, parsed.values.bin, parsed.values.env);
   const flags = { ...givenValues(parsed), "virtual-time": true };
   const { source, challenge, hasDefaultWorkload, options, warnings } =
     testCommandOf(flags, request);

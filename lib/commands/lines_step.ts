@@ -42,8 +42,8 @@ export async function linesStep(
   repeater: Repeater,
   { isRow, signal }: RunContext,
 ): Promise<Pick<TaskResult<never>, "addLines" | "forLines">> {
-  const { options: { bin, named }, needsRepeat } = test;
-  if (!named || signal.aborted || !needsRepeat) return {};
+  const { options: { bin, named }, stored: { diagnosis } } = test;
+  if (!named || signal.aborted || !diagnosis.needsLines) return {};
   if (!isRow) {
     return {
       addLines: (context) => addLines(directory, test, repeater, context),

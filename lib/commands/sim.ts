@@ -1,7 +1,7 @@
 /** `gyre sim`: searches many short runs for a failure. */
 import process from "node:process";
 import { summaryOf } from "../diagnosis/diagnose.ts";
-import type { Invocation } from "../report/pages/first_screen.ts";
+import { type Invocation, invocationOf } from "../report/pages/first_screen.ts";
 import type { Grade } from "../report/terminal/command_result.ts";
 import { NodeEngine } from "../search/nodes/engine.ts";
 import { prepareNode } from "../search/nodes/prepare.ts";
@@ -71,13 +71,8 @@ export function sim(
     gyre,
     exitCodes: EXIT_CODES,
     async prepare(request, workshop) {
-      const { bin, node } = request.parsed.values;
-      const invocation = {
-        gyre: workshop.gyre,
-        program: bin ?? node,
-        startedMs: Date.now(),
-        env: Object.fromEntries(request.parsed.values.env),
-      };
+      const { bin, node, env } = request.parsed.values;
+      const invocation = invocationOf(workshop.gyre, bin ?? node, env);
       const prepared = request.parsed.given.includes("bin")
         ? await forProgram(request, workshop)
         : await forNodes(request);
@@ -116,8 +111,8 @@ async function search(
 ): Promise<TaskResult<SimOptions>> {
   const { signal, isRow } = context;
   const cleanUps = [() => workers.end(), onAbort(signal, () => workers.end())];
-  const commandWith = (flags: Record<string, string | undefined>) =>
-    `${program} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
+  const commandWith = (flags: RunRecord["flags"], start = program) =>
+    `${start} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
   try {
     const engine = await start(context, cleanUps);
     if ("refusal" in engine) {
@@ -145,7 +140,11 @@ async function search(
     const result = await search.run();
     const { record } = search;
     if (record === undefined) return result;
-    const repeater = repeaterOf(record, result, program);
+    const repeater = repeaterOf(
+      record,
+      result,
+      commandWith(record.flags, "sim"),
+    );
     return {
       ...result,
       ...await linesStep(
@@ -177,14 +176,13 @@ function progressOf({ progress, note }: RunContext): (text: string) => void {
   };
 }
 
-/** @param program The words before the arguments in the command that repeats the run. */
 function repeaterOf(
   { test, demands }: RunRecord,
   { json, lines: verdict }: SearchResult,
-  program: string,
+  args: string,
 ): Repeater {
   return {
-    args: `sim${test.stored.command.slice(program.length)}`,
+    args,
     play: async (options, machine, watch) =>
       (await playRun(options as ScriptedRun, demands, machine, watch)).result,
     grade: (repeat) => summaryOf(repeat, test.options, SHORT_GRADING, 0),

@@ -1,7 +1,6 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
 import { join, parse } from "node:path";
 import process from "node:process";
-import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
 import { summaryOf } from "../diagnosis/diagnose.ts";
 import {
   gradeOf,
@@ -10,7 +9,6 @@ import {
   shadeOf,
 } from "../diagnosis/summary.ts";
 import { leadOf } from "../inspect/lead.ts";
-import { needsLines } from "../lines/find_lines.ts";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { staysFree } from "../process/capacity.ts";
 import type { Machine } from "../process/machine.ts";
@@ -18,7 +16,7 @@ import { lackOfNative } from "../process/native/open.ts";
 import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
 import { system } from "../process/system/system.ts";
-import type { Invocation } from "../report/pages/first_screen.ts";
+import { type Invocation, invocationOf } from "../report/pages/first_screen.ts";
 import { saveTest } from "../report/store/save.ts";
 import { createStore, isDiskFull, lastRun } from "../report/store/store.ts";
 import { countFrom, TimedLogs } from "../report/store/timed_logs.ts";
@@ -109,12 +107,7 @@ async function prepare(
   { warn, build, gyre }: Workshop,
 ): Promise<Task<GradedTest>> {
   const { parsed, args } = request;
-  const invocation = {
-    gyre,
-    program: parsed.values.bin,
-    startedMs: Date.now(),
-    env: Object.fromEntries(request.parsed.values.env),
-  };
+  const invocation = invocationOf(gyre, parsed.values.bin, parsed.values.env);
   if (parsed.values.date !== undefined && !parsed.values["virtual-time"]) {
     throw new UsageError("--date needs --virtual-time");
   }
@@ -212,11 +205,7 @@ async function run(
     ...canShrink(result, options) && { sim, run: directory },
   };
   const repeat = `${gyre} test ${withSeed(grading.args, summary)}`;
-  const needsRepeat = needsLines(result, summary);
-  const ended = {
-    ...{ stored, result, options, logs },
-    ...{ invocation, repeat, lead, needsRepeat },
-  };
+  const ended = { stored, result, options, logs, invocation, repeat, lead };
   const verdict = await withStore({
     grade,
     shade: shadeOf(summary),
@@ -225,7 +214,7 @@ async function run(
     lines,
     json: stored,
     repeat: `add --seed ${options.seed}${date}`,
-    nodeError: summary.passed ? undefined : nodeErrorOf(result),
+    nodeError: summary.diagnosis.nodeError,
     lead,
   }, async () => {
     await saveTest(directory, ended);

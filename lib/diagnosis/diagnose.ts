@@ -1,25 +1,27 @@
 /** Turns a finished run of either engine into plain data. All outputs only render that. */
 import type { Facts } from "../checkers/facts.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
+import { Exercised } from "../runner/exercised.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
+import { type NodeError, nodeErrorOf } from "./analysis/node_error.ts";
 import type { Blame, Conditions, Mark } from "./analysis/pointers.ts";
 import { firstProblemOf } from "./analysis/problems.ts";
 import { firstStuck, firstUnanswered } from "./analysis/stuck.ts";
 import { blameOf } from "./blame.ts";
 import type { AnyCause } from "./detectors/programs.ts";
-import { hintsOf, warningsOf } from "./hints.ts";
+import { cautionsOf, hint, hintsOf, replicationHints } from "./hints.ts";
 import { marksOf, MAX_OPERATIONS, slowestMarks } from "./marks.ts";
 import { entriesOf, type Subject } from "./messages/subject.ts";
 import { failureNotes } from "./notes.ts";
 import { gradedOf, gradeOf, type Grading, type Summary } from "./summary.ts";
-import { type Symptoms, symptomsOf } from "./symptoms.ts";
+import { hasLines, type Symptoms, symptomsOf } from "./symptoms.ts";
 import { causesOfTest, mainCauseOf, subjectOfTest } from "./test_causes.ts";
 import { missedCases, shownText } from "./words/gap_words.ts";
 import type { Note } from "./words/note.ts";
 import { problemLines } from "./words/problem_words.ts";
 
-export interface Diagnosis {
+export interface Diagnosis extends Clues {
   /** The outcome that the exit code shows. */
   grade: TestResult["outcome"];
   /** The first problem, or else what the run has shown. It has no full stop. */
@@ -30,11 +32,17 @@ export interface Diagnosis {
   cause: Pick<Note, "kind" | "text"> | undefined;
   fix: Diagnosis["cause"];
   notes: readonly Note[];
+  /** The crash or uncaught error in a run that did not pass. */
+  nodeError: NodeError | undefined;
   /** The requirements of the workload that a valid run has not checked. */
   unchecked: readonly string[];
   /** These include the set-up. `internal` messages have no client, and `stored` ones are in `messages.jsonl`. */
   counts: Record<"requests" | "messages" | "internal" | "stored", number>;
-  /** The operations and the messages that show the first problem or hint, by importance. */
+}
+
+/** The parts of a run that show its first problem or hint. */
+interface Clues {
+  /** The operations and the messages, by importance. */
   operations: readonly number[];
   marks: readonly Mark[];
   /** The keys and values that it concerns. */
@@ -44,6 +52,8 @@ export interface Diagnosis {
   blame?: Blame;
   filter: Conditions;
   symptoms: Symptoms | undefined;
+  /** Whether a repeat could add lines of the user's code. */
+  needsLines: boolean;
 }
 
 export interface Diagnosed extends Summary {
@@ -68,7 +78,11 @@ export function summaryOf(
   );
   const subject = shownSubject(result);
   const notes = isValid
-    ? [...mistakes, ...warningsOf(result)]
+    ? [
+      ...mistakes,
+      ...cautionsOf(result),
+      ...hint("replication", replicationHints(new Exercised().add(result))),
+    ]
     : failureNotes(result, subject, causes, options.bin);
   // The simulator has workloads that programs don't have.
   const workload = WORKLOADS[options.workload]?.create(options);
@@ -89,6 +103,7 @@ export function summaryOf(
       : [],
     diagnosis: {
       ...{ grade: gradeOf(summary), headline, problems, cause, fix, notes },
+      nodeError: summary.passed ? undefined : nodeErrorOf(result),
       unchecked: isValid
         ? missedCases(result).concat(workload?.unchecked ?? [])
         : [],
@@ -98,7 +113,7 @@ export function summaryOf(
         internal: result.messagesBetweenNodes,
         stored: inSetUp + result.messages.length,
       },
-      ...evidenceOf(result, summary, subject, causes),
+      ...cluesOf(result, summary, subject, causes),
     },
   };
 }
@@ -112,21 +127,12 @@ function shownSubject(result: TestResult): Subject {
   return { ...subjectOfTest(result), problem, operations };
 }
 
-function evidenceOf(
+function cluesOf(
   result: TestResult,
   summary: Summary,
   subject: Subject,
   causes: readonly AnyCause[],
-): Pick<
-  Diagnosis,
-  | "operations"
-  | "marks"
-  | "values"
-  | "stacksOf"
-  | "blame"
-  | "filter"
-  | "symptoms"
-> {
+): Clues {
   const main = mainCauseOf(result, causes);
   const cause = main ?? causes[0];
   const suspect = blameOf(result, summary, subject, main);
@@ -151,5 +157,6 @@ function evidenceOf(
       ?.node,
     ...suspect,
     symptoms,
+    needsLines: !!symptoms && !hasLines(result, symptoms),
   };
 }

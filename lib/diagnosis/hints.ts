@@ -1,6 +1,7 @@
 /** The problems of a valid test: real bugs and risks that Maelstrom overlooks. */
-import { Exercised } from "../runner/exercised.ts";
+import type { Exercised } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
+import { groupBy } from "../util/group_by.ts";
 import { listed } from "../util/listed.ts";
 import type { AnyCause } from "./detectors/programs.ts";
 import { hangLines } from "./hang_hint.ts";
@@ -15,7 +16,7 @@ export const NOTHING_CUT =
   "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.";
 
 /** The lines of a hint: a sentence, and then any evidence, such as a node's output. */
-export type Hint = readonly string[];
+type Hint = readonly string[];
 
 /** Returns the hints that show a mistake in a valid test. They fail it with `--strict`. */
 export function hintsOf(
@@ -23,42 +24,31 @@ export function hintsOf(
   causes: readonly AnyCause[],
 ): Note[] {
   return [
-    ...rejectionsOf(result.faults).flatMap(hintNotes),
+    ...rejectionsOf(result.faults).flatMap((lines) => hint("output", lines)),
     ...causes.map(hintOf),
-    ...checkHints(result).flatMap((text) => hintNotes(text.split("\n"))),
-    ...hintNotes(unindented(raceLines(result))),
+    ...checkHints(result).slice(0, MAX_SHOWN),
+    ...hint("final-read", finalReadHint(result)),
+    ...hint("data-race", unindented(raceLines(result))),
   ];
 }
 
-/** Returns the other hints of a valid test. */
-export function warningsOf(result: TestResult): Note[] {
-  return [
-    ...[...cautionsOf(result)].flatMap(([kind, hint]) =>
-      hintNotes(hint).map((note) => ({ ...note, kind }))
-    ),
-    ...hintNotes(replicationHints(new Exercised().add(result))),
-  ];
-}
-
-function hintNotes([text, ...rows]: Hint): Note[] {
-  return text ? [{ label: "Hint", text, rows }] : [];
+export function hint(kind: string, [text, ...rows]: Hint): Note[] {
+  return text ? [{ label: "Hint", kind, text, rows }] : [];
 }
 
 /**
- * Returns the hints that are only warnings, by kind. They don't prove a
+ * Returns the hints that are only warnings. They don't prove a
  * mistake, so they don't fail a test even with `--strict`, unless `stuckOf`
  * finds a node.
  */
-export function cautionsOf(result: TestResult): Map<string, Hint> {
+export function cautionsOf(result: TestResult): Note[] {
+  const { threadError: error } = result;
   const hang = hangLines(result);
-  const kinds = {
-    heldBack: heldBackHint(result),
-    threadError: result.threadError
-      ? [threadErrorText(result.threadError)]
-      : [],
-    stuck: hang.length > 0 ? hang : blockedHint(result),
-  };
-  return new Map(Object.entries(kinds).filter(([, hint]) => hint.length > 0));
+  return [
+    ...hint("held-back", heldBackHint(result)),
+    ...hint("thread-error", error ? [threadErrorText(error)] : []),
+    ...hint("stuck", hang.length > 0 ? hang : blockedHint(result)),
+  ];
 }
 
 /**
@@ -101,25 +91,21 @@ function heldBackHint({ heldBack }: TestResult): Hint {
   ];
 }
 
-/**
- * Returns the first problem found by each check that is stricter than
- * Maelstrom's, and a hint if final reads failed.
- */
-function checkHints({ hints, history }: TestResult): string[] {
-  const texts = hints.filter(({ check }, i) =>
-    hints.findIndex((other) => other.check === check) === i
-  ).map(({ text }) => text);
+/** Returns the first problem found by each check that is stricter than Maelstrom's. */
+export function checkHints({ hints }: TestResult, ending = ""): Note[] {
+  return [...groupBy(hints, ({ check }) => check)].flatMap(([check, [first]]) =>
+    hint(check, (first!.text + ending).split("\n"))
+  );
+}
+
+function finalReadHint({ history }: TestResult): Hint {
   const refused = history.filter(({ final, f, status }) =>
     final && f === "read" && status !== "ok"
   );
   const nodes = [...new Set(refused.map(({ node }) => node))].sort();
-  if (nodes.length > 0) {
-    const reads = nodes.length === 1 ? "its last read" : "their last reads";
-    texts.push(
-      `${listed(nodes)} ${
-        refused[0]!.code === undefined ? "did not answer" : "failed"
-      } ${reads}: ${refused[0]!.error ?? "no reply"}`,
-    );
-  }
-  return texts.slice(0, MAX_SHOWN);
+  if (nodes.length === 0) return [];
+  const { code, error = "no reply" } = refused[0]!;
+  const verb = code === undefined ? "did not answer" : "failed";
+  const reads = nodes.length === 1 ? "its last read" : "their last reads";
+  return [`${listed(nodes)} ${verb} ${reads}: ${error}`];
 }

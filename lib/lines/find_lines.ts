@@ -8,7 +8,7 @@ import type {
 } from "../diagnosis/analysis/source_lines.ts";
 import { FLOOD_RULES } from "../diagnosis/causes/floods.ts";
 import type { Diagnosed, Diagnosis } from "../diagnosis/diagnose.ts";
-import { hasLines, type Symptoms } from "../diagnosis/symptoms.ts";
+import type { Symptoms } from "../diagnosis/symptoms.ts";
 import type { Machine } from "../process/machine.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { firstLine, isWebAssembly } from "../process/program_file.ts";
@@ -55,12 +55,6 @@ class NoLines extends Error {
     super(lack.kind);
     this.lack = lack;
   }
-}
-
-/** Whether a repeat could add lines to a verdict. */
-export function needsLines(result: TestResult, summary: Diagnosed): boolean {
-  const { symptoms } = summary.diagnosis;
-  return symptoms !== undefined && !hasLines(result, symptoms);
 }
 
 /** Returns the reason why a program can't be observed on this machine, if there is one. */

@@ -145,7 +145,7 @@ function handlesError(
       one <= lastLine && outline.parent(one) === outline.parent(line)
     )
     .map((one) => outline.text(one));
-  // Ordinary code checks for errors, too.
+  // An `if` only tests for an error, which ordinary code does as well.
   const reports = (text: string) => isError(text) && !/^if\b/.test(text);
   return statements.every((text) => LOGGING.test(text)) ||
     statements.length <= MAX_ERROR_STATEMENTS && statements.some(reports);

@@ -15,7 +15,7 @@ export class NodeLog {
   /** The warning about an id that was read before `init`. */
   #earlyRead: string | undefined;
 
-  /** @param onFacts Called before a line that tools react to. */
+  /** @param onFacts Gets the data of a log line that has any, before the line is written. */
   constructor(
     output: (...line: Line) => unknown,
     onFacts: (facts: LogFacts) => void,

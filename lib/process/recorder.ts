@@ -1,4 +1,4 @@
-/** Writes the report of an observer that reads a program's memory. */
+/** Records a compiled program's stacks from its memory, and stores them as an observer's report. */
 import { statSync, writeFileSync } from "node:fs";
 import type { Runtime } from "../runtimes/runtime.ts";
 import {

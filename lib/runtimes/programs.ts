@@ -106,7 +106,7 @@ export function programsIn(folder: string): Found[] {
     .sort((a, b) => a.path < b.path ? -1 : 1);
 }
 
-/** Replaces foreign source with the executables that are built from it. */
+/** Replaces source that Gyre can't build with the executables that the user has built from it. */
 function withExecutables(found: Found[], folder: string): Found[] {
   const foreign = found.filter(({ kind }) => kind === "foreign");
   if (foreign.length === 0) return found;

@@ -1,11 +1,9 @@
 /** Stores the run that a search shows, in the same form as a run of `gyre test`. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
 import { type Diagnosis, summaryOf } from "../diagnosis/diagnose.ts";
 import type { Grading } from "../diagnosis/summary.ts";
 import { leadOf } from "../inspect/lead.ts";
-import { needsLines } from "../lines/find_lines.ts";
 import { type EndedTest, saveTest } from "../report/store/save.ts";
 import {
   createStore,
@@ -13,7 +11,6 @@ import {
   type StoredResults,
 } from "../report/store/store.ts";
 import { TimedLogs } from "../report/store/timed_logs.ts";
-import type { CommandResult } from "../report/terminal/command_result.ts";
 import type { SearchedChallenge } from "./beyond_challenge.ts";
 import type { Played } from "./engine.ts";
 
@@ -33,6 +30,8 @@ export interface SearchFacts
   extends Pick<EndedTest, "invocation" | "remarks" | "unchecked"> {
   /** The command that repeats the run. */
   command: string;
+  /** The flags in that command that select the run. */
+  flags: Record<string, string | undefined>;
   challenge: SearchedChallenge | undefined;
   elapsedMs: number;
   /** Returns the verdict, with a timeline of at most `steps` lines. */
@@ -40,8 +39,7 @@ export interface SearchFacts
 }
 
 /** A run that is ready to be stored. Its verdict can be printed even if `save` fails. */
-export interface RunRecord extends Pick<CommandResult, "lead" | "nodeError"> {
-  results: StoredResults;
+export interface RunRecord extends Pick<SearchFacts, "flags"> {
   test: EndedTest;
   demands: Played["demands"];
   /** @param parent The directory that contains `store`. */
@@ -63,14 +61,10 @@ export function recordOf(
     ...{ command, seed, challenge, text },
   };
   const logs = new TimedLogs(run.logs);
-  const lead = summary.passed
-    ? undefined
-    : leadOf(result, options, summary, logs);
   const test = {
     ...facts,
-    lead,
+    lead: summary.passed ? undefined : leadOf(result, options, summary, logs),
     repeat: command,
-    needsRepeat: !!options.named && needsLines(result, results),
     stored: results,
     result,
     options,
@@ -78,11 +72,9 @@ export function recordOf(
     verdict: linesOf(summary.diagnosis, REPORT_STEPS),
   };
   return {
-    results,
+    flags: facts.flags,
     test,
     demands: run.demands,
-    lead,
-    nodeError: summary.passed ? undefined : nodeErrorOf(result),
     async save(parent) {
       const store = createStore(options.workload, parent);
       writeLogs(store.directory, run);

@@ -117,7 +117,7 @@ export class Search {
     const details = {
       directory: stored &&
         relative(parent, isRow ? stored.directory : stored.shown()),
-      repeat: this.#record?.results.command,
+      repeat: this.#record?.test.repeat,
     };
     return {
       grade,
@@ -126,8 +126,8 @@ export class Search {
       headline: this.#headline,
       unchecked: this.#unchecked && blindSpotLine(this.#unchecked),
       ...details,
-      lead: this.#record?.lead,
-      nodeError: this.#record?.nodeError,
+      lead: this.#record?.test.lead,
+      nodeError: this.#record?.test.stored.diagnosis.nodeError,
       json: {
         verdict,
         passed: grade === "valid",
@@ -294,21 +294,22 @@ export class Search {
     words: Pick<SearchFacts, "linesOf" | "remarks" | "unchecked">,
   ): void {
     const { engine, commandWith, invocation } = this.#context;
-    const command = commandWith({
+    const flags = {
       seed: String(run.seed),
       ...engine.flagsOf(run),
       "must-succeed": run.demands.mustSucceed,
-    });
+    };
     const { challenge } = this.#plan;
     const elapsedMs = this.#elapsedMs();
     this.#record = recordOf(run, {
-      command,
+      command: commandWith(flags),
+      flags,
       challenge,
       elapsedMs,
       invocation,
       ...words,
     });
-    this.#conclude(this.#record.results.text);
+    this.#conclude(this.#record.test.stored.text);
   }
 
   #progress(step: string): void {

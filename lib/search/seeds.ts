@@ -1,11 +1,12 @@
 /** Tries seeds on all cores. */
+import { cautionsOf, checkHints } from "../diagnosis/hints.ts";
+import type { Note } from "../diagnosis/words/note.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { joinCoverage } from "../report/text/blind_spots.ts";
-import type { Coverage } from "../runtimes/runtime.ts";
-import { cautionsOf, type Hint } from "../diagnosis/hints.ts";
 import { problemText } from "../report/text/short_run.ts";
 import { Exercised } from "../runner/exercised.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
+import type { Coverage } from "../runtimes/runtime.ts";
 import { deferred } from "../util/deferred.ts";
 import {
   type Cut,
@@ -52,7 +53,7 @@ export class Seeds {
   /** The number of seeds that broke no check, but had a data race. */
   onlyRaced = 0;
   /** For each kind of hint, that of the lowest seed. */
-  readonly hints: Map<string, { seed: number; lines: Hint }> = new Map();
+  readonly hints: Map<string, Note & { seed: number }> = new Map();
   /** For each pair of places, the data race of the lowest seed. */
   readonly races: Map<string, Required<Race>> = new Map();
   /** The kinds of bugs that the seeds could show. */
@@ -201,7 +202,7 @@ export class Seeds {
     if (failure !== undefined) {
       const text =
         `requests were refused, and a further run without faults then failed: ${failure}`;
-      keepLowest(this.hints, "warm-up", { seed, lines: [text] });
+      keepLowest(this.hints, "warm-up", { seed, text });
     }
     if (isFirst || this.#engine.isRealTime) this.#waitMs = waitMs;
     return waitMs ? play({ waitMs }) : played;
@@ -229,16 +230,13 @@ export class Seeds {
         `one run failed, but not again with few other runs. The cause is a busy machine or a rare bug: ${
           problemText(unconfirmed)
         }`;
-      this.hints.set(`unconfirmed ${seed}`, { seed, lines: [text] });
+      this.hints.set(`unconfirmed ${seed}`, { seed, text });
     }
     this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
     this.exercised.add(result);
-    for (const { check, text } of result.hints) {
-      const hint = `${text}. That fails only with --strict`;
-      keepLowest(this.hints, check, { seed, lines: hint.split("\n") });
-    }
-    for (const [kind, lines] of cautionsOf(result)) {
-      keepLowest(this.hints, kind, { seed, lines });
+    const strict = checkHints(result, ". That fails only with --strict");
+    for (const note of [...strict, ...cautionsOf(result)]) {
+      keepLowest(this.hints, note.kind!, { ...note, seed });
     }
     const { history } = result;
     const ok = history.filter(({ status }) => status === "ok").length;

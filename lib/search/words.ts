@@ -2,6 +2,7 @@
 import { problemsOf } from "../diagnosis/analysis/problems.ts";
 import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { NOTHING_CUT, replicationHints } from "../diagnosis/hints.ts";
+import { noteLines } from "../diagnosis/words/note.ts";
 import { raceLines } from "../diagnosis/words/thread_lines.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { blindSpotLine, blindSpotsOf } from "../report/text/blind_spots.ts";
@@ -10,7 +11,6 @@ import {
   differenceLines,
   problemText,
   runLines,
-  sizeOfRun,
 } from "../report/text/short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
@@ -85,11 +85,17 @@ export function passLines(
         } s before their first request.`,
       ]
       : [],
-    ...[...hints.values()].sort((a, b) => a.seed - b.seed).flatMap(
-      ({ seed, lines: [first, ...rows] }) => [
-        `Hint: in seed ${seed}, ${first}${rows.length > 0 ? "" : "."}`,
-        ...rows.map((row) => `  ${row}`),
-      ],
+    ...noteLines(
+      [...hints.values()].sort((a, b) => a.seed - b.seed).map(
+        ({ seed, text, rows = [] }) => {
+          const end = rows.length > 0 ? "" : ".";
+          return {
+            label: "Hint",
+            text: `in seed ${seed}, ${text}${end}`,
+            rows,
+          };
+        },
+      ),
     ),
     ...replicationHints(exercised).map((hint) => `Hint: ${hint}.`),
     ...exercised.cutsNothing ? [NOTHING_CUT] : [],
@@ -131,11 +137,7 @@ export function noVerdictLines(
   diagnosis: Diagnosis,
   steps: number,
 ): string[] {
-  return [
-    noVerdictLine(run),
-    `The run: ${sizeOfRun(run)}`,
-    ...runLines(run, diagnosis, steps),
-  ];
+  return [noVerdictLine(run), ...runLines(run, diagnosis, steps)];
 }
 
 /** Describes a failure, with a timeline of at most `steps` lines. */
@@ -150,13 +152,11 @@ export function failureLines(
   const total = plan.firstSeed === 1 && !small.demands.onlyRaces
     ? ofTotal(plan)
     : "";
+  const title = small.cut === found.cut ? undefined : "Smallest failing run";
   return [
     `Seed ${small.seed}${total} fails: ${diagnosis.headline}.`,
     ...small.hangs ? [] : [
-      `${small.cut === found.cut ? "The run" : "Smallest failing run"}: ${
-        sizeOfRun(shown)
-      }`,
-      ...runLines(shown, diagnosis, steps),
+      ...runLines(shown, diagnosis, steps, title),
       ...raceLines({ races: otherRaces(shown, seeds) }),
     ],
     ...failureRemarks(failure, seeds),

@@ -65,7 +65,7 @@ test("custom workload: a lock service without mutual exclusion fails, also after
     ...again!.split(" "),
   );
   assertEquals(second.code, 1, second.stdout);
-  assertStringIncludes(second.stdout, "\nResult: exclusive: lock ");
+  assertStringIncludes(second.stdout, " fails: exclusive: lock ");
 });
 
 /** A module whose check fails if its operations don't start at 0 in each run. */

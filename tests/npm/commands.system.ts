@@ -73,7 +73,7 @@ Deno.test("npm: Repeat runs as printed after a switch to Deno", async () => {
   const [, rest] = /Repeat: deno (.*)/.exec(stdout)!;
   const again = await outcome(["sh", "-c", `"${deno}" ${rest}`], options);
   assertEquals(again.code, 1, again.stderr);
-  assertStringIncludes(again.stdout, /^Result: .*/m.exec(stdout)![0]);
+  assertStringIncludes(again.stdout, / fails: .*/m.exec(stdout)![0]);
 });
 
 for (const [name, gyre] of Object.entries(BUILT)) {

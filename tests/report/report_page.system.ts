@@ -239,7 +239,7 @@ Deno.test({
         );
         const { tested } = await lostValue("");
         await using bare = await open(
-          await reportOf(tested, { needsRepeat: true }),
+          await reportOf(tested),
         );
         match(
           await bare.locator("#code").innerText(),

@@ -80,7 +80,7 @@ test("sim --bin: a correct node passes, even in runs that are too short for Mael
 test("sim --bin: a reply after the client has gone needs two requests and one partition", async () => {
   const { text } = await sim("3c --bin BIN", patient);
   assertMatch(text, /run: [23] nodes, 2 requests, 1 fault/);
-  assertMatch(text, /\nResult: n\d printed a message to c\d+, which is gone/);
+  assertMatch(text, / fails: n\d printed a message to c\d+, which is gone/);
 });
 
 test("sim --bin: shrinking keeps the kind of failure", async () => {
@@ -100,7 +100,7 @@ test("sim --bin: a node fails if it is stuck, or if a type of request never succ
     type === "add" ? { type: "error", code: 10 } : { value: 0 };
   const { code, text } = await sim("4 --bin BIN --seeds 4 --ops 100", refusing);
   assertEquals(code, 1);
-  assertMatch(text, /Result: none of 1 "add" succeeded.*--must-succeed add$/s);
+  assertMatch(text, / fails: none of 1 "add" succeeded.*--must-succeed add$/s);
 });
 
 test("sim --bin: a failure that does not repeat is shown with the first difference, and is not shrunk", async () => {

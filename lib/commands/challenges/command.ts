@@ -36,7 +36,7 @@ export interface Workshop {
    */
   warn(text: string): void;
   build: Build;
-  /** The words that start Gyre, for a shell. */
+  /** The shell command that starts Gyre, such as `npx gyre`. */
   gyre: string;
 }
 

@@ -21,12 +21,16 @@ export function problemLines(result: TestResult): string[] {
   const problems = problemsOf(result);
   const [first] = problems;
   const isCrash = failure !== undefined && first === undefined;
+  // These findings would only repeat the wrong output.
+  const isRepeat = ({ check, kind, type }: Finding) =>
+    check === OUTPUT_CHECK ||
+    kind === "none-succeeded" && type === faults[0]?.type;
   const lines = [
     ...isCrash ? [failure] : [],
     ...rejectionsOf(faults).flat(),
     ...first?.check === "set" && first.kind === "missing-values"
       ? [describeMissing(first, history)]
-      : listOf(problems.filter(({ check }) => check !== OUTPUT_CHECK)),
+      : listOf(problems.filter((one) => !isRepeat(one))),
     ...result.outcome === "invalid" && failure !== undefined
       ? [
         `The test ended early (${failure}), so only the replies until then were checked.`,

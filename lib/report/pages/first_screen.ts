@@ -22,6 +22,14 @@ export interface Invocation {
   env?: NodeCommand["env"];
 }
 
+export function invocationOf(
+  gyre: string,
+  program: string | undefined,
+  env: Iterable<readonly [string, string]>,
+): Invocation {
+  return { gyre, program, startedMs: Date.now(), env: Object.fromEntries(env) };
+}
+
 export interface Verdict {
   /** The class that gives it its colour. */
   shade: string;

@@ -47,8 +47,6 @@ export interface ReportContext {
   remarks?: readonly string[] | undefined;
   /** The kinds of bugs that a search could not find. */
   unchecked?: readonly string[] | undefined;
-  /** Whether a repeat could add lines of the user's code. */
-  needsRepeat?: boolean;
   /** The result of a repeat, if there was one. */
   found?: FoundLines | undefined;
   /** The end of each node's log, by node id. */
@@ -163,7 +161,7 @@ function codePane(
 function caveatsOf(
   result: TestResult,
   marks: readonly Mark[],
-  { found, needsRepeat }: ReportContext,
+  { found, options, summary: { diagnosis } }: ReportContext,
 ): string[] {
   const { threadSwitch, races = [] } = result;
   const forLines = races.find(({ forLines }) => forLines)?.forLines;
@@ -171,7 +169,7 @@ function caveatsOf(
     ...found && isWorthAdding(found.lines, result)
       ? lineCaveats(found.lines)
       : [],
-    ...!found && needsRepeat ? [NO_REPEAT] : [],
+    ...!found && options.named && diagnosis.needsLines ? [NO_REPEAT] : [],
     ...threadSwitch?.place && !threadSwitch.place.frames[0]?.line
       ? [FOR_SWITCH_LINE]
       : [],

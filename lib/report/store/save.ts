@@ -17,11 +17,8 @@ import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
 import { logsOf, type StoredResults, writeResults } from "./store.ts";
 import { TimedLogs } from "./timed_logs.ts";
 
-export interface EndedTest extends
-  Pick<
-    ReportContext,
-    "invocation" | "remarks" | "unchecked" | "needsRepeat"
-  > {
+export interface EndedTest
+  extends Pick<ReportContext, "invocation" | "remarks" | "unchecked"> {
   stored: StoredResults & Diagnosed;
   result: TestResult;
   options: TestOptions;

@@ -6,12 +6,12 @@ import { STORM_PER_REQUEST } from "../../diagnosis/detectors/storm.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import { causesOfTest } from "../../diagnosis/test_causes.ts";
 import { MAX_LINE } from "../../diagnosis/words/cause_words.ts";
+import { noteLines } from "../../diagnosis/words/note.ts";
 import { problemLines } from "../../diagnosis/words/problem_words.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { plural } from "../../util/plural.ts";
 import { type LogLine, timelineOf } from "./timeline.ts";
-import { detailLines } from "./verdict.ts";
 
 /** A run of `gyre sim`. */
 export interface ShortRun {
@@ -47,13 +47,6 @@ export function requestCount(history: readonly HistoryEntry[]): number {
   ).length;
 }
 
-/** Describes the size of a run that was played. */
-export function sizeOfRun({ options, result }: ShortRun): string {
-  const { history, causedFaults } = result;
-  const { length } = options.nodeIds;
-  return sizeText(length, requestCount(history), causedFaults.length);
-}
-
 /**
  * Whether a timeline would help to explain why a run has no verdict. It
  * wouldn't if Gyre refused to run the program.
@@ -65,20 +58,24 @@ export function isWorthShowing(result: TestResult): boolean {
 }
 
 /**
- * Returns the timeline of a run that did not pass, and then its problems and their causes.
+ * Returns the lines below the headline of a run that did not pass: its further problems, its timeline, and the causes.
  *
  * @param maxSteps The largest number of lines in the timeline.
  */
 export function runLines(
-  { result, logs, notes = [] }: ShortRun,
+  { result, options, logs, notes = [] }: ShortRun,
   diagnosis: Diagnosis,
   maxSteps: number,
+  title = "The run",
 ): string[] {
   const own = logs.filter(({ isDump }) => !isDump);
+  const requests = requestCount(result.history);
+  const { length: faults } = result.causedFaults;
   return [
+    ...diagnosis.problems.map((line) => `  ${line}`),
+    `${title}: ${sizeText(options.nodeIds.length, requests, faults)}`,
     ...timelineOf(result, diagnosis, own, maxSteps),
-    `Result: ${diagnosis.headline}.`,
-    ...detailLines(diagnosis),
+    ...noteLines(diagnosis.notes),
     ...notes,
   ];
 }

@@ -2,7 +2,7 @@
 import type { Figures } from "../../diagnosis/analysis/figures.ts";
 import { type LateRun, TOLERATED } from "../../diagnosis/analysis/lag.ts";
 import type { Stuck } from "../../diagnosis/analysis/stuck.ts";
-import type { Diagnosed, Diagnosis } from "../../diagnosis/diagnose.ts";
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { gradeOf, type Summary } from "../../diagnosis/summary.ts";
 import { gapText } from "../../diagnosis/words/gap_words.ts";
 import { noteLines } from "../../diagnosis/words/note.ts";
@@ -40,11 +40,12 @@ export function verdictLines(
   const { limits, figures, gap, traffic, challenge, diagnosis } = summary;
   const cost = costOf(summary);
   const headline = headlineOf(summary, diagnosis.headline, nodeIds);
-  const notes = detailLines(diagnosis);
+  const notes = noteLines(diagnosis.notes);
   const end = challengeNotes(summary);
   if (summary.verdict !== "valid") {
     const costs = summary.failure ? [] : [cost, ...lateLines(summary)];
-    return [`${headline}.`, ...notes, ...costs, ...end];
+    const problems = diagnosis.problems.map((line) => `  ${line}`);
+    return [`${headline}.`, ...problems, ...notes, ...costs, ...end];
   }
   const figureLines = limits.length > 0
     ? [
@@ -66,11 +67,6 @@ export function verdictLines(
     ? [`${headline}, but --strict allows no hints:`, ...notes, ...table]
     : [`${headline}, ${but}:`, ...table, ...notes];
   return [...reasons, cost, ...end];
-}
-
-/** Returns the lines below a headline. */
-export function detailLines({ problems, notes }: Diagnosis): string[] {
-  return noteLines([{ text: "", rows: problems }, ...notes]);
 }
 
 /** Returns the verdict in a word or two. */

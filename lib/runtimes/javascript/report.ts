@@ -65,7 +65,7 @@ export function translate(raw: RawReport): Report {
   };
 }
 
-/** Keeps the innermost `await` of each chain of calls, unless it waits in a healthy node, too. */
+/** Returns the innermost `await` of each stack. It leaves out the waits that a healthy node has, too. */
 function blocked(stacks: readonly Stack[]): Stack[] {
   const waits = stacks.filter(([first]) =>
     first && /\bawait\b/.test(linesUpTo(first)[0]!)
