@@ -10,7 +10,7 @@ import process from "node:process";
 import { parseArgs } from "node:util";
 import type { Finding } from "../lib/checkers/history.ts";
 import { readArguments } from "../lib/commands/test_options.ts";
-import { type Diagnosed, summaryOf } from "../lib/diagnosis/diagnose.ts";
+import { diagnose, type Diagnosed } from "../lib/diagnosis/diagnose.ts";
 import { maelstromServices } from "../lib/maelstrom/services.ts";
 import { createWorkload, WORKLOAD_NAMES } from "../lib/maelstrom/workloads.ts";
 import { reportPage } from "../lib/report/pages/report_page.ts";
@@ -231,7 +231,7 @@ async function run(
   const grading = { args: [], challenge: undefined, strict: false };
   let summary: Diagnosed;
   steps["verdict"] = () => {
-    summary = summaryOf(result(), options, grading, loadMs);
+    summary = diagnose(result(), options, grading, loadMs);
     verdict = verdictLines(summary, options.nodeIds);
   };
   steps["report"] = () =>

@@ -1,7 +1,7 @@
 /** `gyre leaks`: finds leaked callbacks in any program. */
 import process from "node:process";
 import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
-import type { ChosenChallenge } from "../diagnosis/summary.ts";
+import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
 import { THRESHOLDS } from "../leaks/by_line/thresholds.ts";
 import { findLeaks } from "../leaks/find_leaks.ts";
 import { saveLeaks } from "../leaks/report.ts";

@@ -1,6 +1,6 @@
 /** `gyre sim`: searches many short runs for a failure. */
 import process from "node:process";
-import { summaryOf } from "../diagnosis/diagnose.ts";
+import { diagnose } from "../diagnosis/diagnose.ts";
 import { type Invocation, invocationOf } from "../report/pages/first_screen.ts";
 import type { Grade } from "../report/terminal/command_result.ts";
 import { NodeEngine } from "../search/nodes/engine.ts";
@@ -185,7 +185,7 @@ function repeaterOf(
     args,
     play: async (options, machine, watch) =>
       (await playRun(options as ScriptedRun, demands, machine, watch)).result,
-    grade: (repeat) => summaryOf(repeat, test.options, SHORT_GRADING, 0),
+    grade: (repeat) => diagnose(repeat, test.options, SHORT_GRADING, 0),
     jsonWith: (lines, text) => ({
       ...json,
       text: json.text.toSpliced(verdict.length, 0, ...text),

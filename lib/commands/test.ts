@@ -1,13 +1,13 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
 import { join, parse } from "node:path";
 import process from "node:process";
-import { summaryOf } from "../diagnosis/diagnose.ts";
+import { diagnose } from "../diagnosis/diagnose.ts";
 import {
   gradeOf,
   type Grading,
   limitsOf,
   shadeOf,
-} from "../diagnosis/summary.ts";
+} from "../diagnosis/analysis/summary.ts";
 import { leadOf } from "../inspect/lead.ts";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { staysFree } from "../process/capacity.ts";
@@ -192,7 +192,7 @@ async function run(
   countFrom(result, logs.lines);
   const ms = performance.now() - start;
   const wasFree = wasFreeBefore && await isFree();
-  const summary = summaryOf(result, options, { ...grading, wasFree }, ms);
+  const summary = diagnose(result, options, { ...grading, wasFree }, ms);
   const lines = verdictLines(summary, options.nodeIds, lastRun(summary));
   const { program, gyre } = invocation;
   const stored = { kind: "test" as const, program, ...summary, text: lines };
@@ -231,7 +231,7 @@ async function run(
       watch(repeat);
       return repeat.run();
     },
-    grade: (repeat) => summaryOf(repeat, options, grading, 0),
+    grade: (repeat) => diagnose(repeat, options, grading, 0),
     jsonWith: (found, text) => ({
       ...stored,
       text: [...lines, ...text],

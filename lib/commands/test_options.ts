@@ -13,7 +13,7 @@ import {
   withTrait,
 } from "../util/command_line.ts";
 import { SERVICES } from "../node/reply_limits.ts";
-import type { ChosenChallenge } from "../diagnosis/summary.ts";
+import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
 import type { Request } from "./challenges/command.ts";
 import { requestOf, unknownChallenge } from "./challenges/arguments.ts";
 import { type Program, sourceOrProgramOf } from "./program.ts";

@@ -12,7 +12,7 @@ import { STORE_RULES } from "./causes/stores.ts";
 import type { AnyCause } from "./detectors/programs.ts";
 import { entriesOf, type Subject } from "./messages/subject.ts";
 import { clientOf, isClient } from "./messages/table.ts";
-import type { Summary } from "./summary.ts";
+import type { Summary } from "./analysis/summary.ts";
 
 /** The maximum number of a cause's messages that a replay marks. */
 const MAX_MESSAGES = 20;

@@ -14,7 +14,12 @@ import { cautionsOf, hint, hintsOf, replicationHints } from "./hints.ts";
 import { marksOf, MAX_OPERATIONS, slowestMarks } from "./marks.ts";
 import { entriesOf, type Subject } from "./messages/subject.ts";
 import { failureNotes } from "./notes.ts";
-import { gradedOf, gradeOf, type Grading, type Summary } from "./summary.ts";
+import {
+  gradeOf,
+  type Grading,
+  type Summary,
+  summaryOf,
+} from "./analysis/summary.ts";
 import { hasLines, type Symptoms, symptomsOf } from "./symptoms.ts";
 import { causesOfTest, mainCauseOf, subjectOfTest } from "./test_causes.ts";
 import { missedCases, shownText } from "./words/gap_words.ts";
@@ -60,7 +65,7 @@ export interface Diagnosed extends Summary {
   diagnosis: Diagnosis;
 }
 
-export function summaryOf(
+export function diagnose(
   result: TestResult,
   options: TestOptions,
   grading: Grading,
@@ -69,7 +74,7 @@ export function summaryOf(
   const isValid = result.outcome === "valid";
   const causes = causesOfTest(result);
   const mistakes = isValid ? hintsOf(result, causes) : [];
-  const summary = gradedOf(
+  const summary = summaryOf(
     result,
     options,
     grading,

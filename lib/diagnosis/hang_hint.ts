@@ -7,8 +7,8 @@ import { plural } from "../util/plural.ts";
 import { missingReply } from "./detectors/missing_reply.ts";
 import { subjectOf } from "./messages/subject.ts";
 import { isInternal } from "./messages/table.ts";
-import { evidenceLines } from "./words/cause_lines.ts";
-import { seconds, shown } from "./words/cause_words.ts";
+import { evidenceLines } from "./words/evidence_lines.ts";
+import { seconds, shown } from "./words/phrases.ts";
 import { stacksLines } from "./words/thread_lines.ts";
 
 /**

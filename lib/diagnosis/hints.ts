@@ -6,7 +6,7 @@ import { listed } from "../util/listed.ts";
 import type { AnyCause } from "./detectors/programs.ts";
 import { hangLines } from "./hang_hint.ts";
 import { hintOf } from "./notes.ts";
-import { shown } from "./words/cause_words.ts";
+import { shown } from "./words/phrases.ts";
 import type { Note } from "./words/note.ts";
 import { MAX_SHOWN, rejectionsOf } from "./words/problem_words.ts";
 import { raceLines, threadErrorText, waitLines } from "./words/thread_lines.ts";

@@ -17,7 +17,7 @@ import type { AnyCause } from "./detectors/programs.ts";
 import type { Route } from "./messages/spread.ts";
 import type { Subject } from "./messages/subject.ts";
 import { isClient, type TracedMessage } from "./messages/table.ts";
-import { MAX_WORD, shown } from "./words/cause_words.ts";
+import { MAX_WORD, shown } from "./words/phrases.ts";
 
 /** The numbers of messages, and of nodes and services, that fit on a laptop's screen. */
 const MAX_MESSAGES = 14;

@@ -13,7 +13,7 @@ import {
 import { ALL_RULES } from "./causes/programs.ts";
 import type { AnyCause } from "./detectors/programs.ts";
 import { STORM_PER_REQUEST } from "./detectors/storm.ts";
-import type { Summary } from "./summary.ts";
+import type { Summary } from "./analysis/summary.ts";
 
 /** The problems in which something has failed to happen. */
 const OMISSIONS: readonly (FindingKind | undefined)[] = [

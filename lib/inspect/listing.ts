@@ -1,6 +1,6 @@
 /** Turns the events of a run into the lines of `gyre show`. */
-import { stepLine } from "../diagnosis/words/cause_lines.ts";
-import { preciseSeconds } from "../diagnosis/words/cause_words.ts";
+import { stepLine } from "../diagnosis/words/evidence_lines.ts";
+import { preciseSeconds } from "../diagnosis/words/phrases.ts";
 import type {
   StoredEvent,
   StoredMessage,

@@ -1,11 +1,7 @@
 /** Prints a replay, and compares the node's replies to clients with the stored ones. */
 import type { Symptom } from "../diagnosis/analysis/pointers.ts";
 import { isClient } from "../diagnosis/messages/table.ts";
-import {
-  MAX_LINE,
-  preciseSeconds,
-  shown,
-} from "../diagnosis/words/cause_words.ts";
+import { MAX_LINE, preciseSeconds, shown } from "../diagnosis/words/phrases.ts";
 import { SERVICES } from "../node/reply_limits.ts";
 import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import {

@@ -1,7 +1,7 @@
 /** Tries seeds within the limits of a challenge, after a failure beyond them. */
 import type { HistoryEntry } from "../checkers/history.ts";
 import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
-import type { ChosenChallenge } from "../diagnosis/summary.ts";
+import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
 import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
 import type { Engine, Played } from "./engine.ts";

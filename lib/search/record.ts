@@ -1,8 +1,8 @@
 /** Stores the run that a search shows, in the same form as a run of `gyre test`. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Diagnosis, summaryOf } from "../diagnosis/diagnose.ts";
-import type { Grading } from "../diagnosis/summary.ts";
+import { diagnose, type Diagnosis } from "../diagnosis/diagnose.ts";
+import type { Grading } from "../diagnosis/analysis/summary.ts";
 import { leadOf } from "../inspect/lead.ts";
 import { type EndedTest, saveTest } from "../report/store/save.ts";
 import {
@@ -51,7 +51,7 @@ export function recordOf(
   { command, challenge: chosen, elapsedMs, linesOf, ...facts }: SearchFacts,
 ): RunRecord {
   const { seed, options, result } = run;
-  const summary = summaryOf(result, options, SHORT_GRADING, elapsedMs);
+  const summary = diagnose(result, options, SHORT_GRADING, elapsedMs);
   const text = linesOf(summary.diagnosis, TERMINAL_STEPS);
   const challenge = chosen && { id: chosen.id, changed: chosen.changed };
   const results: EndedTest["stored"] = {

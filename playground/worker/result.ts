@@ -1,6 +1,6 @@
 /** Describes failed checks for learners. */
 import { phrasesOf } from "../../lib/diagnosis/causes/rules.ts";
-import { say, shown } from "../../lib/diagnosis/words/cause_words.ts";
+import { say, shown } from "../../lib/diagnosis/words/phrases.ts";
 import type {
   Cause,
   Facts,

@@ -1,5 +1,5 @@
 /** The diagnosis of a result that a test has built or changed. */
-import { summaryOf } from "../../lib/diagnosis/diagnose.ts";
+import { diagnose } from "../../lib/diagnosis/diagnose.ts";
 import type { TestOptions } from "../../lib/runner/options.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
 import { SHORT_GRADING } from "../../lib/search/record.ts";
@@ -9,5 +9,5 @@ export function diagnosed(
   result: TestResult,
   options: TestOptions = { ...testCommand(["1"]).options, seed: 1 },
 ) {
-  return summaryOf(result, options, SHORT_GRADING, 0);
+  return diagnose(result, options, SHORT_GRADING, 0);
 }

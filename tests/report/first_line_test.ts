@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { tableLines } from "../../lib/commands/challenges/table.ts";
 import { stuckOf } from "../../lib/diagnosis/analysis/stuck.ts";
-import { gradeOf, shadeOf } from "../../lib/diagnosis/summary.ts";
+import { gradeOf, shadeOf } from "../../lib/diagnosis/analysis/summary.ts";
 import { diagnosed } from "../diagnosis/diagnosed.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";

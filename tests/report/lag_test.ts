@@ -1,7 +1,7 @@
 /** The limits of a challenge, when Gyre itself is late. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { summaryOf } from "../../lib/diagnosis/diagnose.ts";
-import { gradeOf } from "../../lib/diagnosis/summary.ts";
+import { diagnose } from "../../lib/diagnosis/diagnose.ts";
+import { gradeOf } from "../../lib/diagnosis/analysis/summary.ts";
 import { shortVerdict, verdictLines } from "../../lib/report/text/verdict.ts";
 import { TestRun } from "../../lib/runner/run.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
@@ -51,7 +51,7 @@ async function play(
   const result = await new TestRun(options, machine, { print() {} }).run();
   return (wasFree: boolean) => {
     const grading = { ...command, args, wasFree };
-    const summary = summaryOf(result, options, grading, 0);
+    const summary = diagnose(result, options, grading, 0);
     const text = verdictLines(summary, options.nodeIds).join("\n");
     const row = shortVerdict(summary);
     return { grade: gradeOf(summary), summary, text, row };

@@ -5,7 +5,7 @@ import { resultsEdn } from "../../lib/report/store/results_edn.ts";
 import { percentiles } from "../../lib/diagnosis/analysis/figures.ts";
 import { progressText } from "../../lib/report/terminal/progress.ts";
 import { lastRun, writeResults } from "../../lib/report/store/store.ts";
-import { gradeOf, type Summary } from "../../lib/diagnosis/summary.ts";
+import { gradeOf, type Summary } from "../../lib/diagnosis/analysis/summary.ts";
 import { paintFor } from "../../lib/report/terminal/verdict_colour.ts";
 import { verdictLines } from "../../lib/report/text/verdict.ts";
 import { test } from "../support/permissions.ts";

@@ -1,5 +1,5 @@
 /** The results of `gyre test` for a given history, without processes. */
-import { summaryOf } from "../../lib/diagnosis/diagnose.ts";
+import { diagnose } from "../../lib/diagnosis/diagnose.ts";
 import { createWorkload } from "../../lib/maelstrom/workloads.ts";
 import { verdictLines } from "../../lib/report/text/verdict.ts";
 import {
@@ -43,7 +43,7 @@ export function testOn(
     ...fields,
   };
   assertSameCausesOfTest(result);
-  const summary = summaryOf(result, options, { ...command, args }, 1000);
+  const summary = diagnose(result, options, { ...command, args }, 1000);
   const lines = verdictLines(summary, options.nodeIds);
   return { result, options, summary, lines };
 }

@@ -1,5 +1,5 @@
 /** Runs `gyre test` in virtual time, with nodes that are functions. */
-import { summaryOf } from "../../lib/diagnosis/diagnose.ts";
+import { diagnose } from "../../lib/diagnosis/diagnose.ts";
 import { shortVerdict, verdictLines } from "../../lib/report/text/verdict.ts";
 import { TestRun } from "../../lib/runner/run.ts";
 import { testCommand } from "../support/test_command.ts";
@@ -24,7 +24,7 @@ export async function testProgram(
   }
   const result = await run.run();
   const grading = { ...command, args };
-  const summary = summaryOf(result, options, grading, 0);
+  const summary = diagnose(result, options, grading, 0);
   const text = verdictLines(summary, options.nodeIds).join("\n");
   const row = shortVerdict(summary);
   return { ...summary, result, options, text, row };

@@ -7,7 +7,7 @@ import {
   MessageTable,
   type TracedMessage,
 } from "../messages/table.ts";
-import { errorText, typeText } from "../words/cause_words.ts";
+import { errorText, typeText } from "../words/phrases.ts";
 import { mark, MAX_EVIDENCE, type Rule, type Rules } from "./rule.ts";
 
 /** The number of later messages that are searched for copies. */

@@ -15,7 +15,7 @@ import {
   shown,
   typeText,
   wasLost,
-} from "../words/cause_words.ts";
+} from "../words/phrases.ts";
 import { FLOOD_RULES } from "./floods.ts";
 import {
   mark,

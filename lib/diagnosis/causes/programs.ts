@@ -14,8 +14,8 @@ import {
   unsyncedRead,
   wrongReply,
 } from "../detectors/programs.ts";
-import { MAX_BODY } from "../words/cause_lines.ts";
-import { at, say, shown, typeText } from "../words/cause_words.ts";
+import { MAX_BODY } from "../words/evidence_lines.ts";
+import { at, say, shown, typeText } from "../words/phrases.ts";
 import { FLOOD_RULES } from "./floods.ts";
 import { FACT, OPERATION_RULES } from "./operations.ts";
 import { mark, type Rule, type Rules } from "./rule.ts";

@@ -5,7 +5,7 @@ import { missingAddition } from "../detectors/missing_value.ts";
 import type { AnyCause } from "../detectors/programs.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { TracedMessage } from "../messages/table.ts";
-import type { Phrase } from "../words/cause_words.ts";
+import type { Phrase } from "../words/phrases.ts";
 
 /** The largest number of a cause's messages that are marked as evidence. */
 export const MAX_EVIDENCE = 6;

@@ -2,7 +2,7 @@
 import type { Cause } from "../detectors/cause.ts";
 import type { AnyCause } from "../detectors/programs.ts";
 import type { Subject } from "../messages/subject.ts";
-import { type Phrase, textOf } from "../words/cause_words.ts";
+import { type Phrase, textOf } from "../words/phrases.ts";
 import { FLOOD_RULES } from "./floods.ts";
 import { OPERATION_RULES } from "./operations.ts";
 import type { Rule } from "./rule.ts";

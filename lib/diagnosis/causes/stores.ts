@@ -9,7 +9,7 @@ import {
   type Phrase,
   say,
   shown,
-} from "../words/cause_words.ts";
+} from "../words/phrases.ts";
 import {
   exchangeOf,
   mark,

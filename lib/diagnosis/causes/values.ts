@@ -7,7 +7,7 @@ import { missingValue } from "../detectors/missing_value.ts";
 import { isCollection } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
 import { isBetweenNodes, type TracedMessage } from "../messages/table.ts";
-import { at, say, shown, wasLost } from "../words/cause_words.ts";
+import { at, say, shown, wasLost } from "../words/phrases.ts";
 import {
   mark,
   MAX_EVIDENCE,

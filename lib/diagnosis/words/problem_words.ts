@@ -6,7 +6,7 @@ import type { TestResult } from "../../runner/result.ts";
 import { canonical } from "../../util/canonical.ts";
 import { plural } from "../../util/plural.ts";
 import { problemsOf, silentNode } from "../analysis/problems.ts";
-import { MAX_LINE } from "./cause_words.ts";
+import { MAX_LINE } from "./phrases.ts";
 
 /** The maximum number of problems, and of hints from checks. */
 export const MAX_SHOWN = 5;

@@ -9,7 +9,7 @@ import { indentedTable } from "../../util/columns.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
 import { shortened } from "../analysis/node_error.ts";
-import { seconds } from "./cause_words.ts";
+import { seconds } from "./phrases.ts";
 import type { Note } from "./note.ts";
 
 /** The maximum number of distinct stacks or blocking calls to show. */

@@ -1,7 +1,7 @@
 /** Draws operations on a register as bars, from their requests to their replies. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { clientOf } from "../../diagnosis/messages/table.ts";
-import { registerOperationText } from "../../diagnosis/words/cause_words.ts";
+import { registerOperationText } from "../../diagnosis/words/phrases.ts";
 import { escape } from "../pages/html.ts";
 
 /** Sizes, in px. */

@@ -3,7 +3,7 @@
  * Unlike an SVG, it keeps its text legible at any width.
  */
 import { isClient } from "../../diagnosis/messages/table.ts";
-import { preciseSeconds } from "../../diagnosis/words/cause_words.ts";
+import { preciseSeconds } from "../../diagnosis/words/phrases.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import { type Content, type Html, markup } from "../pages/html.ts";
 

@@ -9,7 +9,7 @@ import {
   MessageTable,
   type TracedMessage,
 } from "../../diagnosis/messages/table.ts";
-import { MAX_WORD } from "../../diagnosis/words/cause_words.ts";
+import { MAX_WORD } from "../../diagnosis/words/phrases.ts";
 import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { plainFaults } from "../../runner/trace.ts";

@@ -2,7 +2,10 @@
 import type { Limits } from "../../maelstrom/challenges.ts";
 import { thousands } from "../../util/thousands.ts";
 import { limitedFigures } from "../../diagnosis/analysis/figures.ts";
-import type { CheckedLimit, Summary } from "../../diagnosis/summary.ts";
+import type {
+  CheckedLimit,
+  Summary,
+} from "../../diagnosis/analysis/summary.ts";
 import { FIGURE_NAMES, figureText, missText } from "../text/limits_table.ts";
 import { differenceLines, figureLines } from "../text/traffic_lines.ts";
 import { pane } from "./first_screen.ts";

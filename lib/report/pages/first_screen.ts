@@ -3,7 +3,7 @@ import { basename, resolve } from "node:path";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
 import type { NodeCommand } from "../../runtimes/runtime.ts";
 import { EMBEDDED } from "../../util/embedded.ts";
-import type { ChosenChallenge } from "../../diagnosis/summary.ts";
+import type { ChosenChallenge } from "../../diagnosis/analysis/summary.ts";
 import { plainText } from "../text/event_words.ts";
 import type { Note } from "../../diagnosis/words/note.ts";
 import { type Content, Html, mapText, markup } from "./html.ts";

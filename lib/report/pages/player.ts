@@ -3,7 +3,7 @@ import { gzipSync } from "node:zlib";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import { endsOf } from "../../diagnosis/marks.ts";
 import { entriesOf } from "../../diagnosis/messages/subject.ts";
-import { MAX_LINE } from "../../diagnosis/words/cause_words.ts";
+import { MAX_LINE } from "../../diagnosis/words/phrases.ts";
 import { readAsset } from "../../process/assets.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";

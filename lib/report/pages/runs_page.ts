@@ -1,7 +1,7 @@
 /** The pages of `gyre serve`: the list of stored runs, and the files of one. */
 import type { Limits } from "../../maelstrom/challenges.ts";
 import { limitedFigures } from "../../diagnosis/analysis/figures.ts";
-import { shadeOf } from "../../diagnosis/summary.ts";
+import { shadeOf } from "../../diagnosis/analysis/summary.ts";
 import {
   isLeaks,
   LEAK_GRADES,

@@ -4,7 +4,7 @@ import {
   isClient,
   type TracedMessage,
 } from "../../diagnosis/messages/table.ts";
-import { preciseSeconds, shown } from "../../diagnosis/words/cause_words.ts";
+import { preciseSeconds, shown } from "../../diagnosis/words/phrases.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import { tableOf } from "../../runner/trace.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";

@@ -1,7 +1,11 @@
 /** The verdict of a test for its report: a headline, and then the causes before all else. */
 import { crashOf, shortened } from "../../diagnosis/analysis/node_error.ts";
 import type { Diagnosed, Diagnosis } from "../../diagnosis/diagnose.ts";
-import { gradeOf, shadeOf, type Summary } from "../../diagnosis/summary.ts";
+import {
+  gradeOf,
+  shadeOf,
+  type Summary,
+} from "../../diagnosis/analysis/summary.ts";
 import { WORKLOADS } from "../../maelstrom/workloads.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";

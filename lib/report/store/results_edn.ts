@@ -3,7 +3,7 @@
  * Maelstrom's file, with the same nesting and line breaks.
  */
 import { POINTS } from "../../diagnosis/analysis/figures.ts";
-import type { Summary } from "../../diagnosis/summary.ts";
+import type { Summary } from "../../diagnosis/analysis/summary.ts";
 
 /**
  * An EDN map with keywords as keys. String values are written as they are, so

@@ -28,7 +28,7 @@ import { stringifyExact } from "../../util/exact_json.ts";
 import { jepsenLog } from "../terminal/maelstrom_lines.ts";
 import { resultsEdn } from "./results_edn.ts";
 import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
-import type { Summary } from "../../diagnosis/summary.ts";
+import type { Summary } from "../../diagnosis/analysis/summary.ts";
 
 /** Maximum length of a node's log in the report, in bytes. */
 const MAX_LOG = 100_000;

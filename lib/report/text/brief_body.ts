@@ -4,7 +4,7 @@ import {
   ENVELOPE,
   isCollection,
 } from "../../diagnosis/messages/relevance.ts";
-import { shown } from "../../diagnosis/words/cause_words.ts";
+import { shown } from "../../diagnosis/words/phrases.ts";
 
 /** A list or a map with more entries is shortened. */
 const MAX_ENTRIES = 4;

@@ -1,7 +1,7 @@
 /** The words for messages, log lines and faults. Timelines, `gyre show` and `gyre replay` share them. */
 import { stripVTControlCharacters } from "node:util";
-import { bodyText } from "../../diagnosis/words/cause_lines.ts";
-import { MAX_LINE } from "../../diagnosis/words/cause_words.ts";
+import { bodyText } from "../../diagnosis/words/evidence_lines.ts";
+import { MAX_LINE } from "../../diagnosis/words/phrases.ts";
 import type { TracedBody } from "../../sim/trace/event.ts";
 import {
   describeFault,

@@ -1,6 +1,6 @@
 /** The table of a challenge's limits. */
 import type { Limits } from "../../maelstrom/challenges.ts";
-import type { CheckedLimit } from "../../diagnosis/summary.ts";
+import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import {
   differenceLines,

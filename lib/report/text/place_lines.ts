@@ -5,7 +5,7 @@ import type {
   Lack,
   SourceLines,
 } from "../../diagnosis/analysis/source_lines.ts";
-import { shown } from "../../diagnosis/words/cause_words.ts";
+import { shown } from "../../diagnosis/words/phrases.ts";
 import { RUNTIMES } from "../../runtimes/runtimes.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
 import type { Place } from "../../runtimes/shared/place.ts";

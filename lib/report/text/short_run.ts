@@ -5,7 +5,7 @@ import { natureOf } from "../../diagnosis/analysis/problems.ts";
 import { STORM_PER_REQUEST } from "../../diagnosis/detectors/storm.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import { causesOfTest } from "../../diagnosis/test_causes.ts";
-import { MAX_LINE } from "../../diagnosis/words/cause_words.ts";
+import { MAX_LINE } from "../../diagnosis/words/phrases.ts";
 import { noteLines } from "../../diagnosis/words/note.ts";
 import { problemLines } from "../../diagnosis/words/problem_words.ts";
 import type { TestOptions } from "../../runner/options.ts";

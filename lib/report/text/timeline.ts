@@ -8,8 +8,8 @@ import {
   bodyText,
   operationText,
   stepLine,
-} from "../../diagnosis/words/cause_lines.ts";
-import { MAX_LINE, preciseSeconds } from "../../diagnosis/words/cause_words.ts";
+} from "../../diagnosis/words/evidence_lines.ts";
+import { MAX_LINE, preciseSeconds } from "../../diagnosis/words/phrases.ts";
 import { waitText } from "../../diagnosis/words/switch_lines.ts";
 import { isSetUpClient } from "../../maelstrom/clients.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";

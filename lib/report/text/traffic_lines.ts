@@ -5,8 +5,8 @@
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import type { MessageType } from "../../diagnosis/messages/message_types.ts";
 import type { Route } from "../../diagnosis/messages/spread.ts";
-import type { CheckedLimit } from "../../diagnosis/summary.ts";
-import { seconds } from "../../diagnosis/words/cause_words.ts";
+import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
+import { seconds } from "../../diagnosis/words/phrases.ts";
 import type { Limits } from "../../maelstrom/challenges.ts";
 import { alignColumns } from "../../util/columns.ts";
 import { listed } from "../../util/listed.ts";

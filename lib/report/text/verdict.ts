@@ -3,7 +3,7 @@ import type { Figures } from "../../diagnosis/analysis/figures.ts";
 import { type LateRun, TOLERATED } from "../../diagnosis/analysis/lag.ts";
 import type { Stuck } from "../../diagnosis/analysis/stuck.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
-import { gradeOf, type Summary } from "../../diagnosis/summary.ts";
+import { gradeOf, type Summary } from "../../diagnosis/analysis/summary.ts";
 import { gapText } from "../../diagnosis/words/gap_words.ts";
 import { noteLines } from "../../diagnosis/words/note.ts";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";

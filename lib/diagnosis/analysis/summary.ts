@@ -1,16 +1,16 @@
 /** The result of a test as plain data: the contents of `results.json`. */
-import type { Finding } from "../checkers/history.ts";
-import { CHALLENGES, type Limits } from "../maelstrom/challenges.ts";
-import { type Gap, gapOf } from "../maelstrom/gaps.ts";
-import { WORKLOADS } from "../maelstrom/workloads.ts";
-import type { Fault } from "../runner/network.ts";
-import type { TestOptions } from "../runner/options.ts";
-import type { TestResult } from "../runner/result.ts";
-import { quoted } from "../util/shell.ts";
-import { type Figures, figuresOf, limitedFigures } from "./analysis/figures.ts";
-import { isClearMiss, type LateRun, lateRunOf } from "./analysis/lag.ts";
-import { type Stuck, stuckOf } from "./analysis/stuck.ts";
-import { type TrafficFigures, trafficOf } from "./analysis/traffic_figures.ts";
+import type { Finding } from "../../checkers/history.ts";
+import { CHALLENGES, type Limits } from "../../maelstrom/challenges.ts";
+import { type Gap, gapOf } from "../../maelstrom/gaps.ts";
+import { WORKLOADS } from "../../maelstrom/workloads.ts";
+import type { Fault } from "../../runner/network.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { quoted } from "../../util/shell.ts";
+import { type Figures, figuresOf, limitedFigures } from "./figures.ts";
+import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
+import { type Stuck, stuckOf } from "./stuck.ts";
+import { type TrafficFigures, trafficOf } from "./traffic_figures.ts";
 
 /** The challenge that a command line names. */
 export interface ChosenChallenge {
@@ -99,7 +99,7 @@ const MAX_REJECTED = 20;
  *
  * @param hasMistake Whether a hint shows a mistake.
  */
-export function gradedOf(
+export function summaryOf(
   result: TestResult,
   options: TestOptions,
   { args, challenge, strict, wasFree = false }: Grading,

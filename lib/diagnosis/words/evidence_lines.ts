@@ -3,7 +3,7 @@ import type { HistoryEntry } from "../../checkers/history.ts";
 import { listed } from "../../util/listed.ts";
 import type { AnyCause } from "../detectors/programs.ts";
 import { clientOf, isInternal, type TracedMessage } from "../messages/table.ts";
-import { shown } from "./cause_words.ts";
+import { shown } from "./phrases.ts";
 
 /** Formats a time that is given in ms. */
 export type TimeFormat = (ms: number) => string;
