@@ -100,7 +100,9 @@ function adviceNotes(result: TestResult, subject: Subject): Note[] {
   const crash = exitOf(result)?.text ?? "";
   if (history.length === 0 && USAGE.test(crash)) return [{ text: HOW_TO_PASS }];
   // A node that never answered "init" may have caught its error, and logged it.
-  const error = kind === "no-set-up" ? result.warnings[nodes![0]!] : crash;
+  const error = kind === "no-set-up"
+    ? result.warnings[nodes?.[0] ?? ""]
+    : crash;
   const [fix] = allAdvice("fixFor").flatMap((find) => find(error ?? "") ?? []);
   return fix
     ? [{ label: "Fix", kind: "known-error", text: `${fix}.` }]
