@@ -2,11 +2,8 @@
 import type { Mark } from "../analysis/pointers.ts";
 import type { PlainCause } from "../detectors/cause.ts";
 import { storm } from "../detectors/storm.ts";
-import {
-  labelOf,
-  MessageTable,
-  type TracedMessage,
-} from "../messages/table.ts";
+import type { Subject } from "../messages/subject.ts";
+import { labelOf, type TracedMessage } from "../messages/table.ts";
 import { errorText, typeText } from "../words/phrases.ts";
 import { mark, MAX_EVIDENCE, type Rule, type Rules } from "./rule.ts";
 
@@ -35,8 +32,8 @@ export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
         : `The same ${typeText(messages[0])} goes round and round: `,
       [...messages.map(({ src }) => src), node].join(" → "),
     ],
-    marks: ({ messages }, { table }) =>
-      copyMarks(messages.slice(0, MAX_EVIDENCE), 6, table),
+    marks: ({ messages }, subject) =>
+      copyMarks(messages.slice(0, MAX_EVIDENCE), 6, subject),
   },
   storm: {
     ...FLOOD,
@@ -49,15 +46,15 @@ export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
         reply?.body.type === "error" ? `, and got ${errorText(reply)}` : "",
       ];
     },
-    marks: ({ messages }, { table }) => copyMarks([messages[0]!], 3, table),
+    marks: ({ messages }, subject) => copyMarks([messages[0]!], 3, subject),
   },
 };
 
-/** Marks the repeats in a round of messages, and `more` later copies that take its links in turn. */
+/** Marks the repeats in a round of messages, `more` later copies that take its links in turn, and the request with their value. */
 function copyMarks(
   round: readonly TracedMessage[],
   more: number,
-  table: MessageTable,
+  { table, history }: Subject,
 ): Mark[] {
   const content = table.contentOf(round[0]!);
   const isCopy = (one: TracedMessage) => table.contentOf(one) === content;
@@ -67,6 +64,11 @@ function copyMarks(
     const { src, dest } = round[copies.length % round.length]!;
     if (one.src === src && one.dest === dest && isCopy(one)) copies.push(one);
   }
+  const start = history.find(({ f, value, invokedAt }) =>
+    f === "add" && invokedAt <= round[0]!.sentMs &&
+    table.carries(round[0]!, value)
+  );
   return copies.slice(1, round.length + more).filter(isCopy)
-    .flatMap((copy) => mark(copy, "evidence", { label: "the same again" }));
+    .flatMap((copy) => mark(copy, "evidence", { label: "the same again" }))
+    .concat(mark(start && table.requestOf(start), "context"));
 }
