@@ -88,8 +88,6 @@ export interface RunProgress {
 
 /** Runs nodes: programs in virtual or real time, or Gyre's nodes in the simulator. */
 export interface Engine {
-  /** The types of requests that need not ever succeed. */
-  readonly optional: readonly string[];
   /** Whether two runs of one trial differ. */
   readonly isRealTime?: boolean;
   /** Calls may overlap. */

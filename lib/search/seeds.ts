@@ -161,7 +161,7 @@ export class Seeds {
   }
 
   #successes(width: number): Successes {
-    return new Successes(this.#engine.optional, {
+    return new Successes({
       width,
       warmUp: async () => (await this.#warmUp())?.succeeded ?? [],
       play: (seed, isWanted) => {
@@ -181,7 +181,7 @@ export class Seeds {
     const { result, cut, demands } = played;
     const isBroken = result.outcome !== "valid" && !hasOnlyRaces(result);
     if (isBroken || !needsSuccesses(this.#plan)) return played;
-    const mustSucceed = await successes.findHopeless(result.history);
+    const mustSucceed = await successes.findHopeless(played);
     return mustSucceed === undefined ? played : this.#play(
       { seed, cut, demands: { ...demands, mustSucceed } },
       () => isWanted(true),

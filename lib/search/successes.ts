@@ -3,6 +3,7 @@
  * nothing, so fixed control seeds decide, however many seeds the user has asked for.
  */
 import type { HistoryEntry } from "../checkers/history.ts";
+import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { type IsWanted, type Played, unlessDropped } from "./engine.ts";
 import { isServed, typeOf } from "./programs/warm_up.ts";
 
@@ -23,27 +24,27 @@ export interface Chances {
 }
 
 export class Successes {
-  /** The types that have succeeded in some run, or need not. */
-  readonly #excused: Set<string>;
+  /** The types that have succeeded in some run. */
+  readonly #succeeded = new Set<string>();
   readonly #chances: Chances;
   readonly #controls = new Map<string, Promise<boolean>>();
 
-  /** @param optional The types that need not ever succeed. */
-  constructor(optional: readonly string[], chances: Chances) {
-    this.#excused = new Set(optional);
+  constructor(chances: Chances) {
     this.#chances = chances;
   }
 
-  /** Returns a type of request that succeeds neither in this history nor in further runs. */
+  /** Returns a type of request that succeeds neither in this run nor in further runs. */
   async findHopeless(
-    history: readonly HistoryEntry[],
+    { result: { history }, options }: Played,
   ): Promise<string | undefined> {
+    const { optional = [] } = WORKLOADS[options.workload]?.create(options) ??
+      {};
     this.#note(history);
     // Refused types come first, because reads find no key if all writes are refused.
     const served = new Set(history.filter(isServed).map(typeOf));
     const refused = history.map(typeOf).filter((type) => !served.has(type));
     for (const type of new Set([...refused, ...served])) {
-      if (this.#excused.has(type)) continue;
+      if (optional.includes(type) || this.#succeeded.has(type)) continue;
       const control = this.#controls.get(type) ?? this.#isHopeless(type);
       this.#controls.set(type, control);
       if (await control) return type;
@@ -53,12 +54,13 @@ export class Successes {
 
   async #isHopeless(type: string): Promise<boolean> {
     const { warmUp, play, width } = this.#chances;
-    for (const succeeded of await warmUp()) this.#excused.add(succeeded);
+    for (const succeeded of await warmUp()) this.#succeeded.add(succeeded);
     const sent: HistoryEntry[] = [];
     let next = 1;
     let isCutShort = false;
     const isOpen = () =>
-      !this.#excused.has(type) && sent.length < CONTROL.requests && !isCutShort;
+      !this.#succeeded.has(type) && sent.length < CONTROL.requests &&
+      !isCutShort;
     const length = Math.min(width, MAX_WIDTH);
     await Promise.all(Array.from({ length }, async () => {
       while (isOpen() && next <= CONTROL.seeds) {
@@ -71,13 +73,13 @@ export class Successes {
       }
     }));
     const isRefused = !isCutShort && sent.length > 0 && !sent.some(isServed);
-    return !this.#excused.has(type) &&
+    return !this.#succeeded.has(type) &&
       (isRefused || sent.length >= ENOUGH_ANSWERS);
   }
 
   #note(history: readonly HistoryEntry[]): void {
     for (const entry of history) {
-      if (entry.status === "ok") this.#excused.add(typeOf(entry));
+      if (entry.status === "ok") this.#succeeded.add(typeOf(entry));
     }
   }
 }

@@ -1,6 +1,5 @@
 /** The engine for `--node` and for Gyre's own nodes: an adapter for the simulator. */
 import { writeFileSync } from "node:fs";
-import { createWorkload } from "../../maelstrom/workloads.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import { type DiagramOptions, diagrams, type LogLevel } from "../../sim/mod.ts";
 import { UsageError } from "../../util/command_line.ts";
@@ -40,7 +39,6 @@ export interface NodeSettings {
 
 /** Plays and shrinks simulations in workers. */
 export class NodeEngine implements Engine {
-  readonly optional: readonly string[];
   readonly #settings: NodeSettings;
   readonly #workers: Workers<Task>;
   readonly #tables = new Tables();
@@ -48,9 +46,6 @@ export class NodeEngine implements Engine {
   #pages: string[] = [];
 
   constructor(settings: NodeSettings, workers: Workers<Task>) {
-    const { test } = settings;
-    this.optional =
-      createWorkload(test.workload, { ...test, seed: 0 }).optional ?? [];
     this.#settings = settings;
     this.#workers = workers;
   }

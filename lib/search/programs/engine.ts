@@ -1,5 +1,4 @@
 /** The engine for `--bin`: programs in any language, in virtual time. */
-import { createWorkload } from "../../maelstrom/workloads.ts";
 import { sizeText } from "../../report/text/short_run.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
 import {
@@ -45,7 +44,6 @@ export const CUT_FLAGS = {
 
 /** Draws, plays and shrinks the runs of a program. */
 export class ProgramEngine implements Engine {
-  readonly optional: readonly string[];
   readonly #space: RunSpace;
   readonly #play: Play;
   readonly #buildWithLines: BuildWithLines | undefined;
@@ -55,7 +53,6 @@ export class ProgramEngine implements Engine {
 
   constructor(space: RunSpace, play: Play, buildWithLines?: BuildWithLines) {
     this.#buildWithLines = buildWithLines;
-    this.optional = optionalTypes(space);
     this.#space = space;
     this.#play = play;
   }
@@ -198,11 +195,6 @@ export class ProgramEngine implements Engine {
       fixed: { ...fixed, concurrency: test.concurrency },
     }, this.#play);
   }
-}
-
-/** Returns the types of requests that need not ever succeed. */
-export function optionalTypes({ test }: RunSpace): readonly string[] {
-  return createWorkload(test.workload, { ...test, seed: 0 }).optional ?? [];
 }
 
 export function cutFlags(cut: Cut): Record<string, string | undefined> {

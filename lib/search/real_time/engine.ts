@@ -1,6 +1,7 @@
 /** The engine for `--bin` in real time, where a run may fail only because the machine is busy. */
 import { system } from "../../process/system/system.ts";
 import { sizeText } from "../../report/text/short_run.ts";
+import { mayBeDelay } from "../delays.ts";
 import {
   type Engine,
   type IsWanted,
@@ -11,11 +12,10 @@ import {
   unlessDropped,
   type WarmUp,
 } from "../engine.ts";
-import { mayBeDelay } from "../delays.ts";
 import { failureKind, hasOnlyRaces, judged } from "../judge.ts";
 import { cutRun, partsOf } from "../programs/cut_run.ts";
 import { drawRun, type RunSpace } from "../programs/draw_run.ts";
-import { cutFlags, optionalTypes, shortest } from "../programs/engine.ts";
+import { cutFlags, shortest } from "../programs/engine.ts";
 import type { PlayedRun } from "../programs/play_run.ts";
 import { warmUp } from "../programs/warm_up.ts";
 import type { Runs } from "./runs.ts";
@@ -40,14 +40,12 @@ type RealRun = Played & PlayedRun;
 
 export class RealTimeEngine implements Engine {
   readonly isRealTime = true;
-  readonly optional: readonly string[];
   readonly #space: RunSpace;
   readonly #runs: Runs;
   /** The latest check of a failure. Each check stops all other runs, which start again after it. */
   #check: Promise<unknown> = Promise.resolve();
 
   constructor(space: RunSpace, runs: Runs) {
-    this.optional = optionalTypes(space);
     this.#space = { ...space, lacksPauses: NOT_IN_REAL_TIME.includes("pause") };
     this.#runs = runs;
   }
