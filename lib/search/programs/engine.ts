@@ -23,7 +23,7 @@ import { Experiments, NoSwitch } from "./experiments.ts";
 import { type BuildWithLines, findSwitch } from "./find_switch.ts";
 import { createLiveRun, LIVE, type LiveRun } from "./live_run.ts";
 import type { Play, PlayedRun } from "./play_run.ts";
-import { shrinkRun } from "./shrink_run.ts";
+import { type ProgramRun, shrinkRun } from "./shrink_run.ts";
 import { warmUp } from "./warm_up.ts";
 
 /** A run is slow after this much real time, in ms. */
@@ -57,11 +57,18 @@ export class ProgramEngine implements Engine {
     this.#play = play;
   }
 
-  play(
-    trial: Trial,
+  async play(
+    { seed, cut, demands }: Trial,
     isWanted: IsWanted = () => true,
-  ): Promise<Played & PlayedRun> {
-    return this.#playTrial(trial, false, isWanted);
+    skipsStacks = false,
+  ): Promise<ProgramRun> {
+    const options = cutRun(drawRun(this.#space, seed), cut);
+    const played = await this.#playWhile(
+      { ...options, skipsStacks },
+      demands,
+      isWanted,
+    );
+    return { ...played, seed, cut, demands, options };
   }
 
   slowRun(): RunProgress | undefined {
@@ -76,20 +83,6 @@ export class ProgramEngine implements Engine {
 
   warmUp(): Promise<WarmUp> {
     return warmUp(this.#space, this.#play);
-  }
-
-  async #playTrial(
-    { seed, cut, demands }: Trial,
-    skipsStacks: boolean,
-    isWanted: IsWanted,
-  ): Promise<Played & PlayedRun> {
-    const options = cutRun(drawRun(this.#space, seed), cut);
-    const played = await this.#playWhile(
-      { ...options, skipsStacks },
-      demands,
-      isWanted,
-    );
-    return { ...played, seed, cut, demands, options };
   }
 
   /** @throws {Dropped} */
@@ -117,7 +110,7 @@ export class ProgramEngine implements Engine {
   }
 
   async shrink(
-    found: Played & PlayedRun,
+    found: ProgramRun,
     { maxMs, signal, onAttempt }: ShrinkLimits,
   ): Promise<Smallest> {
     const whole = drawRun(this.#space, found.seed);
@@ -127,7 +120,7 @@ export class ProgramEngine implements Engine {
     const run = async (cut: Cut, skipsStacks = true) => {
       const isWanted = () => !skipsStacks || !isLate();
       const played = await unlessDropped(
-        this.#playTrial({ ...found, cut }, skipsStacks, isWanted),
+        this.play({ ...found, cut }, isWanted, skipsStacks),
       )
         .catch((error: WorkerError) => {
           // A smaller run that stalls is no reason to lose the failure.
@@ -135,31 +128,20 @@ export class ProgramEngine implements Engine {
         });
       return played && failureKind(played.result) === kind ? played : undefined;
     };
-    const { cut, failure } = await shrinkRun(
-      whole,
-      { cut: found.cut, failure: found },
-      {
-        run,
-        isSlow: found.isSlow,
-        isOver: () => isLate() || signal.aborted,
-        onAttempt(cut) {
-          const { nodes, requests, faults } = partsOf(whole, cut);
-          onAttempt(sizeText(nodes.length, requests.length, faults.length));
-        },
+    const best = await shrinkRun(whole, found, {
+      run,
+      isOver: () => isLate() || signal.aborted,
+      onAttempt(cut) {
+        const { nodes, requests, faults } = partsOf(whole, cut);
+        onAttempt(sizeText(nodes.length, requests.length, faults.length));
       },
-    );
-    const options = cutRun(whole, cut);
+    });
     // Only the smallest run gets the stacks of its stuck nodes.
     const full =
-      failure !== found && found.result.stacks?.length && !signal.aborted
-        ? await run(cut, false)
+      best !== found && found.result.stacks?.length && !signal.aborted
+        ? await run(best.cut, false)
         : undefined;
-    const small = {
-      ...found,
-      ...full ?? failure,
-      cut: shortest(whole, cut),
-      options,
-    };
+    const small = { ...full ?? best, cut: shortest(whole, best.cut) };
     return { small, isCutShort: isLate() };
   }
 

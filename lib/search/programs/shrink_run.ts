@@ -1,6 +1,6 @@
 /** Reduces a failing run of a program to a smaller one. */
 import { fewer } from "../../sim/shrink.ts";
-import type { Cut } from "../engine.ts";
+import type { Cut, Played } from "../engine.ts";
 import { cutRun, partsOf } from "./cut_run.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import type { PlayedRun } from "./play_run.ts";
@@ -18,18 +18,13 @@ const MAX_IDLE_ROUNDS = 5;
 const RACE_TIMINGS = 20;
 const NEIGHBOURS = [0, 6, 2, 4];
 
-/** A cut, and the failure that it leads to. */
-export interface Failing {
-  cut: Cut;
-  failure: PlayedRun;
-}
+/** A trial of a program, and its result. */
+export type ProgramRun = Played & PlayedRun;
 
 /** The environment of {@linkcode shrinkRun}. */
 export interface ShrinkContext {
   /** Runs a cut. Returns its failure if that is of the original kind. Calls may overlap. */
-  run(cut: Cut): Promise<PlayedRun | undefined>;
-  /** Whether the failing run is slow, so that there is no time for another one of its size. */
-  isSlow?: boolean | undefined;
+  run(cut: Cut): Promise<ProgramRun | undefined>;
   /** Whether the time for shrinking is over. */
   isOver(): boolean;
   /** Called after each attempt, with the smallest cut so far. */
@@ -39,17 +34,18 @@ export interface ShrinkContext {
 /** Finds a smaller cut of a run that fails in the same way. */
 export async function shrinkRun(
   run: ScriptedRun,
-  first: Failing,
+  first: ProgramRun,
   context: ShrinkContext,
-): Promise<Failing> {
+): Promise<ProgramRun> {
   const shrinker = new RunShrinker(run, first, context);
-  if (context.isSlow) {
+  // After a slow run, there is no time for another one of its size.
+  if (first.isSlow) {
     await shrinker.nearSuspects(NEIGHBOURS.length);
     await shrinker.fewer("nodes");
   }
   // Most bugs don't need faults, and a run without them is easiest to read.
   await shrinker.first([{ faults: [] }]);
-  const isRace = first.failure.suspects.length > 1;
+  const isRace = first.suspects.length > 1;
   await shrinker.nearSuspects(isRace ? RACE_TIMINGS : NEIGHBOURS.length);
   await shrinker.fewer("nodes"); // early, because it makes runs faster
   for (let idle = 0; idle < MAX_IDLE_ROUNDS && !context.isOver();) {
@@ -69,7 +65,7 @@ export async function shrinkRun(
 type Part = "nodes" | "requests" | "faults";
 
 class RunShrinker {
-  best: Failing;
+  best: ProgramRun;
   /** Whether each run gets a new timing. Any change upsets a race, so only luck shrinks it. */
   variesTiming = false;
   readonly #run: ScriptedRun;
@@ -78,7 +74,7 @@ class RunShrinker {
   readonly #tried = new Set<string>();
   #timings = 0;
 
-  constructor(run: ScriptedRun, first: Failing, context: ShrinkContext) {
+  constructor(run: ScriptedRun, first: ProgramRun, context: ShrinkContext) {
     this.best = first;
     this.#run = run;
     this.#context = context;
@@ -100,7 +96,7 @@ class RunShrinker {
 
   /** Keeps only the requests that the problem names, and those closest to them in time. Returns whether it could. */
   async nearSuspects(count: number): Promise<boolean> {
-    const { cut, failure: { suspects } } = this.best;
+    const { cut, suspects } = this.best;
     if (suspects.length === 0) return false;
     const left = this.left("requests");
     const nearest = byDistance(cutRun(this.#run, cut), suspects);
@@ -130,7 +126,7 @@ class RunShrinker {
     return -1;
   }
 
-  async #try(change: Cut): Promise<Failing | undefined> {
+  async #try(change: Cut): Promise<ProgramRun | undefined> {
     const before = cutRun(this.#run, this.best.cut);
     const timing = this.variesTiming ? { timing: ++this.#timings } : {};
     const cut = { ...this.best.cut, ...timing, ...change };
@@ -140,8 +136,7 @@ class RunShrinker {
       sizeOf(run) < sizeOf(before) && !this.#tried.has(key);
     if (!isWorthIt) return undefined;
     this.#tried.add(key);
-    const failure = await this.#context.run(cut);
-    return failure && { cut, failure };
+    return await this.#context.run(cut);
   }
 }
 

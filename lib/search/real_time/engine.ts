@@ -16,7 +16,7 @@ import { failureKind, hasOnlyRaces, judged } from "../judge.ts";
 import { cutRun, partsOf } from "../programs/cut_run.ts";
 import { drawRun, type RunSpace } from "../programs/draw_run.ts";
 import { cutFlags, shortest } from "../programs/engine.ts";
-import type { PlayedRun } from "../programs/play_run.ts";
+import type { ProgramRun } from "../programs/shrink_run.ts";
 import { warmUp } from "../programs/warm_up.ts";
 import type { Runs } from "./runs.ts";
 import { shrinkAtOnce } from "./shrink.ts";
@@ -36,8 +36,6 @@ const MAX_REPEATS = 10;
 /** An attempt to shrink a run saves time. The smallest run is then repeated in full. */
 const ATTEMPT = { skipsStacks: true, patienceMs: 2000 };
 
-type RealRun = Played & PlayedRun;
-
 export class RealTimeEngine implements Engine {
   readonly isRealTime = true;
   readonly #space: RunSpace;
@@ -51,7 +49,10 @@ export class RealTimeEngine implements Engine {
   }
 
   /** A failure that a delay could explain counts only if it happens again with few other runs. */
-  async play(trial: Trial, isWanted: IsWanted = () => true): Promise<RealRun> {
+  async play(
+    trial: Trial,
+    isWanted: IsWanted = () => true,
+  ): Promise<ProgramRun> {
     let hasStarted = false;
     for (;;) {
       const check = this.#check;
@@ -80,7 +81,7 @@ export class RealTimeEngine implements Engine {
     );
   }
 
-  async #checked(run: RealRun): Promise<RealRun> {
+  async #checked(run: ProgramRun): Promise<ProgramRun> {
     const { nodes } = this.#runs;
     const again = await this.#repeat(run);
     const failed = again.find(({ result }) =>
@@ -101,7 +102,7 @@ export class RealTimeEngine implements Engine {
   }
 
   async shrink(
-    found: RealRun,
+    found: ProgramRun,
     { maxMs, signal, onAttempt }: ShrinkLimits,
   ): Promise<Smallest> {
     const whole = drawRun(this.#space, found.seed);
@@ -130,7 +131,9 @@ export class RealTimeEngine implements Engine {
     return { date: undefined, "real-time": "", ...cutFlags(cut) };
   }
 
-  async #repeat({ seed, cut, demands, options }: Played): Promise<RealRun[]> {
+  async #repeat(
+    { seed, cut, demands, options }: Played,
+  ): Promise<ProgramRun[]> {
     const atOnce = Math.floor(FEW_NODES / options.nodeIds.length);
     const length = Math.min(Math.max(atOnce, MIN_REPEATS), MAX_REPEATS);
     const { maxNodes } = this.#runs;
@@ -146,7 +149,7 @@ export class RealTimeEngine implements Engine {
     trial: Trial,
     isWanted: IsWanted,
     isAttempt = false,
-  ): Promise<RealRun> {
+  ): Promise<ProgramRun> {
     const drawn = cutRun(drawRun(this.#space, trial.seed), trial.cut);
     const played = await this.#runs.play(
       { ...drawn, ...isAttempt && ATTEMPT },
@@ -168,7 +171,7 @@ function failsLike({ result }: Played): (other: Played) => boolean {
     failureKind(other.result) === failureKind(result);
 }
 
-function counted(run: RealRun, again: readonly Played[]): RealRun {
+function counted(run: ProgramRun, again: readonly Played[]): ProgramRun {
   const failed = again.filter(failsLike(run)).length;
   return { ...run, repeats: { failed, of: again.length } };
 }

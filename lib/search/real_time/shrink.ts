@@ -3,27 +3,29 @@ import { Random } from "../../util/random.ts";
 import type { Cut, IsWanted } from "../engine.ts";
 import { cutRun, partsOf } from "../programs/cut_run.ts";
 import type { ScriptedRun } from "../programs/draw_run.ts";
-import type { PlayedRun } from "../programs/play_run.ts";
-import { byDistance, MAX_GAPS_MS, sizeOf } from "../programs/shrink_run.ts";
+import {
+  byDistance,
+  MAX_GAPS_MS,
+  type ProgramRun,
+  sizeOf,
+} from "../programs/shrink_run.ts";
 
 const WIDTH = 32;
 /** Shrinking ends after this many cuts in a row that don't fail. */
 const MAX_MISSES = 48;
-
-type Failing = PlayedRun & { cut: Cut };
 
 /**
  * Returns the smallest failure that it finds.
  *
  * @param attempt Plays a cut. Returns its failure if that is of the original kind.
  */
-export async function shrinkAtOnce<T extends Failing>(
+export async function shrinkAtOnce(
   run: ScriptedRun,
-  best: T,
+  best: ProgramRun,
   isOver: () => boolean,
-  attempt: (cut: Cut, isWanted: IsWanted) => Promise<T | undefined>,
-  onAttempt: (best: T) => void,
-): Promise<T> {
+  attempt: (cut: Cut, isWanted: IsWanted) => Promise<ProgramRun | undefined>,
+  onAttempt: (best: ProgramRun) => void,
+): Promise<ProgramRun> {
   const random = new Random(run.seed, "shrink");
   let bestSize = sizeOf(cutRun(run, best.cut));
   let misses = 0;
@@ -48,7 +50,7 @@ export async function shrinkAtOnce<T extends Failing>(
   return best;
 }
 
-function drawCut(run: ScriptedRun, best: Failing, random: Random): Cut {
+function drawCut(run: ScriptedRun, best: ProgramRun, random: Random): Cut {
   const { nodes, requests, faults } = partsOf(run, best.cut);
   // Each order of magnitude is as likely as the others.
   const some = (list: number[]) =>
