@@ -5,7 +5,6 @@ import {
   lackOfObserver,
 } from "../lines/find_lines.ts";
 import type { Machine } from "../process/machine.ts";
-import type { SourceLines } from "../diagnosis/analysis/source_lines.ts";
 import { type EndedTest, saveLines } from "../report/store/save.ts";
 import { progressText } from "../report/terminal/progress.ts";
 import { isWorthAdding } from "../report/text/added_lines.ts";
@@ -31,8 +30,8 @@ export interface Repeater extends Pick<FailedRun, "grade"> {
     machine: Machine,
     watch: (test: TestRun) => void,
   ): Promise<TestResult>;
-  /** Returns the output of `--json` with the lines, and their text. */
-  jsonWith(lines: SourceLines, text: readonly string[]): object;
+  /** Returns the output of `--json`, given the new results and the text of their lines. */
+  jsonWith(stored: EndedTest["stored"], text: readonly string[]): object;
 }
 
 /** Returns the step for a stored test, if it needs one. A row of a table only gets the command for it. */
@@ -83,13 +82,15 @@ async function addLines(
     return build(source, "lines", () => {});
   }, signal);
   clearInterval(timer);
-  const text = isWorthAdding(found.lines, result)
-    ? placeLines(found.lines)
-    : [];
+  const { lines } = found;
+  const text = isWorthAdding(lines, result) ? placeLines(lines) : [];
+  const stored = { ...summary, text: [...summary.text, ...text], lines };
+  const verdict = [...test.verdict ?? summary.text, ...text];
+  const withLines = { ...test, stored, verdict };
   try {
-    if (!signal.aborted) await saveLines(directory, test, found, text);
+    if (!signal.aborted) await saveLines(directory, withLines, found);
   } catch (error) {
     note(`The lines can't be stored: ${(error as Error).message}`);
   }
-  return { text, json: jsonWith(found.lines, text) };
+  return { text, json: jsonWith(stored, text) };
 }

@@ -186,10 +186,10 @@ function repeaterOf(
     play: async (options, machine, watch) =>
       (await playRun(options as ScriptedRun, demands, machine, watch)).result,
     grade: (repeat) => diagnose(repeat, test.options, SHORT_GRADING, 0),
-    jsonWith: (lines, text) => ({
+    jsonWith: (stored, text) => ({
       ...json,
       text: json.text.toSpliced(verdict.length, 0, ...text),
-      run: { ...json.run, text: [...test.stored.text, ...text], lines },
+      run: { ...json.run, ...stored },
     }),
   };
 }

@@ -232,11 +232,7 @@ async function run(
       return repeat.run();
     },
     grade: (repeat) => diagnose(repeat, options, grading, 0),
-    jsonWith: (found, text) => ({
-      ...stored,
-      text: [...lines, ...text],
-      lines: found,
-    }),
+    jsonWith: (stored) => stored,
   }, context);
   return {
     ...verdict,

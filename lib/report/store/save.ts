@@ -44,26 +44,15 @@ export async function saveTest(
   writeFileSync(join(directory, "index.html"), page);
 }
 
-/**
- * Adds the lines of the user's code to a stored test. If that fails, the test stays as it was.
- *
- * @param text The lines in words.
- */
+/** Stores a test again, with the lines of the user's code. If that fails, the files stay as they were. */
 export async function saveLines(
   directory: string,
   test: EndedTest,
   found: FoundLines,
-  text: readonly string[],
 ): Promise<void> {
-  const { lines, senders, other } = found;
-  const { result, options, logs } = test;
-  const stored = {
-    ...test.stored,
-    text: [...test.stored.text, ...text],
-    lines,
-  };
-  const verdict = [...test.verdict ?? test.stored.text, ...text];
-  const page = await pageOf(directory, { ...test, stored, verdict }, found);
+  const { senders, other } = found;
+  const { stored, result, options, logs } = test;
+  const page = await pageOf(directory, test, found);
   const draft = mkdtempSync(join(directory, "draft-"));
   try {
     writeResults(draft, stored, result.history);
