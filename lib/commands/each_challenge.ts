@@ -2,9 +2,6 @@
 import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { type Flags, runCommand } from "../util/command_line.ts";
 import { unlessInterrupted } from "./build.ts";
-import type { ChallengeCommand } from "./challenges/command.ts";
-import { runOne } from "./challenges/run_one.ts";
-import { runTable } from "./challenges/run_table.ts";
 import {
   leadingChallenges,
   malformedChallenges,
@@ -12,13 +9,17 @@ import {
   requestOf,
   unknownChallenge,
 } from "./challenges/arguments.ts";
+import { type ChallengeCommand, EXIT_CODES } from "./challenges/command.ts";
+import { runOne } from "./challenges/run_one.ts";
+import { runTable } from "./challenges/run_table.ts";
 
 /** Returns the exit code of the worst result. */
 export function eachChallenge<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   args: readonly string[],
 ): Promise<number> {
-  const { line, exitCodes, ids: known = [...CHALLENGES.keys()] } = command;
+  const { line, exitCodes = EXIT_CODES } = command;
+  const known = command.ids ?? [...CHALLENGES.keys()];
   const running = runCommand(line, args, async (parsed) => {
     const misplaced = misplacedChallenge(parsed, args);
     if (misplaced !== undefined) {

@@ -130,14 +130,6 @@ interface Experiment {
 
 export const LEAKS_COMMAND: ChallengeCommand<Flags, Experiment> = {
   line: LEAKS,
-  exitCodes: {
-    valid: 0,
-    invalid: 1,
-    failed: 1,
-    refused: 2,
-    unknown: 3,
-    interrupted: 130,
-  },
   ids: [...CHALLENGES.keys()]
     .filter((id) => CHECKABLE.includes(workloadOf(id)!)),
   prepare,

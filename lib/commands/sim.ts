@@ -2,7 +2,6 @@
 import process from "node:process";
 import { diagnose } from "../diagnosis/diagnose.ts";
 import { type Invocation, invocationOf } from "../report/pages/first_screen.ts";
-import type { Grade } from "../report/terminal/command_result.ts";
 import { NodeEngine } from "../search/nodes/engine.ts";
 import { prepareNode } from "../search/nodes/prepare.ts";
 import type { Task as NodeTask } from "../search/nodes/tasks.ts";
@@ -24,14 +23,6 @@ import { nodeSearchOf } from "./sim/node_options.ts";
 import { forProgram, type Prepared } from "./sim/program_search.ts";
 import { typedCommand } from "./typed_command.ts";
 
-export const EXIT_CODES: Readonly<Record<Grade, number>> = {
-  valid: 0,
-  invalid: 1,
-  failed: 1,
-  refused: 2,
-  unknown: 3,
-  interrupted: 130,
-};
 /**
  * Overrides for `argumentsWith` that remove flags such as `--seeds` from the
  * command that repeats a single run.
@@ -69,7 +60,6 @@ export function sim(
   return eachChallenge<typeof SIM.flags, SimOptions>({
     line: SIM,
     gyre,
-    exitCodes: EXIT_CODES,
     async prepare(request, workshop) {
       const { bin, node, env } = request.parsed.values;
       const invocation = invocationOf(workshop.gyre, bin ?? node, env);

@@ -55,7 +55,6 @@ export interface TestCommand {
   /** Whether the command names neither a challenge nor a workload. */
   hasDefaultWorkload: boolean;
   strict: boolean;
-  json: boolean;
   /** The flags that were given, but have no meaning here. */
   ignored: readonly string[];
   /** Lines for stderr, such as on flags that have no effect. */
@@ -118,7 +117,6 @@ export function testCommandOf(
       : { id, changed: changedFlags(given, values, defaults) },
     hasDefaultWorkload: id === undefined && !given.includes("workload"),
     strict: values.strict,
-    json: values.json,
     ignored,
     warnings: [
       ...ignored.map(hasNoEffect),

@@ -2,24 +2,24 @@
 import { assert } from "@std/assert";
 import { existsSync } from "node:fs";
 import { requestOf } from "../../lib/commands/challenges/arguments.ts";
-import { EXIT_CODES } from "../../lib/commands/sim.ts";
+import { EXIT_CODES } from "../../lib/commands/challenges/command.ts";
 import { argumentsWith, SIM } from "../../lib/commands/sim/flags.ts";
 import { programSearchOf } from "../../lib/commands/sim/program_options.ts";
 import type { Capacity } from "../../lib/process/capacity.ts";
 import type { Lack } from "../../lib/process/native/open.ts";
+import { detailsLines } from "../../lib/report/terminal/command_result.ts";
+import type { TestResult } from "../../lib/runner/result.ts";
 import { ProgramEngine } from "../../lib/search/programs/engine.ts";
 import { playRun } from "../../lib/search/programs/play_run.ts";
 import { RealTimeEngine } from "../../lib/search/real_time/engine.ts";
 import { Runs } from "../../lib/search/real_time/runs.ts";
 import { Search } from "../../lib/search/search.ts";
-import { detailsLines } from "../../lib/report/terminal/command_result.ts";
 import { parseFlags } from "../../lib/util/command_line.ts";
 import { stringifyExact } from "../../lib/util/exact_json.ts";
 import { quoted } from "../../lib/util/shell.ts";
-import type { TestResult } from "../../lib/runner/result.ts";
-import { latestRun } from "../support/latest_run.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 import { fixFirstSeed } from "../support/form.ts";
+import { latestRun } from "../support/latest_run.ts";
 
 const STORED = [
   "index.html",

@@ -110,6 +110,15 @@ export interface TaskResult<Options> extends CommandResult {
   addLines?(context: RunContext): Promise<{ text: string[]; json: object }>;
 }
 
+export const EXIT_CODES: Readonly<Record<Grade, number>> = {
+  valid: 0,
+  invalid: 1,
+  failed: 1,
+  refused: 2,
+  unknown: 3,
+  interrupted: 130,
+};
+
 /** A command that takes challenges. */
 export interface ChallengeCommand<T extends Flags, Options> {
   line: CommandLine<T>;
@@ -120,7 +129,8 @@ export interface ChallengeCommand<T extends Flags, Options> {
   gyre?: string | undefined;
   /** Returns further lines after the verdict of a single test. */
   closingLines?: ((result: CommandResult) => string[]) | undefined;
-  exitCodes: Readonly<Record<Grade, number>>;
+  /** The default is {@linkcode EXIT_CODES}. */
+  exitCodes?: Readonly<Record<Grade, number>>;
   /** The challenges that the command supports (default: all). */
   ids?: readonly string[];
   /** Whether a bare number after the options goes to the program, as in Maelstrom. */
