@@ -8,7 +8,6 @@ import type {
 } from "../diagnosis/analysis/source_lines.ts";
 import { FLOOD_RULES } from "../diagnosis/causes/floods.ts";
 import type { Diagnosed, Diagnosis } from "../diagnosis/diagnose.ts";
-import type { Symptoms } from "../diagnosis/symptoms.ts";
 import type { Machine } from "../process/machine.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { firstLine, isWebAssembly } from "../process/program_file.ts";
@@ -90,21 +89,18 @@ export async function findLines(
   try {
     const lack = await lackOfObserver(options.bin, source);
     if (lack) throw new NoLines(lack);
+    const runtimes = runtimesOf(options.bin, source);
     const canRun = isWebAssembly(options.bin) || !await lackOfNative();
-    const buildsFirst = source &&
-      (!canRun || runtimesOf(options.bin, source).some(needsBuild));
+    const buildsFirst = source && (!canRun || runtimes.some(needsBuild));
     const first = await repeat(
       failed,
       buildsFirst ? await build(source) : options.bin,
       signal,
     );
     const index = new SenderIndex(first);
-    found = inFailedRun(
-      failed.result,
-      first,
-      placesOf(first, first.symptoms, first.diagnosis.marks, index),
-    );
-    if (!first.symptoms.isOmission) return found;
+    const { isOmission, keepsCallback } = first.diagnosis.symptoms!;
+    found = inFailedRun(failed.result, first, placesOf(first, index));
+    if (!isOmission) return found;
 
     const counted = source && !buildsFirst
       ? await repeat(failed, await build(source), signal)
@@ -119,12 +115,11 @@ export async function findLines(
     const blocks = neverRan(counted, options, {
       blamed,
       helperFiles: index.helperFiles(),
-      keepsCallback: first.symptoms.keepsCallback,
+      keepsCallback,
     });
-    if (
-      !blocks && !source &&
-      runtimesOf(options.bin, source).every(({ compiler }) => compiler)
-    ) throw new NoLines({ kind: "source" });
+    if (!blocks && !source && runtimes.every(({ compiler }) => compiler)) {
+      throw new NoLines({ kind: "source" });
+    }
     const quote = quoter(counted);
     lines.neverRan = (blocks ?? []).map((block) => ({
       ...quote(block),
@@ -144,7 +139,7 @@ async function repeat(
   { options, summary, source, play, grade }: FailedRun,
   bin: string,
   interruption: AbortSignal,
-): Promise<ObservedRun & { symptoms: Symptoms; diagnosis: Diagnosis }> {
+): Promise<ObservedRun & { diagnosis: Diagnosis }> {
   const timeout = AbortSignal.timeout(
     Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * summary.durationMs),
   );
@@ -182,7 +177,7 @@ async function repeat(
   if (!run.processes.some(({ report }) => report)) {
     throw new NoLines({ kind: "no-report" });
   }
-  return { ...run, symptoms, diagnosis };
+  return { ...run, diagnosis };
 }
 
 /** Gives the messages of a repeat the numbers that they have in the failed run, if the two are the same. */

@@ -66,30 +66,22 @@ export function neverRan(
     reports.flatMap((one) => one!.counts!),
     ({ file }) => file,
   );
-  if (keepsCallback) {
-    const reaping = [...files].flatMap(([file, counts]) => {
-      const outline = outlineOf(file);
-      return blocksIn(outline, counts).filter((block) =>
-        !endsProgram(block, outline) && reaps(block, outline)
-      );
-    });
-    if (reaping.length > 0) return reaping.slice(0, MAX_BLOCKS);
-  }
-  const ranked = [...files].flatMap(([file, counts]) => {
-    if (helperFiles.includes(file)) return [];
+  const blocks = [...files].flatMap(([file, counts]) => {
     const outline = outlineOf(file);
-    const starts = blamed.filter((place) => place.file === file).map((
-      { line },
-    ) => outline.functionsAround(line!)[0] ?? 0);
-    return blocksIn(outline, counts)
-      .filter((block) =>
-        !handlesError(block, outline, observer) &&
-        !endsProgram(block, outline) && !foreign.test(wordsOf(block, outline))
-      )
-      .map((block) => ({
-        block,
-        rank: rankOf(block, outline, starts, callees),
-      }));
+    return blocksIn(outline, counts).map((block) => ({ block, outline }));
+  }).filter(({ block, outline }) => !endsProgram(block, outline));
+  const reaping = blocks.flatMap(({ block, outline }) =>
+    keepsCallback && reaps(block, outline) ? block : []
+  );
+  if (reaping.length > 0) return reaping.slice(0, MAX_BLOCKS);
+  const ranked = blocks.filter(({ block, outline }) =>
+    !helperFiles.includes(block.file) &&
+    !handlesError(block, outline, observer) &&
+    !foreign.test(wordsOf(block, outline))
+  ).map(({ block, outline }) => {
+    const starts = blamed.filter(({ file }) => file === block.file)
+      .map(({ line }) => outline.functionsAround(line!)[0] ?? 0);
+    return { block, rank: rankOf(block, outline, starts, callees) };
   }).filter(({ rank }) => !keepsCallback || rank === RANK.wholeFunction)
     .sort((a, b) => a.rank - b.rank);
   const tooMany = ranked[MAX_BLOCKS]?.rank ?? Infinity;

@@ -1,15 +1,14 @@
 /** Collects the places at which a repeat sent its blamed messages, or was stuck. */
 import { statSync } from "node:fs";
-import type { Mark } from "../diagnosis/analysis/pointers.ts";
 import type {
   Senders,
   SentBy,
   SourceLines,
   StuckAt,
 } from "../diagnosis/analysis/source_lines.ts";
+import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { hasLine } from "../diagnosis/marks.ts";
 import { labelOf } from "../diagnosis/messages/table.ts";
-import type { Symptoms } from "../diagnosis/symptoms.ts";
 import { sourceLine } from "../report/text/source_line.ts";
 import { tableOf } from "../runner/trace.ts";
 import { textOf } from "../runtimes/shared/folders.ts";
@@ -23,11 +22,10 @@ import { keyOf, type SenderIndex } from "./senders.ts";
 const MIN_SHARE = 0.02;
 
 export function placesOf(
-  run: ObservedRun,
-  { isFlood, isSlow, silent }: Symptoms,
-  marks: readonly Mark[],
+  run: ObservedRun & { diagnosis: Diagnosis },
   index: SenderIndex,
 ): { lines: SourceLines; senders: Senders } {
+  const { isFlood, isSlow, silent } = run.diagnosis.symptoms!;
   const quote = quoter(run);
   const quoted = <T extends { stack: Stack }>(one: T): T => ({
     ...one,
@@ -36,7 +34,7 @@ export function placesOf(
   const [fault] = isSlow ? [] : run.result.faults;
   const sent: SentBy[] = fault
     ? [{ role: "rejected", src: fault.nodes![0]!, stack: index.ofFault(fault) }]
-    : marks.filter(hasLine).map(({ m, role, operation }) => {
+    : run.diagnosis.marks.filter(hasLine).map(({ m, role, operation }) => {
       const { src, dest, body } = tableOf(run.result).at(m)!;
       const stack = index.ofMessage(m);
       return { role, m, src, dest, type: labelOf(body), operation, stack };

@@ -16,6 +16,7 @@ import type { CausedFault } from "../../runner/nemesis.ts";
 import type { Fault } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
+import { groupBy } from "../../util/group_by.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
 import {
@@ -139,12 +140,12 @@ export function timelineOf(
  * step.
  */
 function folded(steps: readonly Step[], level: number): Step[] {
-  const groups = new Map<string, Step[]>();
   const levelOf = ({ weight }: Step) => weight === RELATED ? 0 : level;
   const keyOf = (step: Step) => step.keys[levelOf(step)]!;
-  for (const step of steps.filter(({ weight }) => weight < EVIDENCE)) {
-    if (!groups.get(keyOf(step))?.push(step)) groups.set(keyOf(step), [step]);
-  }
+  const groups = groupBy(
+    steps.filter(({ weight }) => weight < EVIDENCE),
+    keyOf,
+  );
   return steps.flatMap((step) => {
     const group = step.weight < EVIDENCE ? groups.get(keyOf(step))! : [step];
     if (group.length <= step.alike) return step;
@@ -185,13 +186,17 @@ function faultStep({ fromUs, untilUs, nodes, scripted }: CausedFault): Step {
   return { atMs: fromUs / 1000, order: -1, text, node, keys, alike: 3, weight };
 }
 
+/** Returns a step that follows the messages of its time, and is folded only with its exact repeats. */
+function remarkStep(atMs: number, text: string, weight: number): Step {
+  const keys = [text, text, text] as const;
+  return { atMs, order: Infinity, text, keys, alike: 1, weight };
+}
+
 function silenceStep({ node, fromMs, untilMs }: Silence): Step {
   const text = `until ${
     preciseSeconds(untilMs)
   }, ${node} sent nothing, while other nodes kept sending`;
-  const keys = [text, text, text] as const;
-  const order = Infinity;
-  return { atMs: fromMs, order, text, keys, alike: 1, weight: RELATED };
+  return remarkStep(fromMs, text, RELATED);
 }
 
 function switchSteps({ threadSwitch }: TestResult): Step[] {
@@ -209,16 +214,7 @@ function switchSteps({ threadSwitch }: TestResult): Step[] {
 
 function rejectionStep({ atUs, nodes, line }: Fault): Step[] {
   if (atUs === undefined) return [];
-  const text = rejectionText(nodes![0]!, line);
-  const keys = [text, text, text] as const;
-  return [{
-    atMs: atUs / 1000,
-    order: Infinity,
-    text,
-    keys,
-    alike: 1,
-    weight: EVIDENCE,
-  }];
+  return [remarkStep(atUs / 1000, rejectionText(nodes![0]!, line), EVIDENCE)];
 }
 
 /** Returns a step for each operation, and for each other message with its reply. */
