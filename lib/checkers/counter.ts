@@ -1,8 +1,9 @@
 /** The checker for counters. */
+import { groupBy } from "../util/group_by.ts";
 import { plural } from "../util/plural.ts";
 import { finding, type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
-import { Incarnations } from "./incarnations.ts";
+import { confirmedByProcess, Incarnations, processOf } from "./incarnations.ts";
 import {
   addsOf,
   finalReads,
@@ -179,23 +180,14 @@ function confirmedSums(
   adds: readonly HistoryEntry[],
   { ownWrites = false }: ReadOptions,
 ): (read: HistoryEntry) => Sums {
-  const incarnationKey = ({ node, incarnation }: HistoryEntry) =>
-    `${node} ${incarnation}`;
-  const byPlace = new Map<string, HistoryEntry[]>();
-  for (const add of ownWrites ? adds : []) {
-    if (add.status !== "ok" || add.incarnation === undefined) continue;
-    const own = byPlace.get(incarnationKey(add));
-    if (own) own.push(add);
-    else byPlace.set(incarnationKey(add), [add]);
-  }
   const sums = new Map(
-    [...byPlace].map(([place, own]) => [
+    [...confirmedByProcess(ownWrites ? adds : [])].map(([place, own]) => [
       place,
       new RunningSums(own, ({ completedAt }) => completedAt),
     ]),
   );
   return (read) =>
-    sums.get(incarnationKey(read))?.until(read.invokedAt, true) ??
+    sums.get(processOf(read))?.until(read.invokedAt, true) ??
       { up: 0, down: 0 };
 }
 
@@ -228,7 +220,7 @@ function possibleSums(
   const others = adds.filter((add) => !crashed.includes(add));
   const parts = [
     subsetSums(others.filter(sure), others.filter((add) => !sure(add))),
-    ...(incarnations?.group(crashed) ?? []).map(sumsUntilCrash),
+    ...[...groupBy(crashed, processOf).values()].map(sumsUntilCrash),
   ];
   let sums = new Set([0]);
   for (const part of parts) {

@@ -1,4 +1,5 @@
 /** Dependencies between transactions. Their cycles are anomalies. */
+import { groupBy } from "../util/group_by.ts";
 import { listed } from "../util/listed.ts";
 import {
   type Anomaly,
@@ -307,12 +308,7 @@ function shortestNonadjacent(
   others: readonly Dependency[],
   antiDependencies: readonly Dependency[],
 ): Dependency[] | undefined {
-  const next = new Map<HistoryEntry, Dependency[]>();
-  for (const one of antiDependencies) {
-    const known = next.get(one.from);
-    if (known) known.push(one);
-    else next.set(one.from, [one]);
-  }
+  const next = groupBy(antiDependencies, ({ from }) => from);
   const graph = new Graph<HistoryEntry, Dependency[]>();
   for (const one of others) graph.add(one.from, one.to, [one]);
   for (const one of others) {

@@ -1,4 +1,5 @@
 /** The incarnations of nodes in a history: a node gets a new one when it restarts. */
+import { groupBy } from "../util/group_by.ts";
 import type { HistoryEntry } from "./history.ts";
 
 /** Tells which processes of nodes survived until the end. */
@@ -16,20 +17,19 @@ export class Incarnations {
   isLast({ node, incarnation }: HistoryEntry): boolean {
     return incarnation === this.#last.get(node);
   }
+}
 
-  /**
-   * Groups operations by the process that handled them.
-   *
-   * @param entries Operations with an `incarnation`.
-   */
-  group(entries: readonly HistoryEntry[]): HistoryEntry[][] {
-    const groups = new Map<string, HistoryEntry[]>();
-    for (const entry of entries) {
-      const key = `${entry.node} ${entry.incarnation}`;
-      const group = groups.get(key);
-      if (group) group.push(entry);
-      else groups.set(key, [entry]);
-    }
-    return [...groups.values()];
-  }
+/** Identifies the process that handled an operation. */
+export function processOf({ node, incarnation }: HistoryEntry): string {
+  return `${node} ${incarnation}`;
+}
+
+/** Groups the successful operations by their process, if that is known. */
+export function confirmedByProcess(
+  entries: readonly HistoryEntry[],
+): Map<string, HistoryEntry[]> {
+  const confirmed = entries.filter(({ status, incarnation }) =>
+    status === "ok" && incarnation !== undefined
+  );
+  return groupBy(confirmed, processOf);
 }

@@ -1,8 +1,9 @@
 /** The linearizability checker. */
+import { canonical } from "../util/canonical.ts";
 import { ErrorCode } from "../util/errors.ts";
+import { groupBy } from "../util/group_by.ts";
 import { problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
-import { canonical } from "../util/canonical.ts";
 
 /** The behaviour of an object when operations happen one after the other. */
 export interface SequentialModel<State> {
@@ -357,15 +358,11 @@ export function checkRegisters(
   if (history.length === 0) {
     return [undecided(check, "no operations")];
   }
-  const keys = new Map<string, HistoryEntry[]>();
-  for (const entry of history) {
-    // A read without a result constrains nothing, and would only widen the search.
-    if (entry.f === "read" && entry.status === "info") continue;
-    const key = canonical(entry.key);
-    const entries = keys.get(key);
-    if (entries) entries.push(entry);
-    else keys.set(key, [entry]);
-  }
+  // A read without a result constrains nothing, and would only widen the search.
+  const kept = history.filter(({ f, status }) =>
+    f !== "read" || status !== "info"
+  );
+  const keys = groupBy(kept, ({ key }) => canonical(key));
   return [...keys].map(([key, entries]) => {
     const { outcome, steps, stuckAt } = isLinearizable(
       entries,

@@ -2,6 +2,7 @@
 import { canonical } from "../util/canonical.ts";
 import { type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
+import { processOf } from "./incarnations.ts";
 
 /** Options of `checkSet` and `checkCounter`. */
 export interface ReadOptions {
@@ -72,10 +73,10 @@ export function previousReads(
   const incarnations = new Map<string, HistoryEntry[]>();
   const before = new Map<HistoryEntry, HistoryEntry | undefined>();
   for (const read of history) {
-    const { f, status, node, incarnation, invokedAt } = read;
+    const { f, status, incarnation, invokedAt } = read;
     if (!ownWrites || f !== "read" || status !== "ok") continue;
     if (incarnation === undefined) continue;
-    const key = `${node} ${incarnation}`;
+    const key = processOf(read);
     const reads = incarnations.get(key) ?? [];
     incarnations.set(key, reads);
     before.set(

@@ -10,7 +10,7 @@ import {
   valuesOf,
 } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
-import { Incarnations } from "./incarnations.ts";
+import { confirmedByProcess, Incarnations, processOf } from "./incarnations.ts";
 import {
   addsOf,
   finalReads,
@@ -161,16 +161,9 @@ function confirmedAdds(
   options: ReadOptions,
 ): (read: HistoryEntry) => HistoryEntry[] {
   const { ownWrites = false } = options;
-  const byNode = new Map<string, HistoryEntry[]>();
-  for (const add of ownWrites ? adds : []) {
-    if (add.status !== "ok" || add.incarnation === undefined) continue;
-    const key = `${add.node} ${add.incarnation}`;
-    const own = byNode.get(key);
-    if (own) own.push(add);
-    else byNode.set(key, [add]);
-  }
+  const byProcess = confirmedByProcess(ownWrites ? adds : []);
   return (read: HistoryEntry): HistoryEntry[] =>
-    (byNode.get(`${read.node} ${read.incarnation}`) ?? [])
+    (byProcess.get(processOf(read)) ?? [])
       .filter(({ completedAt }) => completedAt < read.invokedAt);
 }
 

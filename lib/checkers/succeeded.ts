@@ -1,4 +1,5 @@
 /** The checker for successful operations. */
+import { groupBy } from "../util/group_by.ts";
 import { problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
@@ -10,13 +11,7 @@ import type { Finding, HistoryEntry } from "./history.ts";
  */
 export function checkSucceeded(history: readonly HistoryEntry[]): Finding[] {
   const check = "succeeded";
-  const kinds = new Map<string, HistoryEntry[]>();
-  for (const entry of history) {
-    const kind = entry.request?.type ?? entry.f;
-    const entries = kinds.get(kind);
-    if (entries) entries.push(entry);
-    else kinds.set(kind, [entry]);
-  }
+  const kinds = groupBy(history, ({ request, f }) => request?.type ?? f);
   const none = [...kinds].filter(([, entries]) =>
     entries.every(({ status }) => status !== "ok")
   );

@@ -1,8 +1,8 @@
 /** Python. */
-import { readFileSync } from "node:fs";
 import process from "node:process";
 import type { Crash, Frame, Runtime, Wait } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
+import { textOf } from "../shared/folders.ts";
 import { borderOf, findExceptions, placesOf } from "../shared/stacks.ts";
 import { interpreterOf } from "./environment.ts";
 import { importRootOf } from "./imports.ts";
@@ -117,10 +117,7 @@ function isRunning(lines: readonly string[]): boolean {
   return !!innermost && !waitOf(lines) && !IDLE.test(sourceOf(innermost));
 }
 
-function sourceOf({ file, line }: Frame): string {
-  try {
-    return readFileSync(file!, "utf8").split("\n")[line! - 1]!.trim();
-  } catch {
-    return ""; // as for python -c
-  }
+/** Returns "" if there is no such file, as for python -c. */
+function sourceOf({ file = "", line = 0 }: Frame): string {
+  return textOf(file).split("\n")[line - 1]?.trim() ?? "";
 }

@@ -14,6 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { ancestorsOf } from "../../runtimes/shared/folders.ts";
 import { EXPORTS, moduleUrl } from "../../util/installation.ts";
 import { COPIES } from "./load.ts";
 import { stripTypes } from "./strip_types.ts";
@@ -36,7 +37,8 @@ export class Translation {
   of(url: string): string {
     const file = fileURLToPath(url);
     if (!existsSync(file)) throw new Error(`Module not found "${url}"`);
-    const packages = nearestPackages(dirname(file));
+    const packages = ancestorsOf(dirname(file))
+      .map((folder) => join(folder, "node_modules")).find(existsSync);
     if (packages !== undefined) {
       symlinkSync(packages, join(this.#directory, "node_modules"), "junction");
     }
@@ -102,12 +104,4 @@ function javaScriptOf(file: string): string {
       `SyntaxError: ${message.replace(/ \(\d+:\d+\)$/, "")}\n    at ${place}`,
     );
   }
-}
-
-/** Returns the `node_modules` that applies to a directory. */
-function nearestPackages(directory: string): string | undefined {
-  const packages = join(directory, "node_modules");
-  if (existsSync(packages)) return packages;
-  const parent = dirname(directory);
-  return parent === directory ? undefined : nearestPackages(parent);
 }
