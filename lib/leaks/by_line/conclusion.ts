@@ -14,6 +14,7 @@ import type { Inquiry } from "./inquiry.ts";
 import { leakyLibraryOf } from "./probes.ts";
 import { entriesOf, floorOf } from "./rule.ts";
 import {
+  changeOf,
   eventsOf,
   gainOf,
   hasLostMessages,
@@ -111,19 +112,11 @@ function grownSites({ samples, judgement }: Inquiry): GrownSite[] {
   const [from, to] = spanOf(samples);
   const sites = judgement.sites.map((id) => {
     const grown = (quantity: Quantity) => gainOf([id], from, to, quantity);
-    const withoutLoss = (quantity: Quantity) =>
-      (to.control?.[id]?.[quantity] ?? 0) -
-      (from.control?.[id]?.[quantity] ?? 0);
     return {
       ...siteOf(id, to),
       objects: grown("objects"),
       bytes: grown("bytes"),
-      ...to.control && {
-        withoutLoss: {
-          objects: withoutLoss("objects"),
-          bytes: withoutLoss("bytes"),
-        },
-      },
+      ...to.control && { withoutLoss: changeOf(id, from.control, to.control) },
     };
   }).filter(({ bytes }) => bytes > 0);
   // List goroutines, tasks, threads and callbacks first: they are usually what
@@ -140,13 +133,10 @@ function dataSites(samples: readonly LineSample[]): GrownSite[] {
   const least = 2 *
     Math.max(floorOf(samples), THRESHOLDS.bytesPerEvent * requestsOf(to, from));
   return Object.entries(to.live).map(([id, { site }]) => {
-    const inBoth = (quantity: Quantity) =>
-      Math.min(
-        ...(["live", "control"] as const).map((run) =>
-          (to[run]![id]?.[quantity] ?? 0) - (from[run]![id]?.[quantity] ?? 0)
-        ),
-      );
-    return { ...site, objects: inBoth("objects"), bytes: inBoth("bytes") };
+    const lossy = changeOf(id, from.live, to.live);
+    const control = changeOf(id, from.control, to.control);
+    const objects = Math.min(lossy.objects, control.objects);
+    return { ...site, objects, bytes: Math.min(lossy.bytes, control.bytes) };
   }).filter(({ bytes }) => bytes >= least)
     .sort((x, y) => y.bytes - x.bytes);
 }
@@ -181,7 +171,7 @@ function leakOf(
 ): Omit<Leak, "usesGoLibrary"> {
   const [from, to] = spanOf(inquiry.samples);
   const handles = sites.find(({ unit = "" }) => unit in HANDLES);
-  const grown = handles?.objects ?? sumOf(sites, ({ bytes }) => bytes);
+  const grown = handles?.objects ?? bytesOf(sites);
   const hourly = grown / (to.ms - from.ms) * 3.6e6;
   const lost = lostOf(to, from).count;
   const { per, ...condition } = causeOf(inquiry, sites, lost);
@@ -229,11 +219,8 @@ function causeOf(
   return { per: follows && "request" };
 }
 
-function sumOf(
-  sites: readonly GrownSite[],
-  amountOf: (site: GrownSite) => number,
-): number {
-  return sites.reduce((sum, site) => sum + amountOf(site), 0);
+export function bytesOf(sites: readonly GrownSite[]): number {
+  return sites.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 function passOf(inquiries: readonly Inquiry[]): NoLeak | NoVerdict {

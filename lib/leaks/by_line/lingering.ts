@@ -9,7 +9,7 @@ import type { Cluster } from "./cluster.ts";
 import type { Live } from "./probes.ts";
 import { lengthOf, PHASE_MS, type Round } from "./rounds.ts";
 import { floorOf } from "./rule.ts";
-import { type LineSample, lostOf } from "./samples.ts";
+import { changeOf, type LineSample, lostOf } from "./samples.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
 const DEADLINE_MS = THRESHOLDS.deadlineMs.virtual;
@@ -44,10 +44,7 @@ export async function findLingering(
     objects: Math.max(1, THRESHOLDS.most * lost / busy.rounds),
     bytes: 2 * floorOf(samples),
   };
-  const excessOf = (id: string, live: Live) => ({
-    objects: (live[id]?.objects ?? 0) - (last.control![id]?.objects ?? 0),
-    bytes: (live[id]?.bytes ?? 0) - (last.control![id]?.bytes ?? 0),
-  });
+  const excessOf = (id: string, live: Live) => changeOf(id, last.control, live);
   // A sampling probe reports only bytes, not numbers of objects.
   const quantityOf = (id: string) =>
     last.live[id]!.objects > 0 ? "objects" : "bytes";

@@ -3,7 +3,7 @@ import { amount, counted, rounded } from "../amounts.ts";
 import { reasonText } from "../reasons.ts";
 import type { Statement } from "../statement.ts";
 import type { ByLine, Lingering, NoLeak } from "../verdict.ts";
-import { spanOf } from "./conclusion.ts";
+import { bytesOf, spanOf } from "./conclusion.ts";
 import { floorOf } from "./rule.ts";
 import {
   hasLostMessages,
@@ -98,10 +98,9 @@ function dataLines(
 ): Statement[] {
   if (data.length === 0) return [];
   const [from, to] = spanOf(samples);
-  const bytes = data.reduce((sum, site) => sum + site.bytes, 0);
   return [{
     intro: `With and without loss, the nodes kept ${
-      amount("bytes", bytes)
+      amount("bytes", bytesOf(data))
     } for ${
       counted(requestsOf(to, from), "request")
     } with new data. Gyre takes that for data, so make sure that you need it:`,

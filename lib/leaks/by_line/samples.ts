@@ -66,6 +66,18 @@ export function dataOf(
   return held && !isNeverData(held.site) ? held[quantity] : 0;
 }
 
+/** Returns the difference in a site's size between two measurements. */
+export function changeOf(
+  id: string,
+  from: Live = {},
+  to: Live = {},
+): Record<Quantity, number> {
+  return {
+    objects: (to[id]?.objects ?? 0) - (from[id]?.objects ?? 0),
+    bytes: (to[id]?.bytes ?? 0) - (from[id]?.bytes ?? 0),
+  };
+}
+
 /**
  * Returns the total increase of {@linkcode levelOf} for some sites between two
  * samples.

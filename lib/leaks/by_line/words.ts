@@ -12,7 +12,7 @@ import type {
   LeakResult,
   NoVerdict,
 } from "../verdict.ts";
-import { spanOf } from "./conclusion.ts";
+import { bytesOf, spanOf } from "./conclusion.ts";
 import { passLines, stayText } from "./pass_words.ts";
 import { lackOf } from "./rule.ts";
 import {
@@ -194,10 +194,9 @@ function nodesText({ nodes, allNodes }: Run): string {
 
 function claimOf({ resource, per, each, needsLoss }: Leak, run: Run): string {
   const [first] = run.sites;
-  const bytes = run.sites.reduce((sum, site) => sum + site.bytes, 0);
   // The size of a goroutine or a task is only a guess, but their number is known.
   const kept = resource === "bytes" && first!.unit
-    ? counted(each * first!.objects / bytes, first!.unit)
+    ? counted(each * first!.objects / bytesOf(run.sites), first!.unit)
     : amount(resource, each);
   const [from, to] = spanOf(run.samplesOf(run.question!));
   const lost = lostOf(to, from).areRpcs

@@ -1,12 +1,11 @@
 /** Java, and the other languages of its virtual machine. */
-import process from "node:process";
+import { isWindows } from "../../process/system/system.ts";
 import type { Frame, ProbeLine, Runtime, Wait } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
 import { borderOf, findExceptions, placesOf } from "../shared/stacks.ts";
 import { AGENT_HEADING, agentFor } from "./agent.ts";
 import { projects } from "./project.ts";
 
-const isWindows = process.platform === "win32";
 const STATE = /^\s+java\.lang\.Thread\.State: (\w+)/;
 const FRAME =
   /^\tat (?:[\w.@-]*\/)*?([^/\s]+|\S+\$\$Lambda\S+)\((?:.*\/)?([^:]*)(?::(\d+))?\)$/;

@@ -1,6 +1,7 @@
 /** Finds the jars and start scripts that Maven and Gradle have built. */
 import { basename, dirname, join, relative, resolve } from "node:path";
 import process from "node:process";
+import { isWindows } from "../../process/system/system.ts";
 import type { Projects } from "../runtime.ts";
 import {
   ancestorsOf,
@@ -18,7 +19,6 @@ import {
 } from "../shared/toolchain.ts";
 import { type Jar, readJar } from "./jar.ts";
 
-const isWindows = process.platform === "win32";
 const MANIFESTS = ["pom.xml", "build.gradle", "build.gradle.kts"];
 const SETTINGS = ["settings.gradle", "settings.gradle.kts"];
 const SOURCE = /\.(java|kt|scala|groovy)$/;
