@@ -123,7 +123,9 @@ async function codeOf(
       )}`,
     );
   }
-  const errors = errorMarks(crash, threadError);
+  // Gyre itself ends a node that it can't simulate, as in an endless loop.
+  const wasEnded = "needsRealTime" in result.verdict;
+  const errors = errorMarks(wasEnded ? undefined : crash, threadError);
   if (errors.length > 0) parts.push(await excerpts.show(errors, room));
   return parts.length > 0 && markup`<div class="view failure">${parts}</div>`;
 }
