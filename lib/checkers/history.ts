@@ -64,3 +64,8 @@ export interface Finding extends Facts {
   /** The number of further problems that this finding stands for. */
   unlisted?: number;
 }
+
+/** Counts requests as Maelstrom counts operations: with the final ones, and without those that follow up another. */
+export function requestsOf(history: readonly HistoryEntry[]): number {
+  return history.filter(({ follows }) => follows === undefined).length;
+}

@@ -1,5 +1,6 @@
 /** `gyre show`: prints the messages and log lines of a stored run on one clock. */
 import process from "node:process";
+import { isClient } from "../diagnosis/messages/message.ts";
 import { Filter } from "../inspect/filter.ts";
 import { Listing, titleLine } from "../inspect/listing.ts";
 import {
@@ -7,8 +8,8 @@ import {
   eachEvent,
   type OpenRun,
   openRun,
+  readMessageTable,
 } from "../inspect/stored_run.ts";
-import { isClient } from "../diagnosis/messages/table.ts";
 import { SERVICES } from "../node/reply_limits.ts";
 import type { StoredEvent } from "../report/store/messages_file.ts";
 import { readTable } from "../report/store/tables.ts";
@@ -122,9 +123,9 @@ async function show(
     key,
     fromMs,
     toMs,
-  });
+  }, value === undefined ? undefined : await readMessageTable(run, toMs!));
   const output = new Output();
-  const listing = new Listing(filter, (line) => output.add(line), run.stacks);
+  const listing = new Listing(filter, (line) => output.add(line), run);
   let nowMs = -Infinity;
   try {
     await eachEvent(run, (event, line) => {

@@ -1,9 +1,15 @@
 /** Turns the arguments of `gyre test` into the options of a test. */
 import { readFileSync } from "node:fs";
+import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
+import { isClient } from "../diagnosis/messages/message.ts";
+import { workloadOf } from "../maelstrom/challenges.ts";
+import { modelsNamed } from "../maelstrom/consistency_names.ts";
+import { isOwnWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
+import { SERVICES } from "../node/reply_limits.ts";
 import type { Pace } from "../process/machine.ts";
 import { firstOfMonth } from "../process/node_clock.ts";
-import { modelsNamed } from "../maelstrom/consistency_names.ts";
-import { workloadOf } from "../maelstrom/challenges.ts";
+import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
+import type { Source } from "../runtimes/runtime.ts";
 import {
   type Arguments,
   type Flags,
@@ -12,16 +18,11 @@ import {
   UsageError,
   withTrait,
 } from "../util/command_line.ts";
-import { SERVICES } from "../node/reply_limits.ts";
-import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
-import type { Request } from "./challenges/command.ts";
 import { requestOf, unknownChallenge } from "./challenges/arguments.ts";
+import type { Request } from "./challenges/command.ts";
 import { type Program, sourceOrProgramOf } from "./program.ts";
-import type { Source } from "../runtimes/runtime.ts";
-import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
-import { isOwnWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
-import { TEST, type TestValues } from "./test_flags.ts";
 import { changedFlags, defaultsOf, withDefaults } from "./test_defaults.ts";
+import { TEST, type TestValues } from "./test_flags.ts";
 
 /** The challenge of a command line, and the arguments for its program. */
 export type TestWords = Pick<Request<Flags>, "challenge"> & {
@@ -198,7 +199,7 @@ function nodeIdsOf(values: TestValues): string[] {
   if (new Set(ids).size < ids.length) {
     throw new UsageError(`two nodes have the same id: ${ids.join(", ")}`);
   }
-  const reserved = ids.find((id) => /^c\d+$/.test(id) || SERVICES.has(id));
+  const reserved = ids.find((id) => isClient(id) || SERVICES.has(id));
   if (reserved !== undefined) {
     throw new UsageError(
       `a node can't have the id '${reserved}': c1, c2, … are clients, and services have their own names. Use n1, n2, …`,

@@ -6,13 +6,13 @@ import { all } from "../runtimes/runtimes.ts";
 import { exitOf } from "./analysis/node_error.ts";
 import type { Blame, Conditions } from "./analysis/pointers.ts";
 import { problemsOf } from "./analysis/problems.ts";
+import type { Summary } from "./analysis/summary.ts";
 import { ALL_RULES } from "./causes/programs.ts";
 import type { Suspect } from "./causes/rule.ts";
 import { STORE_RULES } from "./causes/stores.ts";
 import type { AnyCause } from "./detectors/programs.ts";
+import { clientOf, isClient } from "./messages/message.ts";
 import { entriesOf, type Subject } from "./messages/subject.ts";
-import { clientOf, isClient } from "./messages/table.ts";
-import type { Summary } from "./analysis/summary.ts";
 
 /** The maximum number of a cause's messages that a replay marks. */
 const MAX_MESSAGES = 20;

@@ -14,9 +14,9 @@ import {
 } from "./causes/rule.ts";
 import { missingAddition } from "./detectors/missing_value.ts";
 import type { AnyCause } from "./detectors/programs.ts";
+import { isClient, type TracedMessage } from "./messages/message.ts";
 import type { Route } from "./messages/spread.ts";
 import type { Subject } from "./messages/subject.ts";
-import { isClient, type TracedMessage } from "./messages/table.ts";
 import { MAX_WORD, shown } from "./words/phrases.ts";
 
 /** The numbers of messages, and of nodes and services, that fit on a laptop's screen. */

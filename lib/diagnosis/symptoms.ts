@@ -2,7 +2,7 @@
 import type { FindingKind } from "../checkers/facts.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
 import type { TestResult } from "../runner/result.ts";
-import { messagesPerRequest } from "./analysis/figures.ts";
+import { tableOf } from "../runner/trace.ts";
 import { exitOf } from "./analysis/node_error.ts";
 import {
   firstProblemOf,
@@ -61,7 +61,7 @@ export function symptomsOf(
   const isCutShort = outcome === "unknown" && !problem;
   if (
     outcome !== "valid" && code === "frequent" ||
-    isCutShort && messagesPerRequest(result) >= STORM_PER_REQUEST
+    isCutShort && tableOf(result).perRequest >= STORM_PER_REQUEST
   ) {
     return { key: "flood", isFlood: true };
   }

@@ -9,13 +9,13 @@ import { ALL_RULES } from "./causes/programs.ts";
 import { findCauses } from "./causes/rules.ts";
 import { lateInput } from "./detectors/late_input.ts";
 import { type AnyCause, floodOf } from "./detectors/programs.ts";
+import { isStore, type TracedMessage } from "./messages/message.ts";
 import {
   nameIn,
   type Subject,
   subjectOf,
   valuesOf,
 } from "./messages/subject.ts";
-import type { TracedMessage } from "./messages/table.ts";
 
 /** Returns the causes of a test's first problem, or the risks of a valid one. */
 export function causesOfTest(result: TestResult): AnyCause[] {
@@ -99,9 +99,10 @@ function isUnrelated({ kind, messages }: AnyCause, subject: Subject): boolean {
   const isLate = operations[0]!.unanswered;
   if (kind === "circle" && isLate) return false;
   if (kind === "storm" && !isLate) return true;
-  const name = nameIn(messages[0]!);
+  const [first] = messages as [TracedMessage];
+  const name = isStore(first.dest) ? nameIn(first) : undefined;
   return name === undefined
-    ? !valuesOf(subject).some((value) => table.carries(messages[0]!, value))
+    ? !valuesOf(subject).some((value) => table.carries(first, value))
     : !operations.some(({ key, value }) =>
       `${key}` === name || Object.hasOwn(Object(value), name)
     );

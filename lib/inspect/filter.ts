@@ -1,7 +1,9 @@
 /** Selects the events that `gyre show` prints. */
 import type { Conditions } from "../diagnosis/analysis/pointers.ts";
+import { Linker } from "../diagnosis/messages/linker.ts";
+import { labelOf } from "../diagnosis/messages/message.ts";
 import { contains, isCollection } from "../diagnosis/messages/relevance.ts";
-import { labelOf } from "../diagnosis/messages/table.ts";
+import type { MessageTable } from "../diagnosis/messages/table.ts";
 import type {
   StoredEvent,
   StoredMessage,
@@ -32,14 +34,14 @@ export class Filter {
    */
   readonly #forms: unknown[];
   readonly #key: RegExp | undefined;
-  /**
-   * The unanswered requests for the selected key. They are needed to recognize
-   * the replies, which rarely contain the key.
-   */
-  readonly #open = new Set<string>();
+  /** The requests of the selected operations or key. Their replies rarely contain the key. */
+  readonly #linker = new Linker<StoredMessage>();
+  readonly #table: MessageTable | undefined;
   #toMs: number;
 
-  constructor(conditions: Conditions) {
+  /** @param table The run's table. With it, a set's value matches no bookkeeping. */
+  constructor(conditions: Conditions, table?: MessageTable) {
+    this.#table = table;
     const { value, key } = this.#conditions = conditions;
     this.#toMs = conditions.toMs ?? Infinity;
     this.#unanswered = new Set(conditions.operations);
@@ -79,9 +81,18 @@ export class Filter {
    */
   matches(event: StoredEvent): boolean {
     const { ends = [] } = this.#conditions;
-    // These two checks also track open requests, so they must run for every
-    // event.
-    const [isPart, hasKey] = [this.#isOfOperation(event), this.#hasKey(event)];
+    // These steps also track open requests, so they must run for every event.
+    const hasOwnKey = this.#hasKey(event);
+    const request = event.e === "send"
+      ? this.#linker.add(
+        event,
+        this.#key && hasOwnKey || this.#unanswered.has(event.op!)
+          ? event
+          : undefined,
+      )
+      : undefined;
+    const isPart = this.#isOfOperation(event, request);
+    const hasKey = hasOwnKey || request !== undefined && this.#hasKey(request);
     return isPart && hasKey && this.#hasType(event) && this.#hasValue(event) &&
       (ends.length === 0 || ends.some((id) => concerns(event, id)));
   }
@@ -90,18 +101,16 @@ export class Filter {
    * Whether an event belongs to a selected operation: its request, its reply,
    * or anything that happened at its node in between.
    */
-  #isOfOperation(event: StoredEvent): boolean {
+  #isOfOperation(
+    event: StoredEvent,
+    answered: StoredMessage | undefined,
+  ): boolean {
     if (!this.#conditions.operations?.length) return true;
     if (event.e === "send" && this.#unanswered.has(event.op!)) {
       this.#requests.add(event);
     }
     const requests = [...this.#requests];
-    const answered = requests.find(({ src, body }) =>
-      event.e === "send" && event.dest === src &&
-      event.body.in_reply_to === body.msg_id
-    );
-    if (answered) {
-      this.#requests.delete(answered);
+    if (answered && this.#requests.delete(answered)) {
       this.#unanswered.delete(answered.op!);
       if (this.#unanswered.size === 0) {
         this.#toMs = Math.min(this.#toMs, event.t);
@@ -120,19 +129,14 @@ export class Filter {
     const { value } = this.#conditions;
     if (value === undefined || event.e === "fault") return true;
     if (event.e !== "send") return this.#value!.test(logText(event.text));
-    return this.#forms.some((form) => contains(event.body, form));
+    return this.#forms.some((form) => contains(event.body, form)) &&
+      !this.#table?.values.rulesOut(event.m, value);
   }
 
-  #hasKey(event: StoredEvent): boolean {
+  #hasKey(event: StoredEvent | StoredMessage): boolean {
     if (this.#key === undefined || event.e === "fault") return true;
     if (event.e !== "send") return this.#key.test(logText(event.text));
-    const { src, dest, body } = event;
-    const isReply = this.#open.delete(`${dest} ${src} ${body.in_reply_to}`);
-    const hasKey = keysIn(body).some((key) => this.#key!.test(key));
-    if (hasKey && body.msg_id != null && body.in_reply_to == null) {
-      this.#open.add(`${src} ${dest} ${body.msg_id}`);
-    }
-    return hasKey || isReply;
+    return keysIn(event.body).some((key) => this.#key!.test(key));
   }
 }
 

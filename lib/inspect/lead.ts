@@ -6,6 +6,7 @@ import { TimedLogs } from "../report/store/timed_logs.ts";
 import type { Lead } from "../report/terminal/command_result.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
+import { tableOf } from "../runner/trace.ts";
 import { Filter } from "./filter.ts";
 import { Listing } from "./listing.ts";
 
@@ -49,7 +50,7 @@ function narrowed(
   result: TestResult,
   logs: TimedLogs,
 ): Conditions | undefined {
-  const filter = new Filter(conditions);
+  const filter = new Filter(conditions, tableOf(result));
   const times: number[] = [];
   const listing = new Listing(
     filter,

@@ -1,12 +1,14 @@
 /** Turns the events of a run into the lines of `gyre show`. */
+import type { Mark } from "../diagnosis/analysis/pointers.ts";
+import { type Envelope, Linker } from "../diagnosis/messages/linker.ts";
 import { stepLine } from "../diagnosis/words/evidence_lines.ts";
 import { preciseSeconds } from "../diagnosis/words/phrases.ts";
 import type {
+  RunHeader,
   StoredEvent,
   StoredMessage,
 } from "../report/store/messages_file.ts";
 import {
-  type Envelope,
   fateOf,
   faultText,
   gotText,
@@ -16,7 +18,6 @@ import {
   sentText,
 } from "../report/text/event_words.ts";
 import { placeNamer } from "../report/text/place_lines.ts";
-import type { Stack } from "../runtimes/shared/observer.ts";
 import type { Fault } from "../sim/trace/fault.ts";
 import { DeadlineHeap, type HeapEntry } from "../util/deadline_heap.ts";
 import type { Filter } from "./filter.ts";
@@ -38,22 +39,21 @@ export function timedLine(t: number, text: string): string {
 
 /** Finds the operations that requests and replies belong to. */
 export class OperationLabels {
-  readonly #open = new Map<string, number>();
+  readonly #linker = new Linker<string>();
 
   /**
-   * Returns the prefix for a message's line, such as "operation 5: ". Call it
+   * Adds the prefix of a message's line, such as "operation 5: ". Call it
    * for a request before calling it for the reply.
    */
-  of({ src, dest, body, op }: Envelope & { op?: number }): string {
-    if (op !== undefined) this.#open.set(`${src} ${body.msg_id}`, op);
-    else if (body.in_reply_to != null) {
-      const key = `${dest} ${body.in_reply_to}`;
-      op = this.#open.get(key);
-      this.#open.delete(key);
-    }
-    return op === undefined ? "" : `operation ${op}: `;
+  of(message: Envelope & { op?: number }): Labelled {
+    const { src, dest, body, op } = message;
+    const own = op === undefined ? "" : `operation ${op}: `;
+    const request = this.#linker.add(message, own);
+    return { src, dest, body, request, label: request ?? own };
   }
 }
+
+type Labelled = Envelope & { request: unknown; label: string };
 
 /** Prints the events that pass a filter, in chronological order. */
 export class Listing {
@@ -68,13 +68,15 @@ export class Listing {
 
   /** The place that leads each stack, in words. */
   readonly #places: readonly string[];
+  readonly #marks: readonly Mark[];
 
   /** @param print Gets each line, and its time unless it is about a fault. */
   constructor(
     filter: Filter,
     print: (line: string, t?: number) => void,
-    stacks: readonly Stack[] = [],
+    { stacks = [], marks = [] }: Pick<RunHeader, "stacks" | "marks"> = {},
   ) {
+    this.#marks = marks;
     const leads = stacks.map(([lead]) => lead!);
     this.#places = leads.map(placeNamer(leads));
     this.#filter = filter;
@@ -84,9 +86,8 @@ export class Listing {
   add(event: StoredEvent): void {
     const { t } = event;
     this.flush(t);
-    const label = event.e === "send" ? this.#labels.of(event) : "";
+    if (event.e === "send") return this.#addMessage(event);
     if (!this.#filter.matches(event)) return;
-    if (event.e === "send") return this.#addMessage(event, t, label);
     if (event.e !== "fault") {
       const { e, node, text } = event;
       return this.#line(
@@ -111,12 +112,16 @@ export class Listing {
     }
   }
 
-  #addMessage(message: StoredMessage, t: number, label: string): void {
-    const { src, dest, arrived, lost, turn = 0, stack = -1 } = message;
+  #addMessage(message: StoredMessage & { t: number }): void {
+    const linked = this.#labels.of(message);
+    if (!this.#filter.matches(message)) return;
+    const { t, src, dest, arrived, lost, turn = 0, stack = -1 } = message;
     const place = this.#places[stack] ? `  [${this.#places[stack]}]` : "";
+    const mark = this.#marks.find(({ m, label }) => m === message.m && label);
+    const notes = place + (mark ? `  <- ${mark.label}` : "");
     const showsArrivals = this.#filter.follows(dest) && arrived.length > 0;
     for (const at of showsArrivals ? arrived : []) {
-      const text = label + gotText(message) + place;
+      const text = linked.label + gotText(message) + notes;
       this.#arrivals.push({ id: turn, position: -1, text }, at);
     }
     if (showsArrivals && !this.#filter.follows(src)) return;
@@ -127,7 +132,7 @@ export class Listing {
       : `, arrived at ${preciseSeconds(first)}`;
     this.#line(
       t,
-      label + sentText(message) + (fate && `, ${fate}`) + arrival + place,
+      linked.label + sentText(linked) + (fate && `, ${fate}`) + arrival + notes,
     );
   }
 

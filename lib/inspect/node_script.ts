@@ -1,6 +1,7 @@
 /** Extracts one node's inputs and outputs from a stored run, for a replay. */
 import type { Blame } from "../diagnosis/analysis/pointers.ts";
-import { isClient } from "../diagnosis/messages/table.ts";
+import { isReply, Linker } from "../diagnosis/messages/linker.ts";
+import { isClient } from "../diagnosis/messages/message.ts";
 import type { StoredMessage } from "../report/store/messages_file.ts";
 import type { Envelope } from "../report/text/event_words.ts";
 import { canonical } from "../util/canonical.ts";
@@ -12,7 +13,7 @@ import { eachEvent, type OpenRun } from "./stored_run.ts";
  */
 const INSTANT_MS = 1e-6;
 
-export type TimedMessage = StoredMessage & { t: number };
+export type TimedMessage = StoredMessage & { t: number; request?: unknown };
 
 export interface Input {
   message: TimedMessage;
@@ -49,7 +50,7 @@ export interface NodeScript {
  * for a stored one only if they have the same role.
  */
 export function roleOf({ dest, body }: Envelope): string {
-  return body.in_reply_to == null
+  return !isReply({ body }) && !(isClient(dest) && body.in_reply_to === 0)
     ? canonical([dest, body.type, body["key"]])
     : canonical([dest, body.in_reply_to]);
 }
@@ -60,7 +61,7 @@ export async function readScript(
 ): Promise<NodeScript> {
   const inputs: Input[] = [];
   const outputs: TimedMessage[] = [];
-  const requests = new Map<string, TimedMessage>();
+  const linker = new Linker<TimedMessage>();
   const crashesMs: number[] = [];
   let rejected: { t: number; text: string } | undefined;
   await eachEvent(run, (event) => {
@@ -69,21 +70,19 @@ export async function readScript(
       crashesMs.push(event.t);
     }
     if (event.e !== "send") return;
-    const { src, dest, body, arrived } = event;
+    const { src, dest, arrived } = event;
+    if (src !== node && dest !== node) return;
+    const request = linker.add(event, event);
     if (dest === node) {
-      const request = body.in_reply_to == null
-        ? undefined
-        : requests.get(`${src} ${body.in_reply_to}`);
       for (const atMs of arrived) {
         inputs.push({ message: event, atMs, request });
       }
     }
     if (src !== node) return;
-    outputs.push(event);
+    outputs.push(Object.assign(event, { request }));
     // A peer may answer a reply, too. A request with the same id has priority,
     // because some nodes copy the `msg_id` of a peer into their reply.
-    const id = `${dest} ${body.msg_id}`;
-    if (body.in_reply_to == null || !requests.has(id)) requests.set(id, event);
+    if (!linker.get(event)) linker.set(event, event);
   });
   // After a rejected line, the node's output wasn't stored. Stop the replay
   // there, because later replies couldn't be compared with anything.
@@ -164,7 +163,7 @@ function awaitedOf(
     lastAnswered.set(role, Math.max(request.m, lastAnswered.get(role) ?? 0));
   }
   return outputs.filter((one) =>
-    marked.has(one) || one.body.in_reply_to != null ||
+    marked.has(one) || isReply(one) ||
     one.m <= (lastAnswered.get(roleOf(one)) ?? -1)
   );
 }

@@ -1,5 +1,5 @@
 /** Pairs the messages that a node sends now with those that it sent in a stored run. */
-import type { Envelope } from "../report/text/event_words.ts";
+import { type Envelope, isReply } from "../diagnosis/messages/linker.ts";
 import type { TracedBody } from "../sim/trace/event.ts";
 import { canonical } from "../util/canonical.ts";
 import { roleOf, type TimedMessage } from "./node_script.ts";
@@ -12,7 +12,7 @@ import { roleOf, type TimedMessage } from "./node_script.ts";
 export function contentOf({ msg_id = 0, ...fields }: TracedBody): string {
   // Treat arrays as sets in replies to reads, and in requests, which list
   // values to pass on. In other replies, the order matters.
-  const hasSets = fields.type === "read_ok" || fields.in_reply_to == null;
+  const hasSets = fields.type === "read_ok" || !isReply({ body: fields });
   const hasWrongId = fields.in_reply_to != null &&
     !Number.isInteger(msg_id) && typeof msg_id !== "bigint";
   return canonical([

@@ -1,7 +1,7 @@
 /** Decides whether a replay has reproduced the failure of the stored run. */
 import type { Symptom } from "../diagnosis/analysis/pointers.ts";
+import { isClient } from "../diagnosis/messages/message.ts";
 import { contains } from "../diagnosis/messages/relevance.ts";
-import { isClient } from "../diagnosis/messages/table.ts";
 import type { Envelope } from "../report/text/event_words.ts";
 import { LogErrors } from "../runner/log_errors.ts";
 import type { TracedBody } from "../sim/trace/event.ts";

@@ -3,7 +3,8 @@
  * sent once the node has repeated the output that preceded it, rather than at
  * its original time.
  */
-import { isClient, isRequest } from "../diagnosis/messages/table.ts";
+import { asksForReply, type Envelope } from "../diagnosis/messages/linker.ts";
+import { isClient } from "../diagnosis/messages/message.ts";
 import { SERVICES } from "../node/reply_limits.ts";
 import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";
@@ -12,7 +13,6 @@ import {
   placeIn,
   removeRunFolder,
 } from "../process/run_folder.ts";
-import type { Envelope } from "../report/text/event_words.ts";
 import { parseLine } from "../runner/envelope.ts";
 import { INIT_MS } from "../runner/set_up.ts";
 import type { NodeCommand } from "../runtimes/runtime.ts";
@@ -239,7 +239,7 @@ export class Replay {
   async #pairsBy(stored: TimedMessage, untilMs: number): Promise<boolean> {
     for (;;) {
       const match = this.#pairing.pair(stored);
-      if (match === "similar" && isRequest(stored)) {
+      if (match === "similar" && asksForReply(stored)) {
         this.#listener.replaced(stored);
       }
       if (match !== undefined) return true;
@@ -306,7 +306,7 @@ export class Replay {
       return this.#listener.misprinted(line, parsed.problem);
     }
     this.#listener.sent(parsed.message, line);
-    if (isRequest(parsed.message)) this.#requests.push(parsed.message);
+    if (asksForReply(parsed.message)) this.#requests.push(parsed.message);
     this.#pairing.offer(parsed.message);
     this.#change.resolve();
   }

@@ -1,12 +1,12 @@
 /** Prints a replay, and compares the node's replies to clients with the stored ones. */
 import type { Symptom } from "../diagnosis/analysis/pointers.ts";
-import { isClient } from "../diagnosis/messages/table.ts";
+import type { Envelope } from "../diagnosis/messages/linker.ts";
+import { isClient } from "../diagnosis/messages/message.ts";
 import { MAX_LINE, preciseSeconds, shown } from "../diagnosis/words/phrases.ts";
 import { SERVICES } from "../node/reply_limits.ts";
 import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import {
   contentText,
-  type Envelope,
   gotText,
   logText,
   plainText,
@@ -99,7 +99,10 @@ export class ReplayView implements ReplayListener {
     }
     this.#given++;
     this.#lines.moveTo(input);
-    const line = timedLine(atMs, this.#labels.of(message) + gotText(message));
+    const line = timedLine(
+      atMs,
+      this.#labels.of(message).label + gotText(message),
+    );
     this.#lines.add(
       line + (this.#script.marked.has(message) ? this.#markOf(message.op) : ""),
     );
@@ -107,8 +110,8 @@ export class ReplayView implements ReplayListener {
 
   sent(message: Envelope, printed: string): void {
     this.#recurrence.printed(printed, message);
-    const line = NO_TIME +
-      plainText(this.#labels.of(message) + sentText(message));
+    const linked = this.#labels.of(message);
+    const line = NO_TIME + plainText(linked.label + sentText(linked));
     const role = roleOf(message);
     const request = this.unanswered.get(role);
     const expected = [...this.#expected].find((one) =>

@@ -7,8 +7,9 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { isCollection } from "../diagnosis/messages/relevance.ts";
+import { MessageTable } from "../diagnosis/messages/table.ts";
 import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
-import { plainText } from "../report/text/event_words.ts";
 import {
   FORMAT,
   MESSAGES_FILE,
@@ -17,6 +18,7 @@ import {
   type StoredEvent,
 } from "../report/store/messages_file.ts";
 import { isLeaks, readResults, storedRuns } from "../report/store/store.ts";
+import { plainText } from "../report/text/event_words.ts";
 import { UsageError } from "../util/command_line.ts";
 import { isPlain, parseExact } from "../util/exact_json.ts";
 import { didYouMean } from "../util/suggest.ts";
@@ -94,7 +96,8 @@ export async function openRun(name: string = latestRun()): Promise<OpenRun> {
     if (!Array.isArray(header.nodes) || !header.leftOut) break;
     const { operations = [], messages = [] } = header.blame ?? {};
     if (!Array.isArray(operations) || !Array.isArray(messages)) break;
-    const { stacks = [] } = header;
+    const { stacks = [], marks = [] } = header;
+    if (!Array.isArray(marks) || !marks.every(isCollection)) break;
     const isStack = (one: unknown) =>
       Array.isArray(one) && typeof one[0]?.file === "string";
     if (!Array.isArray(stacks) || !stacks.every(isStack)) break;
@@ -223,6 +226,20 @@ export async function eachEvent(
   if (taken < total) {
     throw unreadable(file, `${file} has only ${taken} of its ${total} events`);
   }
+}
+
+/** Reads the table of a run's messages up to a time. It has no operations or faults. */
+export async function readMessageTable(
+  run: OpenRun,
+  untilMs: number,
+): Promise<MessageTable> {
+  const table = new MessageTable();
+  await eachEvent(run, (event) => {
+    if (event.e !== "send") return;
+    table.add(event);
+    for (const t of event.arrived) table.add({ t, e: "recv", m: event.m });
+  }, () => (table.messages.at(-1)?.sentMs ?? -Infinity) <= untilMs);
+  return table;
 }
 
 function isWhole(event: StoredEvent): boolean {

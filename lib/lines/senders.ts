@@ -1,12 +1,12 @@
 /** Finds the stack of each line that a node printed, and the call in it that tells the line from others. */
-import { isInternal, labelOf } from "../diagnosis/messages/table.ts";
 import type {
   FrequentLine,
   Senders,
 } from "../diagnosis/analysis/source_lines.ts";
+import { isInternal, labelOf } from "../diagnosis/messages/message.ts";
 import { type Fault, MAX_SHOWN, type SentMessage } from "../runner/network.ts";
-import type { Place } from "../runtimes/shared/place.ts";
 import type { Report, Stack } from "../runtimes/shared/observer.ts";
+import type { Place } from "../runtimes/shared/place.ts";
 import { groupBy } from "../util/group_by.ts";
 import type { ObservedRun } from "./observed_run.ts";
 

@@ -1,9 +1,13 @@
 /** The checks at the end of a test. */
-import { checkSucceeded } from "../checkers/succeeded.ts";
 import { problem } from "../checkers/finding.ts";
-import type { Finding, HistoryEntry } from "../checkers/history.ts";
-import { isComplete } from "./load.ts";
+import {
+  type Finding,
+  type HistoryEntry,
+  requestsOf,
+} from "../checkers/history.ts";
+import { checkSucceeded } from "../checkers/succeeded.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
+import { isComplete } from "./load.ts";
 
 /** The largest history that is searched for hints, in elements: it takes about a second. */
 const MAX_HINT_SIZE = 1_000_000;
@@ -107,11 +111,6 @@ function checkAvailability(
     outcome: "fail",
     ...problem("unavailable", [failed[0]!], text),
   };
-}
-
-/** Counts requests as Maelstrom counts operations: with the final ones, and without those that follow up another. */
-export function requestsOf(history: readonly HistoryEntry[]): number {
-  return history.filter(({ follows }) => follows === undefined).length;
 }
 
 /** The outcome of all checks together. */

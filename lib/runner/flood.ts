@@ -2,14 +2,20 @@
 import { findCircle } from "../diagnosis/detectors/circle.ts";
 import { findErrorLoop } from "../diagnosis/detectors/error_loop.ts";
 import { STORM_PER_REQUEST } from "../diagnosis/detectors/storm.ts";
+import { hasReplyType, isReply } from "../diagnosis/messages/linker.ts";
 import {
   isBetweenNodes,
+  isClient,
   isInternal,
-  MessageTable,
-} from "../diagnosis/messages/table.ts";
+  labelOf,
+  linkOf,
+  type TracedMessage,
+} from "../diagnosis/messages/message.ts";
+import { exactContentOf } from "../diagnosis/messages/relevance.ts";
+import { MessageTable } from "../diagnosis/messages/table.ts";
 import { groupBy } from "../util/group_by.ts";
 import type { SentMessage } from "./network.ts";
-import { eventsOf } from "./trace.ts";
+import { bodyOf, eventsOf } from "./trace.ts";
 
 /** The number of messages between two checks. */
 const INTERVAL = 8192;
@@ -31,8 +37,8 @@ const REPEATED_SHARE = 0.75;
 const EXPLOSION = { least: 100_000, perRequest: 1000, share: 1 / 8 };
 /** A mesh that ends by itself sends a value and its reply over each link. An explosion sends twice as much. */
 const EXPLOSION_PER_LINK = 4;
-const REPLY = /"in_reply_to":\d|"type":"\w+_ok"/;
-const IDS = /"(id|msg_id|in_reply_to)":\d+/g;
+/** A numbered burst of a correct node ends within this many messages. */
+const MAX_BURST = 60_000;
 
 export type Flood = "errors" | "too-many";
 
@@ -50,7 +56,7 @@ export function findFlood(
 }
 
 function hasErrorLoop(messages: readonly SentMessage[]): boolean {
-  const isError = ({ line }: SentMessage) => line.includes('"type":"error"');
+  const isError = (one: SentMessage) => bodyOf(one).type === "error";
   const recent = messages.slice(-ERROR_INTERVAL).filter(isBetweenNodes);
   return recent.some(isError) &&
     findErrorLoop(messages.filter(isBetweenNodes), isError) !== undefined;
@@ -65,32 +71,52 @@ function areTooMany(
   requests: number,
 ): boolean {
   if (messages.length < STORM_PER_REQUEST * requests) return false;
-  const recent = messages.slice(-INTERVAL / 2);
-  const between = recent.filter(isInternal);
-  const us = recent.at(-1)!.sentUs - recent[0]!.sentUs;
-  const perSecond = between.length / (us + 1) * 1e6;
+  const perSecond = rateOf(messages.slice(-INTERVAL / 2));
   if (perSecond < MIN_PER_SECOND) return false;
-  const window = messages.slice(-WINDOW);
+  const earlier = messages.slice(0, -WINDOW).filter(({ src }) => isClient(src));
+  const events = eventsOf(earlier.concat(messages.slice(-WINDOW)), []);
+  const table = new MessageTable(events, { gapUntil: earlier.length });
+  const asked = table.internal.filter((one) => !table.acknowledges(one));
   const standsStill = perSecond >= STANDSTILL_PER_SECOND &&
-    (repeatsFast(messages.filter(isInternal)) || explodes(messages, requests));
-  if (standsStill) return true;
-  const table = new MessageTable(eventsOf(window, []));
-  const asked = table.messages.filter((one) =>
-    isInternal(one) && one.body.in_reply_to == null
-  );
-  return findCircle(asked, table) !== undefined;
+    (repeatsFast(messages, asked, table) || explodes(messages, requests));
+  return standsStill || findCircle(asked, table) !== undefined;
 }
 
-function repeatsFast(all: readonly SentMessage[]): boolean {
-  const isAsking = ({ line }: SentMessage) => !REPLY.test(line);
+/** Returns the number of internal messages per second. */
+function rateOf(messages: readonly SentMessage[]): number {
+  const us = messages.at(-1)!.sentUs - messages[0]!.sentUs;
+  return messages.filter(isInternal).length / (us + 1) * 1e6;
+}
+
+/** @param asked The table's internal messages, without acknowledgements. */
+function repeatsFast(
+  all: readonly SentMessage[],
+  asked: readonly TracedMessage[],
+  table: MessageTable,
+): boolean {
+  const isAnswer = (one: SentMessage) => {
+    const body = bodyOf(one);
+    return isReply({ body }) || hasReplyType(body);
+  };
   // Far more replies than requests answer each other.
-  const countsReplies = 3 * all.filter(isAsking).length < all.length;
-  const window = all.slice(-WINDOW);
-  const messages = countsReplies ? window : window.filter(isAsking);
-  if (4 * messages.length < window.length) return false;
-  const ms = (messages.at(-1)!.sentUs - messages[0]!.sentUs) / 1000;
+  const countsReplies = 3 * asked.length < table.internal.length &&
+    3 * all.filter(isAnswer).length > 2 * all.length;
+  const messages = countsReplies ? table.internal : asked;
+  if (4 * messages.length < table.internal.length) return false;
+  const ms = messages.at(-1)!.sentMs - messages[0]!.sentMs;
   const least = Math.max(REPEATS.least, ms / REPEATS.everyMs);
-  const copies = groupBy(messages, ({ line }) => line.replace(IDS, ""));
+  // In a burst without a set's values, a counter may number the parts of some data.
+  const isBurst = all.length < MAX_BURST ||
+    rateOf(all.slice(-MAX_BURST)) < STANDSTILL_PER_SECOND;
+  const types = new Set(table.values.found.map(({ field }) => field.type));
+  const copies = groupBy(
+    messages,
+    (one) =>
+      linkOf(one) +
+      (isBurst && !types.has(labelOf(one.body))
+        ? exactContentOf(one)
+        : table.contentOf(one)),
+  );
   const repeated = [...copies.values()].filter(({ length }) => length >= least);
   return repeated.flat().length >= REPEATED_SHARE * messages.length;
 }
@@ -99,7 +125,7 @@ function explodes(messages: readonly SentMessage[], requests: number): boolean {
   const { length } = messages;
   const usSince = (index: number) =>
     messages.at(-1)!.sentUs - messages[index]!.sentUs;
-  const links = new Set(messages.map(({ src, dest }) => `${src} ${dest}`));
+  const links = new Set(messages.map(linkOf));
   const perRequest = Math.max(
     EXPLOSION.perRequest,
     EXPLOSION_PER_LINK * links.size,

@@ -1,14 +1,14 @@
 /** The clients of a test, and the rate at which they send requests. */
-import type { Scheduler } from "../util/scheduler.ts";
-import { Random } from "../util/random.ts";
-import { Client, type ClientWorld } from "../sim/cluster/client.ts";
 import type { HistoryEntry, Operation } from "../checkers/history.ts";
-import { clientOf } from "../diagnosis/messages/table.ts";
+import { clientOf } from "../diagnosis/messages/message.ts";
+import type { TestWorkload } from "../maelstrom/test_workload.ts";
+import { Client, type ClientWorld } from "../sim/cluster/client.ts";
+import { Random } from "../util/random.ts";
+import type { Scheduler } from "../util/scheduler.ts";
 import { LATE_US } from "./lag.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import type { ScriptedRequest } from "./script.ts";
-import type { TestWorkload } from "../maelstrom/test_workload.ts";
 
 /** The time that clients wait for a reply by default, in ms, as in Maelstrom. */
 const TIMEOUT_MS = 5000;

@@ -1,5 +1,5 @@
 /** The messages of a test, as far as they fit into memory. */
-import { isInternal } from "../diagnosis/messages/table.ts";
+import { isInternal } from "../diagnosis/messages/message.ts";
 import type { SentMessage } from "./network.ts";
 
 /** The number of messages that are kept, and of their characters. Later ones are only counted. */

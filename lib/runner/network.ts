@@ -1,16 +1,16 @@
 /** The network between processes, clients and services. It accepts what Maelstrom accepts. */
-import type { Scheduler } from "../util/scheduler.ts";
-import { WholeFloat } from "../util/whole_float.ts";
 import type { Facts, FindingKind } from "../checkers/facts.ts";
-import { isClient } from "../diagnosis/messages/table.ts";
-import type { Message } from "../rpc/message.ts";
-import type { TracedBody } from "../sim/trace/event.ts";
-import type { Random } from "../util/random.ts";
+import { isClient } from "../diagnosis/messages/message.ts";
 import { drawLatencyUs, type Latency } from "../maelstrom/latency.ts";
 import type { Service } from "../maelstrom/services.ts";
 import { MAX_LINE } from "../process/output.ts";
+import type { Message } from "../rpc/message.ts";
+import type { TracedBody } from "../sim/trace/event.ts";
 import { type Deferred, deferred } from "../util/deferred.ts";
 import { isPlain, stringifyExact } from "../util/exact_json.ts";
+import type { Random } from "../util/random.ts";
+import type { Scheduler } from "../util/scheduler.ts";
+import { WholeFloat } from "../util/whole_float.ts";
 import { parseLine } from "./envelope.ts";
 import { Mailbox } from "./mailbox.ts";
 

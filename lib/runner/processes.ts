@@ -1,6 +1,6 @@
 /** The nodes of a test as processes: their starts, signals, crashes and logs. */
 import { join } from "node:path";
-import { isClient } from "../diagnosis/messages/table.ts";
+import { isClient } from "../diagnosis/messages/message.ts";
 import { IN_REAL_TIME } from "../process/guest.ts";
 import type {
   ClockFault,

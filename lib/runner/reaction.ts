@@ -1,5 +1,5 @@
 /** Starts a single node, sends it a request, and records how it reacts. */
-import { isInternal, labelOf } from "../diagnosis/messages/table.ts";
+import { isInternal, labelOf } from "../diagnosis/messages/message.ts";
 import { maelstromServices } from "../maelstrom/services.ts";
 import type { SendBody } from "../node/node.ts";
 import { CLIENT_TIMEOUT_MS } from "../node/options.ts";

@@ -1,5 +1,5 @@
 /** Holds back the input of a node that is starting. */
-import { isClient } from "../diagnosis/messages/table.ts";
+import { isClient } from "../diagnosis/messages/message.ts";
 
 /**
  * A node gets `init` first, and its peers' messages only once it has printed a line.

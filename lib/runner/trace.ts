@@ -1,9 +1,6 @@
 /** A test's messages and faults in the format of a simulation's trace. */
-import {
-  labelOf,
-  MessageTable,
-  type RunFacts,
-} from "../diagnosis/messages/table.ts";
+import { labelOf } from "../diagnosis/messages/message.ts";
+import { MessageTable, type RunFacts } from "../diagnosis/messages/table.ts";
 import type { TracedBody, TraceEvent } from "../sim/trace/event.ts";
 import type { Fault } from "../sim/trace/fault.ts";
 import { bigintOf, parseExact, stringifyExact } from "../util/exact_json.ts";

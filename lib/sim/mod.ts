@@ -88,7 +88,7 @@ export type { Remedy } from "../diagnosis/detectors/remedy.ts";
 export type {
   TracedFault,
   TracedMessage,
-} from "../diagnosis/messages/table.ts";
+} from "../diagnosis/messages/message.ts";
 export { describeCause } from "../diagnosis/causes/rules.ts";
 export type { TracedBody, TraceEvent } from "./trace/event.ts";
 export type { Facts, FindingKind } from "../checkers/facts.ts";

@@ -1,6 +1,7 @@
 /** Plays a recorded run: the session of a worker without a simulation. */
-import { isReply } from "../../lib/report/diagram/message_colours.ts";
+import { isClient } from "../../lib/diagnosis/messages/message.ts";
 import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
+import { looksLikeReply } from "../../lib/report/diagram/message_colours.ts";
 import type { LinkedRun } from "../../lib/sim/mod.ts";
 import type { Flying, Frame, NodeView } from "../frame.ts";
 import { type LogLine, MOST_LOG_LINES } from "../log_line.ts";
@@ -102,7 +103,7 @@ export class RecordedSession implements Session {
         sentMs: t,
         arrivesMs: t + MIN_FLIGHT_MS,
         untilMs: t + MIN_FLIGHT_MS,
-        isReply: isReply(body!),
+        isReply: looksLikeReply(body!),
         error: errorOf(body!),
         term: termOf(body!),
       };
@@ -310,10 +311,6 @@ export class RecordedSession implements Session {
     const minGap = LETTER * (1 + Math.max(2, ...letters));
     return draw({ ...last, lines }, types, lanes, width, minGap);
   }
-}
-
-function isClient(id: string): boolean {
-  return /^c\d+$/.test(id);
 }
 
 /** Counts the sorted times up to a time. */

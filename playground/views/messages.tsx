@@ -1,6 +1,7 @@
 /** The table of messages, and the selected message. */
+import { isClient } from "../../lib/diagnosis/messages/message.ts";
 import { plural } from "../../lib/util/plural.ts";
-import type { MessageRow } from "../panels.ts";
+import { goToMessage } from "../page/causes.ts";
 import {
   details,
   filter,
@@ -12,8 +13,8 @@ import {
   types,
   words,
 } from "../page/model.ts";
-import { goToMessage } from "../page/causes.ts";
 import { lookUpSelected, refreshPanels } from "../page/run.ts";
+import type { MessageRow } from "../panels.ts";
 import { RaftMessages } from "./raft_messages.tsx";
 
 export function Messages() {
@@ -77,7 +78,7 @@ export function Messages() {
 /** Whether a message belongs to a client that the simulator has added. */
 function isHidden({ src, dest }: MessageRow): boolean {
   return [src, dest].some((id) =>
-    /^c\d/.test(id) && !words.value?.clients.includes(id)
+    isClient(id) && !words.value?.clients.includes(id)
   );
 }
 

@@ -1,6 +1,7 @@
 /** Looks for a circle of messages while a run plays. */
 import { describeCause } from "../../lib/diagnosis/causes/rules.ts";
 import { circleEndingIn } from "../../lib/diagnosis/detectors/storm.ts";
+import { exactContentOf } from "../../lib/diagnosis/messages/relevance.ts";
 import { MessageTable } from "../../lib/diagnosis/messages/table.ts";
 import type { Failure } from "../failure.ts";
 
@@ -20,7 +21,7 @@ export class Circles {
   within(lines: number): Failure | undefined {
     while (!this.#found && this.#read < lines) {
       const sent = this.#table.add(this.#trace[this.#read++]!);
-      const circle = sent && circleEndingIn(sent, this.#table);
+      const circle = sent && circleEndingIn(sent, this.#table, exactContentOf);
       this.#found = circle && {
         message: `${
           describeCause(circle)

@@ -1,4 +1,6 @@
 /** Creates a frame from a snapshot. It only contains what the page shows, because the page gets 60 per second. */
+import { isClient } from "../../lib/diagnosis/messages/message.ts";
+import { looksLikeReply } from "../../lib/report/diagram/message_colours.ts";
 import type { Body } from "../../lib/rpc/message.ts";
 import type {
   HistoryEntry,
@@ -18,10 +20,9 @@ import {
   type NodeCounts,
   type NodeView,
 } from "../frame.ts";
+import { errorOf } from "./error_of.ts";
 import type { FirstBreak } from "./first_break.ts";
 import { brokenOf } from "./result.ts";
-import { isReply } from "../../lib/report/diagram/message_colours.ts";
-import { errorOf } from "./error_of.ts";
 import { shownBy, stateBefore } from "./shown.ts";
 
 /** The number of classes of a histogram. */
@@ -141,7 +142,7 @@ function flying(
     sentMs: sentAtMs,
     arrivesMs: arrivesAtMs,
     delayed: delayOf(message, interventions),
-    isReply: isReply(body),
+    isReply: looksLikeReply(body),
     isCut: nodes.some(({ id, unheard }) =>
       id === dest && unheard.includes(src)
     ),
@@ -251,6 +252,6 @@ export function othersOf(
   ends: ReadonlySet<string>,
 ): string[] {
   return [...ends].filter((id) =>
-    !/^c\d+$/.test(id) && !nodes.some((node) => node.id === id)
+    !isClient(id) && !nodes.some((node) => node.id === id)
   ).sort();
 }

@@ -1,4 +1,5 @@
 /** Notices nodes that ask a store for a key again and again, although nobody creates it. */
+import { isClient } from "../../lib/diagnosis/messages/message.ts";
 import { STORED } from "../../lib/maelstrom/services.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
@@ -11,8 +12,6 @@ export const LINES = 2000;
 const MANY = 100;
 /** The same for refusals that a node passes on to clients. */
 const MANY_PASSED_ON = 5;
-/** The id of a client. */
-const CLIENT = /^c\d+$/;
 
 /**
  * Returns the problem, if there is one.
@@ -39,7 +38,7 @@ export function missingKeyIn(
     if (isStore) {
       refused++;
       store = src!;
-    } else if (!asksForKeys && CLIENT.test(dest!)) passedOn++;
+    } else if (!asksForKeys && isClient(dest!)) passedOn++;
   }
   const isStuck = refused >= MANY ||
     store !== "" && passedOn >= MANY_PASSED_ON;

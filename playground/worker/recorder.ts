@@ -3,7 +3,7 @@ import type { HistoryEntry } from "../../lib/sim/mod.ts";
 import {
   baseType,
   inColourOrder,
-  isReply,
+  looksLikeReply,
 } from "../../lib/report/diagram/message_colours.ts";
 import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
 import type { Elected, Frame, Lost } from "../frame.ts";
@@ -320,7 +320,7 @@ export class Recorder {
       type: body["preVote"] === true
         ? body.type.replace("requestVote", "preVote")
         : body.type,
-      isReply: isReply(body),
+      isReply: looksLikeReply(body),
       error: errorOf(body),
       fate: end?.fate ?? ON_ITS_WAY,
       why: end?.why,
@@ -405,7 +405,9 @@ export class Recorder {
     }
     const type = baseType(body!.type);
     this.#hasPeers ||= NODE.test(src!) && NODE.test(dest!) && src !== dest;
-    if (NODE.test(src!) && !isReply(body!) && !this.#nodeTypes.has(type)) {
+    if (
+      NODE.test(src!) && !looksLikeReply(body!) && !this.#nodeTypes.has(type)
+    ) {
       this.#nodeTypes.set(type, line);
     }
     const isSetUp = isSetUpClient(src!) || isSetUpClient(dest!);

@@ -1,11 +1,11 @@
 /** Follows the number in a store, such as a counter that the nodes share. */
+import { type Envelope, Linker } from "../../lib/diagnosis/messages/linker.ts";
 import type { Frame } from "../frame.ts";
 import { STORE, type TraceEvent } from "./trace_event.ts";
 
 /** Reads the messages of a trace in order. */
 export class StoredNumber {
-  /** The requests to write that have no reply yet, by sender and id. */
-  readonly #asked = new Map<string, TraceEvent>();
+  readonly #writes = new Linker<TraceEvent>();
   readonly #values: { line: number; stored: Frame["stored"] }[] = [];
   /** The store and the key that were written first with compare-and-set, or else at all. */
   #first: { name: string; isCas: boolean } | undefined;
@@ -13,13 +13,12 @@ export class StoredNumber {
   /** Reads a message that was sent. */
   take(event: TraceEvent, line: number): void {
     const { src, dest, body } = event;
-    const { type, msg_id, in_reply_to } = body!;
-    if (STORE.test(dest!) && (type === "write" || type === "cas")) {
-      this.#asked.set(`${src} ${msg_id}`, event);
-    }
-    if (!STORE.test(src!)) return;
-    const request = this.#asked.get(`${dest} ${in_reply_to}`);
-    this.#asked.delete(`${dest} ${in_reply_to}`);
+    const { type } = body!;
+    const isWrite = STORE.test(dest!) && (type === "write" || type === "cas");
+    const request = this.#writes.add(
+      event as Envelope,
+      isWrite ? event : undefined,
+    );
     if (request === undefined || type === "error") return;
     const { key, to, value = to } = request.body!;
     const name = `${src} ${JSON.stringify(key)}`;

@@ -120,7 +120,8 @@ Deno.test("lead: the search keeps the test's nodes and faults, and no flag that 
 Deno.test("lead: a missing value without a known cause leads to the node that accepted it", async () => {
   const { lead, summary } = await failure("3b", (node) => {
     const { send } = node;
-    node.send = (dest, body) => send(dest, { ...body, message: "encoded" });
+    node.send = (dest, body) =>
+      send(dest, { ...body, message: `v${body.message}` });
     return sendsOnce(node.options.node)(node);
   });
   assert(!summary.text.includes("Cause:"), summary.text);

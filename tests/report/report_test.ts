@@ -119,6 +119,7 @@ Deno.test("a lost value is drawn on its way from the client to the node that los
   const { arrivedUs: _, ...last } = sent(4, "n2", "n3", tell);
   const messages = [
     sent(0, "c1", "n0", { type: "broadcast", message: 7, msg_id: 1 }),
+    sent(1, "c2", "n0", { type: "broadcast", message: 8, msg_id: 1 }),
     sent(1, "n0", "n1", { type: "tell", message: 8 }),
     sent(2, "n0", "n1", tell),
     sent(3, "n1", "n2", tell),
@@ -130,7 +131,7 @@ Deno.test("a lost value is drawn on its way from the client to the node that los
   ], { messages, messageCount: messages.length });
   assertEquals(
     arrowsOf(tableOf(result), diagnosed(result).diagnosis).map(({ m }) => m),
-    [0, 2, 3, 4],
+    [0, 3, 4, 5],
   );
 });
 

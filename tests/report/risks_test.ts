@@ -9,7 +9,7 @@ function sent(src: string, dest: string, body: object): SentMessage {
   return { src, dest, line, sentUs: 0, arrivedUs: 0 };
 }
 
-/** Only the first of the test's three requests precedes the messages. */
+/** The test has three requests. */
 function risksOf(messages: SentMessage[]): string[] {
   const { length } = messages;
   const { result } = testOn(["3b"], [
@@ -34,8 +34,8 @@ Deno.test("a valid test shows errors that answer errors", () => {
   assertEquals(risksOf(Array(5).fill(pair).flat()), ["circle"]);
 });
 
-Deno.test("a valid test shows a storm among its first messages", () => {
+Deno.test("a valid test shows a storm from 100 messages per request on", () => {
   const tell = sent("n0", "n1", { type: "tell" });
-  assertEquals(risksOf(Array(100).fill(tell)), ["storm"]);
-  assertEquals(risksOf(Array(99).fill(tell)), []);
+  assertEquals(risksOf(Array(300).fill(tell)), ["storm"]);
+  assertEquals(risksOf(Array(297).fill(tell)), []);
 });

@@ -168,7 +168,7 @@ test("timeline: a storm of replies to replies is shown as such, without advice o
       return { messages: [] };
     };
   });
-  assertMatch(text, /n\d replied echo to n\d \(\d+ more/);
+  assertMatch(text, /n\d sent echo to n\d \(\d+ more/);
   assertMatch(text, /\nCause: .* at least \d{3,} times\.\nTo search/);
 });
 

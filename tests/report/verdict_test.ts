@@ -178,6 +178,7 @@ Deno.test("a missing value has its cause, a timeline, a fix and the number of me
     sent(1000, "n0", "n2", tell(8)),
     sent(1000, "n0", "n1", tell(8), "partition"),
     sent(1010, "n2", "n1", tell(8), "partition"),
+    sent(1020, "c2", "n0", { type: "broadcast", message: 9 }),
     sent(1020, "n0", "n1", { ...tell(9), msg_id: 8 }), // another value
     sent(1030, "n3", "n1", { type: "hello", round: 8 }), // n3 can't know the value
   ], {
@@ -628,7 +629,7 @@ Deno.test("a value is not called unsent if a message may have it in another form
   assertStringIncludes(said(2000, { all: [] }), "no message with it was sent");
   const others = [
     sent(1000, "n0", "n2", tell(8)),
-    sent(2000, "n2", "n1", { type: "tell", message: "8" }),
+    sent(2000, "n2", "n1", { type: "tell", message: "7,8" }),
   ];
   assertEquals(reasons(missing(others)), []);
 });

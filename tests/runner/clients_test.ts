@@ -1,6 +1,6 @@
 /** The effects of error replies and timeouts, and the hints on Maelstrom's own weaknesses. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { clientOf } from "../../lib/diagnosis/messages/table.ts";
+import { clientOf } from "../../lib/diagnosis/messages/message.ts";
 import { traceOf } from "../../lib/runner/trace.ts";
 import { everyNth } from "../support/form.ts";
 import type { FakeProgram, Fields } from "./fake_machine.ts";

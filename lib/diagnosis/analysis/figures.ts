@@ -1,10 +1,10 @@
 /** The figures of a test, computed as Maelstrom computes them. */
-import type { HistoryEntry } from "../../checkers/history.ts";
+import { type HistoryEntry, requestsOf } from "../../checkers/history.ts";
 import { propagationOf } from "../../checkers/propagation.ts";
 import type { Limits } from "../../maelstrom/challenges.ts";
-import { requestsOf } from "../../runner/conclusion.ts";
 import { isComplete } from "../../runner/load.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { tableOf } from "../../runner/trace.ts";
 
 /** Maelstrom's percentiles, as fractions. */
 export const POINTS = [0, 0.5, 0.95, 0.99, 1] as const;
@@ -53,7 +53,7 @@ export function figuresOf(
     info,
     messages: result.messageCount,
     serverMessages: result.messagesBetweenNodes,
-    messagesPerOperation: messagesPerRequest(result),
+    messagesPerOperation: tableOf(result).perRequest,
     latenciesMs: percentiles(
       succeeded.map(({ invokedAt, completedAt }) =>
         Math.round((completedAt - invokedAt) * 1000) / 1000
@@ -98,12 +98,4 @@ export function limitedFigures(
     medianLatencyMs: stableLatenciesMs?.[0.5],
     maximumLatencyMs: stableLatenciesMs?.[1],
   };
-}
-
-/** Returns the number of messages between nodes, and with services, per request. */
-export function messagesPerRequest(
-  { history, messagesBetweenNodes }: TestResult,
-): number {
-  const requests = requestsOf(history);
-  return requests === 0 ? 0 : messagesBetweenNodes / requests;
 }

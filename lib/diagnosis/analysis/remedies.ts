@@ -2,8 +2,9 @@
 import type { TestResult } from "../../runner/result.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import type { Remedy } from "../detectors/remedy.ts";
+import { clientOf, isBetweenNodes } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
-import { clientOf, isBetweenNodes, MessageTable } from "../messages/table.ts";
+import type { MessageTable } from "../messages/table.ts";
 import { exitOf } from "./node_error.ts";
 
 export function remedyOf(

@@ -2,14 +2,16 @@
  * Breaks a test's messages down by type, and traces how values spread, to
  * explain the test's figures.
  */
-import { type MessageType, TypeCounts } from "../messages/message_types.ts";
-import { type Route, Spread } from "../messages/spread.ts";
-import { isClient, isInternal } from "../messages/table.ts";
-import { requestsOf } from "../../runner/conclusion.ts";
+import { requestsOf } from "../../checkers/history.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { tableOf } from "../../runner/trace.ts";
+import { type MessageType, typesOf } from "../messages/message_types.ts";
+import { type Route, routesOf } from "../messages/spread.ts";
 
 /** The largest number of types in the results. A faulty node may invent one for each message. */
 const MAX_TYPES = 20;
+/** Figures about fewer values than this say little. */
+const MIN_VALUES = 20;
 
 export interface TrafficFigures {
   /**
@@ -40,35 +42,26 @@ export function trafficOf(
   nodes: readonly string[],
   isSet: boolean,
 ): TrafficFigures {
-  const { setUp = [], messages, history, causedFaults, isShort } = result;
+  const { messages, history, causedFaults, isShort } = result;
   const isCut = messages.length < result.messageCount;
   const untilMs = isCut ? (messages.at(-1)?.sentUs ?? 0) / 1000 : Infinity;
-  const all = setUp.concat(messages);
-  const mayHaveErrors = all.some(({ body, line }) =>
-    body ? body.type === "error" : line.includes('"error"')
-  );
-  const counts = new TypeCounts(nodes, mayHaveErrors);
-  const spread = new Spread(history, nodes);
+  const table = tableOf(result);
   // Don't trace values if nodes were restarted, because a restarted node
   // forgets the values it had.
-  const follows = isSet && spread.isPossible &&
+  const follows = isSet &&
+    history.filter(({ f }) => f === "add").length >= MIN_VALUES &&
     !causedFaults.some(({ kind }) => kind === "kill" || kind === "crash");
-  for (const [m, message] of all.entries()) {
-    const { src, dest, line, sentUs, arrivedUs = Infinity } = message;
-    if (!isInternal(message) && !(follows && isClient(src))) continue;
-    const body = message.body ?? JSON.parse(line).body;
-    const sentMs = sentUs / 1000;
-    const passage = { m, src, dest, body, sentMs, arrivedMs: arrivedUs / 1000 };
-    const type = counts.add(passage);
-    if (follows) spread.add(passage, type);
-  }
-  const routes = follows ? spread.finish(untilMs) : undefined;
+  const values = follows && table.values.isClear ? table.values : undefined;
+  const routes = values && routesOf(table, nodes);
+  const isNode = (id: string) => table.roleOf(id) === "node";
   const counted = history.filter(({ invokedAt }) => invokedAt <= untilMs);
   return {
     ...!isShort && { operations: requestsOf(counted) },
     ...isCut && { untilMs },
-    types: counts.all.slice(0, MAX_TYPES),
-    betweenNodes: counts.betweenNodes,
+    types: typesOf(table, values).slice(0, MAX_TYPES),
+    betweenNodes:
+      table.internal.filter(({ src, dest }) => isNode(src) && isNode(dest))
+        .length,
     ...follows && { hasValues: routes !== undefined },
     typical: routes?.[Math.floor(routes.length / 2)],
     slowest: routes?.at(-1),

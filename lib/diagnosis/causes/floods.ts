@@ -2,8 +2,8 @@
 import type { Mark } from "../analysis/pointers.ts";
 import type { PlainCause } from "../detectors/cause.ts";
 import { storm } from "../detectors/storm.ts";
+import { labelOf, type TracedMessage } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
-import { labelOf, type TracedMessage } from "../messages/table.ts";
 import { errorText, typeText } from "../words/phrases.ts";
 import { mark, MAX_EVIDENCE, type Rule, type Rules } from "./rule.ts";
 

@@ -5,7 +5,7 @@ import { factsOf, ownSum } from "../detectors/facts.ts";
 import { missingReply } from "../detectors/missing_reply.ts";
 import { missingAddition } from "../detectors/missing_value.ts";
 import { Stores } from "../detectors/stores.ts";
-import { clientOf, type TracedMessage } from "../messages/table.ts";
+import { clientOf, type TracedMessage } from "../messages/message.ts";
 import {
   at,
   errorText,

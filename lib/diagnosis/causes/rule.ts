@@ -3,8 +3,8 @@ import type { HistoryEntry } from "../../checkers/history.ts";
 import type { Blame, Conditions, Mark, Role } from "../analysis/pointers.ts";
 import { missingAddition } from "../detectors/missing_value.ts";
 import type { AnyCause } from "../detectors/programs.ts";
+import type { TracedMessage } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
-import type { TracedMessage } from "../messages/table.ts";
 import type { Phrase } from "../words/phrases.ts";
 
 /** The largest number of a cause's messages that are marked as evidence. */

@@ -46,7 +46,7 @@ export const STORE_RULES: Rules<StoreCause> = {
       const writer = latest!.writer === node && !crash
         ? "another of its requests"
         : latest!.writer;
-      const value = shown(own!.body["to"] ?? own!.body["value"]);
+      const value = shown(own!.body[own!.body.type === "cas" ? "to" : "value"]);
       const end =
         say`stored ${newest} in ${key}. At ${time}, ${node} overwrote that with ${value}`;
       if (cause.seen === undefined && basis === undefined) {

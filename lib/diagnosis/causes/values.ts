@@ -4,9 +4,9 @@ import { plural } from "../../util/plural.ts";
 import type { Conditions, Mark } from "../analysis/pointers.ts";
 import type { ValueCause } from "../detectors/cause.ts";
 import { missingValue } from "../detectors/missing_value.ts";
+import { isBetweenNodes, type TracedMessage } from "../messages/message.ts";
 import { isCollection } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
-import { isBetweenNodes, type TracedMessage } from "../messages/table.ts";
 import { at, say, shown, wasLost } from "../words/phrases.ts";
 import {
   mark,

@@ -1,7 +1,7 @@
 /** The explainer's results. They are plain data: `lib/report/` puts them into words. */
 import type { HistoryEntry } from "../../checkers/history.ts";
+import type { TracedFault, TracedMessage } from "../messages/message.ts";
 import type { Remedy } from "./remedy.ts";
-import type { TracedFault, TracedMessage } from "../messages/table.ts";
 
 /** The part of a run that shows a cause. */
 export interface Evidence {

@@ -5,13 +5,10 @@
  * Nodes that gossip on a ticker break that count, or send long after the arrival.
  */
 import { groupBy } from "../../util/group_by.ts";
+import { isClient, type TracedMessage } from "../messages/message.ts";
+import type { MessageTable } from "../messages/table.ts";
 import type { PlainCause } from "./cause.ts";
-import { contentOf, intervalOf } from "./repeats.ts";
-import {
-  isClient,
-  type MessageTable,
-  type TracedMessage,
-} from "../messages/table.ts";
+import { intervalOf } from "./repeats.ts";
 
 /** The time that a program may need to pass a message on, in ms. */
 const AT_ONCE_MS = 10;
@@ -41,7 +38,9 @@ export function findCircle(
   messages: readonly TracedMessage[],
   table: MessageTable,
 ): PlainCause | undefined {
-  for (const copies of groupBy(messages, contentOf).values()) {
+  for (
+    const copies of groupBy(messages, (one) => table.contentOf(one)).values()
+  ) {
     // A message with a count of its hops starts at a peer's message, and dies out by itself.
     const start = table.at(copies[0]!.after);
     if (copies.length < FORWARDED.least || !isClient(start?.src ?? "")) {

@@ -1,7 +1,7 @@
 /** Finds the facts about a problem whose cause the messages may not show. */
-import { contains, ENVELOPE } from "../messages/relevance.ts";
+import { isBetweenNodes, isInternal } from "../messages/message.ts";
+import { contains } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
-import { isBetweenNodes, isInternal } from "../messages/table.ts";
 import type { Cause } from "./cause.ts";
 import { isRounded } from "./rounding.ts";
 import { amountOf, Stores } from "./stores.ts";
@@ -20,16 +20,17 @@ export function ownSum(
     one.value && one.invokedAt < completedAt
   );
   const own = adds.filter((one) => one.node === node).map(({ value }) => value);
-  const wasTold = table.messages.some((one) =>
-    one.dest === node && one.arrivals > 0 && isInternal(one) &&
-    one.body.type !== "error" && contains(one.body, problem.values?.[1])
+  const wasTold = table.internal.some((one) =>
+    one.dest === node && one.arrivals > 0 &&
+    one.sentMs >= (adds.at(-1)?.invokedAt ?? 0) &&
+    one.body.type !== "error" && table.carries(one, problem.values?.[1])
   );
   const isOwn = result === amountOf(own) && own.length < adds.length;
   if (!isOwn || wasTold || stores.sumKeys(read).length > 0) return undefined;
   const quietMs = adds.at(-1)!.invokedAt + REACTION_MS;
-  const shares = table.messages.some((one) =>
+  const shares = table.internal.some((one) =>
     isBetweenNodes(one) && one.body.type !== "error" &&
-    Object.keys(one.body).some((field) => !ENVELOPE.includes(field)) &&
+    Object.keys(table.payloadOf(one)).length > 0 &&
     (one.sentMs > quietMs || one.dest === node && one.arrivals > 0)
   );
   const remedy = shares ? undefined : { kind: "share-counts" } as const;
@@ -43,9 +44,7 @@ export function factsOf(
   const [first, other] = operations;
   if (first === undefined) return undefined;
   const isId = problem.kind === "duplicate" && problem.check === "unique-ids";
-  const replies = operations.flatMap((entry) =>
-    table.at(table.requestOf(entry)?.reply) ?? []
-  );
+  const replies = operations.flatMap((entry) => table.replyTo(entry) ?? []);
   const messages = !isId ? replies : replies.map((reply) => {
     // The node may have passed on the reply of another node.
     const before = table.at(reply.after);

@@ -1,7 +1,7 @@
 /** Finds an RPC whose callback a node of the callback exercise has kept. */
-import type { Evidence } from "./cause.ts";
+import { isInternal } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
-import { isInternal } from "../messages/table.ts";
+import type { Evidence } from "./cause.ts";
 
 /** The messages are the RPC, and its reply if that came before the count. The operation is the count. */
 export interface KeptCallback extends Evidence {

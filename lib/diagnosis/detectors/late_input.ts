@@ -1,12 +1,11 @@
 /** Finds a node that acted on a request only when its next input came. */
-import type { Evidence } from "./cause.ts";
-import type { Subject } from "../messages/subject.ts";
 import {
   isClient,
   isInternal,
-  isRequest,
   type TracedMessage,
-} from "../messages/table.ts";
+} from "../messages/message.ts";
+import type { Subject } from "../messages/subject.ts";
+import type { Evidence } from "./cause.ts";
 
 /** The node must have been idle for at least this long, in ms. */
 const MIN_IDLE_MS = 1000;
@@ -48,7 +47,8 @@ export function lateInput(
     const hasOtherReason = messages.some((one) =>
       one.dest === node && isBefore(one.arrivedMs) ||
       one.src === node && (isBefore(one.sentMs) ||
-          one.sentMs < next.arrivedMs && isInternal(one) && isRequest(one) &&
+          one.sentMs < next.arrivedMs && isInternal(one) &&
+            table.isRequest(one) &&
             !replyTo(one)?.arrivals)
     ) || faults.some((fault) =>
       fault.node === node && fault.fromMs < reply.sentMs &&

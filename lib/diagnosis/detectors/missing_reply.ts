@@ -1,13 +1,12 @@
 /** Follows a request that has no answer, up to its node's last step. */
-import type { PlainCause } from "./cause.ts";
-import type { Subject } from "../messages/subject.ts";
 import {
   isClient,
   isInternal,
-  isRequest,
-  type MessageTable,
   type TracedMessage,
-} from "../messages/table.ts";
+} from "../messages/message.ts";
+import type { Subject } from "../messages/subject.ts";
+import type { MessageTable } from "../messages/table.ts";
+import type { PlainCause } from "./cause.ts";
 
 /** A node's message counts as a reaction to the last one that it got within this time, in ms. */
 const REACTION_MS = 100;
@@ -20,7 +19,8 @@ export function unansweredRequest(
 ): TracedMessage | undefined {
   if (problem.kind === "no-set-up") {
     return table.messages.findLast((one) =>
-      isClient(one.src) && isRequest(one) && one.dest === problem.nodes?.[0]
+      isClient(one.src) && table.isRequest(one) &&
+      one.dest === problem.nodes?.[0]
     );
   }
   const entry = problem.kind === "no-final-read"
@@ -71,7 +71,9 @@ function lastStep(
   let errors = 0;
   for (const message of table.messages) {
     const { after, sentMs } = message;
-    if (!awaited.has(after!) || !isInternal(message) || !isRequest(message)) {
+    if (
+      !awaited.has(after!) || !isInternal(message) || !table.isRequest(message)
+    ) {
       continue;
     }
     if (sentMs > table.at(after)!.arrivedMs + REACTION_MS) continue;

@@ -1,25 +1,25 @@
 /** Follows a value that a node's set lacks, from the client that added it. */
 import type { HistoryEntry } from "../../checkers/history.ts";
-import type { TracedBody } from "../../sim/trace/event.ts";
 import { canonical } from "../../util/canonical.ts";
 import { groupBy } from "../../util/group_by.ts";
+import { isNumber } from "../messages/fields.ts";
+import {
+  byArrival,
+  isBetweenNodes,
+  isStore,
+  linkOf,
+  type TracedMessage,
+} from "../messages/message.ts";
+import type { Subject } from "../messages/subject.ts";
+import type { MessageTable } from "../messages/table.ts";
 import type { ValueCause } from "./cause.ts";
-import { contains, ENVELOPE } from "../messages/relevance.ts";
 import type { Remedy } from "./remedy.ts";
 import {
-  isReply,
   precedesReply,
   remedyForLastTry,
   remedyForLateTry,
   STOPPED_MS,
 } from "./repeats.ts";
-import type { Subject } from "../messages/subject.ts";
-import {
-  isBetweenNodes,
-  isClient,
-  type MessageTable,
-  type TracedMessage,
-} from "../messages/table.ts";
 
 /** A value is still spreading if it reached a new node this shortly before the read, in ms. */
 const SPREADING_MS = 5000;
@@ -52,7 +52,7 @@ export function missingValue(subject: Subject): ValueCause | undefined {
   const { value } = add;
   const common = { node, value, operations: [add], atMs: readMs };
   if (typeof value === "number" && (result as unknown[]).includes(`${value}`)) {
-    const reply = table.at(table.requestOf(read)?.reply);
+    const reply = table.replyTo(read);
     return {
       ...common,
       kind: "value-as-string",
@@ -61,9 +61,9 @@ export function missingValue(subject: Subject): ValueCause | undefined {
     };
   }
   if (isTruncated) return undefined;
-  const all = carriersOf(add, subject);
+  const all = carriersOf(value, table);
   const toNode = all.filter(({ dest }) => dest === node);
-  const arrived = toNode.findLast(({ arrivedMs }) => arrivedMs <= readMs);
+  const arrived = firstArrival(toNode, read, table);
   if (arrived) {
     const crash = table.crashOf(node, arrived.arrivedMs, readMs);
     const kind = crash ? "value-forgotten" : "value-ignored";
@@ -75,13 +75,18 @@ export function missingValue(subject: Subject): ValueCause | undefined {
       atMs: crash?.fromMs ?? arrived.arrivedMs,
     };
   }
+  const { values } = table;
+  const isInDoubt = values.messagesWith(value, values.doubtful).some((one) =>
+    one.dest === node && !table.acknowledges(one)
+  );
+  if (!values.isClear || isInDoubt) return undefined;
   // If nothing was sent to the node, the value may have been lost on its way there.
   for (
     const [dest, group] of groupBy(toNode[0] ? toNode : all, (one) => one.dest)
   ) {
     const retry = group.find(({ lost }) => lost === undefined);
     const lost = retry ? group.slice(0, group.indexOf(retry)) : group;
-    if (dest.endsWith("-kv") || lost.length === 0) continue;
+    if (isStore(dest) || lost.length === 0) continue;
     const isLate = retry && read.final && dest === node &&
       retry.sentMs - lost.at(-1)!.sentMs >= STOPPED_MS;
     if (retry && !isLate) continue;
@@ -105,7 +110,7 @@ export function missingValue(subject: Subject): ValueCause | undefined {
     lastMs > readMs - SPREADING_MS && lastMs > add.invokedAt + SPREADING_MS;
   // An ordinary read counts only if no final one succeeded. It may well be too early for the value.
   if (isSpreading && !read.final) return undefined;
-  if (!isSpreading && mayHide(add, node, all, table)) return undefined;
+  if (!isSpreading && mayHide(add, node, table)) return undefined;
   return {
     ...common,
     kind: isSpreading ? "value-spreading" : "value-not-sent",
@@ -135,10 +140,22 @@ function remedyForLoss(
   if (tries.length > 1) {
     return remedyForLastTry(tries, read!.invokedAt, table);
   }
-  // A reply to another message may have cancelled the first retry by mistake.
-  const hadTime = read!.invokedAt - sentMs >= STOPPED_MS &&
-    !precedesReply(tries[0]!, FIRST_RETRY_MS, table);
-  return hadTime && !repeatsValues(subject) ? { kind: "repeat" } : undefined;
+  // A reply to another message may have cancelled the first retry by mistake,
+  // so some lost message must have stayed without one.
+  const alike = table.internal.filter(({ lost, body }) =>
+    lost !== undefined && body.type === tries[0]!.body.type
+  );
+  const firsts = [...groupBy(alike, linkOf).values()].map(([first]) => first!);
+  // Other requests may be retries that have lost their value.
+  const asksMore = table.internal.some((one) =>
+    table.isRequest(one) && one.body.type !== tries[0]!.body.type
+  );
+  const hadTime = [tries[0]!, ...asksMore ? [] : firsts].some((one) =>
+    read!.invokedAt - one.sentMs >= STOPPED_MS &&
+    !isDisturbed(one.src, one.sentMs, table) &&
+    !precedesReply(one, FIRST_RETRY_MS, table)
+  );
+  return hadTime && !repeatsValues(table) ? { kind: "repeat" } : undefined;
 }
 
 /** Whether a fault, such as a crash, affected a node after some time. */
@@ -153,22 +170,18 @@ function isDisturbed(
 }
 
 /** Whether any node sent any value to the same peer twice. */
-function repeatsValues(subject: Subject): boolean {
-  const payloadOf = payloadReader(subject);
-  const added = new Set(subject.history.map(({ value }) => `${value}`));
-  const sent = new Set<string>();
-  for (
-    const message of subject.table.messages.filter(isBetweenNodes)
-  ) {
-    if (isReply(message)) continue;
-    const { src, dest, body } = message;
-    for (const word of new Set(wordsIn(payloadOf(body)))) {
-      const key = `${src} ${dest} ${word}`;
-      if (sent.has(key)) return true;
-      if (added.has(word)) sent.add(key);
-    }
-  }
-  return false;
+function repeatsValues(table: MessageTable): boolean {
+  const sent = new Map<string, TracedMessage>();
+  return table.values.found.some(({ cells }) =>
+    cells.some(({ message, parts }) =>
+      isBetweenNodes(message) && !table.acknowledges(message) &&
+      parts.some((rank) => {
+        const key = `${linkOf(message)} ${rank}`;
+        if (!sent.has(key)) sent.set(key, message);
+        return sent.get(key) !== message;
+      })
+    )
+  );
 }
 
 /** Finds a node that kept a value for long, and for longer than its message then travelled. */
@@ -195,70 +208,48 @@ function remedyForDelay(
   return undefined;
 }
 
-function wordsIn(fields: object): string[] {
-  return canonical(Object.values(fields)).match(/[\w.-]+/g) ?? [];
-}
-
-/** Returns a function that picks the fields of a body that may hold added values. */
-function payloadReader(
-  { table, history }: Subject,
-): (body: TracedBody) => object {
-  // A field that mostly has other numbers than the added ones is a counter.
-  const added = new Set(history.map(({ value }) => value));
-  const excess: Record<string, number> = {};
-  for (const { body } of table.messages) {
-    for (const [field, one] of Object.entries(body)) {
-      const sign = typeof one === "number" && !added.has(one) ? 1 : -1;
-      excess[body.type + field] = (excess[body.type + field] ?? 0) + sign;
-    }
-  }
-  return (body) =>
-    Object.fromEntries(
-      Object.entries(body).filter(([field]) =>
-        !ENVELOPE.includes(field) && excess[body.type + field]! <= 0
-      ),
-    );
-}
-
-/** Whether a message to a node may have a value in another form, such as a string or a range. */
+/** Whether a message to a node may have a value in another form: within a text, or in any data if no values were found. */
 function mayHide(
   add: HistoryEntry,
   node: string,
-  carriers: readonly TracedMessage[],
-  { messages }: MessageTable,
+  table: MessageTable,
 ): boolean {
-  const isPlain = carriers.slice(1).some(({ dest }) => !dest.endsWith("-kv"));
-  return messages.some(({ src, dest, body, sentMs }) => {
-    if (dest !== node || isClient(src) || sentMs < add.invokedAt) return false;
-    const { type, msg_id: _, in_reply_to: __, ...fields } = body;
-    const words = wordsIn(fields);
-    return type !== "error" && (words.includes(`${add.value}`) ||
-      !isPlain && !src.endsWith("-kv") && words.length > 0);
+  const isPlain = table.values.found.length > 0;
+  return table.internal.some((one) => {
+    const { src, dest, body, sentMs } = one;
+    if (dest !== node || sentMs < add.invokedAt || body.type === "error") {
+      return false;
+    }
+    const parts = Object.values(table.payloadOf(one)).flat();
+    if (!isPlain && !isStore(src)) return parts.length > 0;
+    return parts.some((part) =>
+      (!isPlain || !isNumber(part)) &&
+      canonical(part).split(/[^\w.-]+/).includes(`${add.value}`)
+    );
   });
 }
 
-/**
- * Returns the request of an addition, and the messages that pass its value on.
- * Only senders that have received the value count: the same number may mean
- * something else in other messages.
- */
-function carriersOf(
-  add: HistoryEntry,
-  subject: Subject,
-): TracedMessage[] {
-  const { table } = subject;
-  const request = table.requestOf(add);
-  if (request === undefined) return [];
-  const payloadOf = payloadReader(subject);
-  const knownSince = new Map([[request.dest, request.arrivedMs]]);
-  const carriers = [request];
-  for (const message of table.messages) {
-    const { src, dest, body, sentMs, arrivedMs } = message;
-    const knows = (knownSince.get(src) ?? Infinity) <= sentMs;
-    if (!knows || isClient(dest) || body.type === "error") continue;
-    if (!contains(payloadOf(body), add.value)) continue;
-    knownSince.set(dest, Math.min(arrivedMs, knownSince.get(dest) ?? Infinity));
-    carriers.push(message);
-  }
-  return carriers;
+/** Returns the request that added a value, and the messages that pass it on. An acknowledgement may only echo it. */
+function carriersOf(value: unknown, table: MessageTable): TracedMessage[] {
+  const links = new Set<string>();
+  return [...table.values.carriersOf(value)].filter((one) => {
+    links.add(linkOf(one));
+    const isReturned = links.has(linkOf({ src: one.dest, dest: one.src }));
+    return !(isReturned && isBetweenNodes(one) && table.acknowledges(one)) ||
+      table.crashOf(one.dest, 0, one.sentMs);
+  });
+}
+
+/** Returns the first of some messages to reach a node before a read. After a restart, a later one is the first again. */
+function firstArrival(
+  messages: readonly TracedMessage[],
+  { node, invokedAt }: HistoryEntry,
+  table: MessageTable,
+): TracedMessage | undefined {
+  const arrived = messages.filter(({ arrivedMs }) => arrivedMs <= invokedAt)
+    .sort(byArrival);
+  const last = arrived.at(-1);
+  return arrived.find(({ arrivedMs }) =>
+    !table.crashOf(node, arrivedMs, last!.arrivedMs)
+  ) ?? last;
 }

@@ -1,14 +1,10 @@
 /** Explains the mistakes of programs that handle pipes and ids themselves. Gyre's node can't make them. */
 import { isSetUpClient } from "../../maelstrom/clients.ts";
-import { canonical } from "../../util/canonical.ts";
-import { ByRequest } from "../messages/by_request.ts";
+import { Linker } from "../messages/linker.ts";
+import { isInternal, type TracedMessage } from "../messages/message.ts";
+import { contains, dataOf } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
-import {
-  isInternal,
-  isRequest,
-  type MessageTable,
-  type TracedMessage,
-} from "../messages/table.ts";
+import type { MessageTable } from "../messages/table.ts";
 import type { Cause, Evidence } from "./cause.ts";
 import { findCircle } from "./circle.ts";
 import type { KeptCallback } from "./kept_callback.ts";
@@ -71,7 +67,7 @@ export function wrongReply(
     const reply of table.messages.slice(table.messages.indexOf(request) + 1)
   ) {
     const { src, dest, body } = reply;
-    if (src === client && isRequest(reply)) break; // its next request
+    if (src === client && table.isRequest(reply)) break; // its next request
     if (table.at(reply.request)?.reply === reply.m) continue; // of an earlier request
     const messages = [request, reply];
     if (src === node && dest === client) {
@@ -157,20 +153,23 @@ export function roundedId(
 
 /** Finds different requests with the same `msg_id`. A retry may keep its id, and a restarted node may count from the start. */
 export function reusedId(table: MessageTable): ProgramCause | undefined {
-  const earlier = new ByRequest<TracedMessage>();
-  for (const message of table.messages) {
-    if (!isInternal(message) || !isRequest(message)) continue;
-    const { src: node, dest, body, sentMs: atMs } = message;
-    const before = earlier.get(node, dest, body.msg_id);
-    earlier.set(node, dest, body.msg_id, message);
+  const earlier = new Linker<TracedMessage>();
+  for (const message of table.internal) {
+    if (!table.isRequest(message)) continue;
+    const { src: node, body, sentMs: atMs } = message;
+    const before = earlier.get(message);
+    earlier.set(message, message);
     if (
-      !before || canonical(before.body) === canonical(body) ||
+      !before || table.contentOf(before) === table.contentOf(message) ||
       table.crashOf(node, before.sentMs, atMs)
     ) continue;
     // A node that passes bodies on unchanged doesn't choose their ids.
     const isPassedOn = table.messages.some((one) =>
       one.dest === node && one.arrivedMs <= atMs &&
-      canonical(one.body) === canonical(body)
+      one.body.msg_id === body.msg_id && one.body.type === body.type &&
+      (isInternal(one)
+        ? table.contentOf(one) === table.contentOf(message)
+        : Object.values(dataOf(one.body)).every((part) => contains(body, part)))
     );
     if (isPassedOn) return undefined;
     return {
@@ -186,6 +185,7 @@ export function reusedId(table: MessageTable): ProgramCause | undefined {
 
 /** Finds a final read for which a node only read from seq-kv, and got another node's value. */
 export function unsyncedRead(subject: Subject): ProgramCause | undefined {
+  if (!subject.table.ids.has("seq-kv")) return undefined;
   const stores = new Stores(subject);
   for (const entry of subject.history) {
     if (entry.f !== "read" || !entry.final || entry.status !== "ok") continue;

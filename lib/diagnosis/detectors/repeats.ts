@@ -1,12 +1,9 @@
 /** Reads from the copies of a message how its sender repeats it, and what it should change. */
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
+import { isClient, isStore, type TracedMessage } from "../messages/message.ts";
+import type { MessageTable } from "../messages/table.ts";
 import type { Remedy } from "./remedy.ts";
-import {
-  isClient,
-  type MessageTable,
-  type TracedMessage,
-} from "../messages/table.ts";
 
 /** A node that hasn't repeated a message for this long has stopped, in ms, */
 export const STOPPED_MS = 5000;
@@ -46,13 +43,15 @@ export function remedyForRepeats(
   table: MessageTable,
 ): Remedy | undefined {
   const { src: node, dest, body } = copies[0]!;
-  if (copies.length < MIN_COPIES || body.in_reply_to != null) return undefined;
-  if (dest.endsWith("-kv")) {
+  if (copies.length < MIN_COPIES || table.acknowledges(copies[0]!)) {
+    return undefined;
+  }
+  if (isStore(dest)) {
     return isStaleCas(copies, table) ? { kind: "read-again" } : undefined;
   }
   const everyMs = intervalOf(copies);
   // Fewer repeats would only hide an error.
-  const fails = table.at(copies[0]!.reply)?.body.type === "error";
+  const fails = table.errorOf(copies[0]!);
   if (everyMs === undefined || fails || mayBeForwarded(copies, table)) {
     return undefined;
   }
@@ -78,22 +77,15 @@ export function remedyForRepeats(
 /** Whether the last copies each left just after an equal message had arrived, as in a circle. */
 function mayBeForwarded(
   copies: readonly TracedMessage[],
-  { messages }: MessageTable,
+  table: MessageTable,
 ): boolean {
-  const content = contentOf(copies[0]!);
+  const content = table.contentOf(copies[0]!);
   return copies.slice(-MIN_COPIES).every(({ src, sentMs }) =>
-    messages.some((one) =>
+    table.internal.some((one) =>
       one.dest === src && one.arrivedMs <= sentMs &&
-      sentMs < one.arrivedMs + REACTION_MS && contentOf(one) === content
+      sentMs < one.arrivedMs + REACTION_MS && table.contentOf(one) === content
     )
   );
-}
-
-/** Leaves out the fields that each sender fills in anew: the `msg_id`, and its own id. */
-export function contentOf({ src, body }: TracedMessage): string {
-  const fields = Object.entries(body)
-    .filter(([name, value]) => name !== "msg_id" && value !== src);
-  return canonical(Object.fromEntries(fields));
 }
 
 function roundTripMs(
@@ -108,8 +100,8 @@ function isStaleCas(
   copies: readonly TracedMessage[],
   table: MessageTable,
 ): boolean {
-  const { src, dest, body, m, reply } = copies[0]!;
-  if (table.at(reply)?.body["code"] !== ErrorCode.preconditionFailed) {
+  const { src, dest, body, m } = copies[0]!;
+  if (table.errorOf(copies[0]!)?.["code"] !== ErrorCode.preconditionFailed) {
     return false;
   }
   const key = canonical(body["key"]);
@@ -128,15 +120,10 @@ export function precedesReply(
   table: MessageTable,
 ): boolean {
   return table.messages.some((one) =>
-    one.src === dest && one.dest === src && isReply(one) &&
+    one.src === dest && one.dest === src && table.acknowledges(one) &&
     one.body.type !== "error" &&
     sentMs <= one.arrivedMs && one.arrivedMs <= sentMs + withinMs
   );
-}
-
-/** An acknowledgement need not have an `in_reply_to`. */
-export function isReply({ body }: TracedMessage): boolean {
-  return Boolean(body.in_reply_to) || /_ok$|^error$/.test(body.type);
 }
 
 /**

@@ -2,9 +2,10 @@
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
+import { isStore, type TracedMessage } from "../messages/message.ts";
 import { contains, isCollection } from "../messages/relevance.ts";
 import { nameIn, type Subject, valuesOf } from "../messages/subject.ts";
-import type { TracedMessage } from "../messages/table.ts";
+import { MessageTable } from "../messages/table.ts";
 import type { StoreCause } from "./cause.ts";
 import type { Remedy } from "./remedy.ts";
 
@@ -31,15 +32,23 @@ export interface Access {
 
 /** The accesses of a run, in the order in which the stores handled them. */
 export class Stores {
-  readonly accesses: Access[] = [];
+  #accesses: Access[] | undefined;
   readonly #subject: Subject;
 
   constructor(subject: Subject) {
     this.#subject = subject;
+  }
+
+  get accesses(): Access[] {
+    return this.#accesses ??= this.#replay(this.#subject.table);
+  }
+
+  #replay(table: MessageTable): Access[] {
+    const accesses: Access[] = [];
     const changes = new Map<string, Access>();
-    for (const reply of subject.table.messages) {
-      const request = subject.table.at(reply.request);
-      if (!request || !reply.src.endsWith("-kv")) continue;
+    for (const reply of table.internal) {
+      const request = table.at(reply.request);
+      if (!request || !isStore(reply.src)) continue;
       const { type, to, value: written } = request.body;
       const place = storeAndKey(request);
       const { code } = reply.body;
@@ -64,9 +73,10 @@ export class Stores {
         value,
         latest: changes.get(place),
       };
-      this.accesses.push(access);
+      accesses.push(access);
       if (isStored) changes.set(place, access);
     }
+    return accesses;
   }
 
   /** Returns the wrong uses of the keys that concern the problem. */
@@ -93,14 +103,16 @@ export class Stores {
    */
   sumKeys(read: HistoryEntry | undefined): Access[][] {
     if (read?.f !== "read" || typeof read.result !== "number") return [];
-    const { history, problem: { values = [] } } = this.#subject;
+    const { history, table, problem: { values = [] } } = this.#subject;
     const most = amountOf(
       history.map(({ value }) => Math.abs(amountOf(value))),
     );
-    // Keys that differ only in numbers are a family, such as one key for each node.
+    // Keys that differ only in numbers or ids are a family, such as one key for each node.
+    const ids = table.facts.nodes ?? [];
     const families = new Map<string, Access[]>();
     for (const one of this.#until(read)) {
-      const name = one.place.replace(/\d+/g, "");
+      const name = ids.reduce((key, id) => key.replaceAll(id, "n"), one.place)
+        .replace(/\d+/g, "");
       if (!families.get(name)?.push(one)) families.set(name, [one]);
     }
     const groups = [...families.values()].filter((group) => {

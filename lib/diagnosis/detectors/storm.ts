@@ -1,15 +1,16 @@
 /** Finds messages that nodes repeat without need. */
-import { canonical } from "../../util/canonical.ts";
-import type { PlainCause } from "./cause.ts";
-import { findErrorLoop } from "./error_loop.ts";
-import { remedyForRepeats } from "./repeats.ts";
-import type { Subject } from "../messages/subject.ts";
+import { groupBy } from "../../util/group_by.ts";
 import {
   isClient,
   isInternal,
-  type MessageTable,
+  linkOf,
   type TracedMessage,
-} from "../messages/table.ts";
+} from "../messages/message.ts";
+import type { Subject } from "../messages/subject.ts";
+import type { MessageTable } from "../messages/table.ts";
+import type { PlainCause } from "./cause.ts";
+import { findErrorLoop } from "./error_loop.ts";
+import { remedyForRepeats } from "./repeats.ts";
 
 /** The least number of messages per request in a storm. */
 export const STORM_PER_REQUEST = 100;
@@ -33,47 +34,40 @@ export function storm(
   { problem, history, table }: Subject,
   findCircle: CircleFinder = firstCircle,
 ): PlainCause | undefined {
-  const sent = table.messages.filter(isInternal);
+  const sent = table.internal;
   const isError = ({ body }: TracedMessage) => body.type === "error";
   // An error that answers an ordinary request would be poor evidence.
   const isRefusal = (one: TracedMessage) => {
     const request = table.at(one.request) ?? one;
-    const reply = table.at(request.reply);
-    return reply !== undefined && isError(reply) && !isError(request);
+    return table.errorOf(request) && !isError(request);
   };
-  const errors = findErrorLoop(sent.filter((one) => !isRefusal(one)), isError);
+  const errors = sent.some(isError) &&
+    findErrorLoop(sent.filter((one) => !isRefusal(one)), isError);
   if (errors) {
     const [{ src: node, sentMs: atMs }] = errors;
     const remedy = { kind: "ignore-replies" } as const;
     return { kind: "circle", node, atMs, messages: errors, remedy };
   }
-  const lastMs = table.messages.at(-1)?.sentMs ?? 0;
-  const perRequest = perRequestOf(sent.length, history, lastMs);
+  // A flood may begin before the first request.
+  const perRequest = Math.round(table.perRequest || sent.length);
   if (perRequest < STORM_PER_REQUEST) return undefined;
-  const asked = sent.filter(({ body }) => body.in_reply_to == null);
+  const asked = sent.filter((one) => !table.acknowledges(one));
   const circle = findCircle(asked, table);
   if (circle) return circle;
   // Far more replies than requests answer each other.
   const searched = 3 * asked.length < sent.length ? sent : asked;
-  const errorOf = ({ reply }: TracedMessage) => table.at(reply)?.body["code"];
-  const copies = new Map<string, TracedMessage[]>();
-  for (const message of searched) {
-    const key = [
-      message.src,
-      message.dest,
-      contentOf(message),
-      errorOf(message),
-    ]
-      .join();
-    if (!copies.get(key)?.push(message)) copies.set(key, [message]);
-  }
+  const copies = groupBy(
+    searched,
+    (one) =>
+      [linkOf(one), table.contentOf(one), table.errorOf(one)?.["code"]].join(),
+  );
   const nodes = new Set(history.map(({ node }) => node)).size;
   const isStorm = searched.length > STORM_REPEATS * copies.size ||
     perRequest > STORM_PER_PAIR * nodes * nodes ||
     problem.kind === "no-final-read";
   // In a loop of retries, the request that fails says more than those that succeed.
   const weightOf = (all: TracedMessage[]) =>
-    all.length * (errorOf(all[0]!) === undefined ? 1 : 2);
+    all.length * (table.errorOf(all[0]!) ? 2 : 1);
   const [most] = [...copies.values()].sort((a, b) => weightOf(b) - weightOf(a));
   if (!isStorm || most === undefined) return undefined;
   const { src: node, sentMs: atMs } = most[0]!;
@@ -88,18 +82,6 @@ export function storm(
     perRequest,
     remedy: remedyForRepeats(most, table),
   };
-}
-
-/** Divides a number of messages by the number of requests up to a time, and rounds it. */
-export function perRequestOf(
-  messages: number,
-  history: Subject["history"],
-  untilMs: number,
-): number {
-  const requests = history.filter(({ invokedAt, follows }) =>
-    follows === undefined && invokedAt <= untilMs
-  );
-  return Math.round(messages / Math.max(1, requests.length));
 }
 
 function firstCircle(
@@ -118,8 +100,9 @@ function firstCircle(
 export function circleEndingIn(
   last: TracedMessage,
   table: MessageTable,
+  contentOf: (message: TracedMessage) => string = (one) => table.contentOf(one),
 ): PlainCause | undefined {
-  if (!isInternal(last) || last.body.in_reply_to != null) return undefined;
+  if (!isInternal(last) || table.isReply(last)) return undefined;
   const chain = [last];
   for (;;) {
     const before = table.at(chain[0]!.after);
@@ -138,8 +121,4 @@ export function circleEndingIn(
     messages,
     remedy: { kind: "forward-once" },
   };
-}
-
-function contentOf({ body }: TracedMessage): string {
-  return canonical({ ...body, msg_id: undefined });
 }

@@ -1,12 +1,8 @@
 /** Counts the messages between nodes, and with services, by their types. */
-import { ByRequest } from "./by_request.ts";
-import { isInternal, labelOf, type TracedMessage } from "./table.ts";
-
-/** The parts of a message that figures need. */
-export type Passage = Pick<
-  TracedMessage,
-  "m" | "src" | "dest" | "body" | "sentMs" | "arrivedMs"
->;
+import { groupBy } from "../../util/group_by.ts";
+import { labelOf, type TracedMessage } from "./message.ts";
+import type { SetValues } from "./set_values.ts";
+import type { MessageTable } from "./table.ts";
 
 export interface MessageType {
   type: string;
@@ -21,56 +17,49 @@ export interface MessageType {
   nothingNew?: number;
 }
 
-export class TypeCounts {
-  /** The number of messages that neither come from a service nor go to one. */
-  betweenNodes = 0;
-  readonly #nodes: ReadonlySet<string>;
-  readonly #types: MessageType[] = [];
-  /** By service and name. Types between nodes have the service "". */
-  readonly #byService = new Map<string, Map<string, MessageType>>();
-  /** The types of the requests without a reply. */
-  readonly #open: ByRequest<MessageType | undefined> | undefined;
+/** Returns the types, the most frequent first. With `values`, it also counts those. */
+export function typesOf(
+  table: MessageTable,
+  values?: SetValues,
+): MessageType[] {
+  const serviceOf = ({ dest }: TracedMessage) =>
+    table.roleOf(dest) === "service" ? dest : "";
+  const countValues = values && valueCounter(values);
+  return [...groupBy(table.internal, serviceOf).values()]
+    .flatMap((all) => [...groupBy(all, ({ body }) => labelOf(body))])
+    .sort(([, a], [, b]) => b.length - a.length || a[0]!.m - b[0]!.m)
+    .map(([type, all]) => ({
+      type,
+      ...serviceOf(all[0]!) && { service: all[0]!.dest },
+      count: all.length,
+      failed: all.filter((one) => table.errorOf(one)).length,
+      ...countValues?.(all),
+    }));
+}
 
-  /** @param mayHaveErrors Without errors, replies need not be matched with their requests. */
-  constructor(nodes: readonly string[], mayHaveErrors: boolean) {
-    this.#open = mayHaveErrors ? new ByRequest() : undefined;
-    this.#nodes = new Set(nodes);
-  }
-
-  /** The types, the most frequent first. */
-  get all(): MessageType[] {
-    return this.#types.toSorted((a, b) => b.count - a.count);
-  }
-
-  /** Counts a message, and returns its type. A client's message has none. */
-  add(message: Passage): MessageType | undefined {
-    if (!isInternal(message)) return undefined;
-    const { src, dest, body } = message;
-    const type = labelOf(body);
-    const service = this.#nodes.has(dest) ? "" : dest;
-    const counted = this.#typeOf(service, type);
-    counted.count++;
-    if (!service && this.#nodes.has(src)) this.betweenNodes++;
-    if (this.#open === undefined) return counted;
-    if (body.in_reply_to != null) {
-      const request = this.#open.get(dest, src, body.in_reply_to);
-      if (request && type === "error") request.failed++;
-      if (request) this.#open.set(dest, src, body.in_reply_to, undefined);
-    } else if (body.msg_id != null) {
-      this.#open.set(src, dest, body.msg_id, counted);
+/** Returns a function that counts the values in some messages. A value in several fields counts once. */
+function valueCounter(
+  { found, firsts }: SetValues,
+): (messages: TracedMessage[]) => Partial<MessageType> {
+  const carried = new Map<TracedMessage, number[]>();
+  for (const { cells } of found) {
+    // Numbers that always come in pairs may be the ends of ranges.
+    if (cells.every(({ parts }) => parts.length % 2 === 0)) continue;
+    for (const { message, parts } of cells) {
+      const others = carried.get(message);
+      carried.set(message, others ? [...new Set(others.concat(parts))] : parts);
     }
-    return counted;
   }
-
-  #typeOf(service: string, type: string): MessageType {
-    let byName = this.#byService.get(service);
-    if (!byName) this.#byService.set(service, byName = new Map());
-    let counted = byName.get(type);
-    if (!counted) {
-      counted = { type, ...service && { service }, count: 0, failed: 0 };
-      byName.set(type, counted);
-      this.#types.push(counted);
-    }
-    return counted;
-  }
+  const isStale = (one: TracedMessage) =>
+    one.arrivals > 0 &&
+    !carried.get(one)?.some((rank) => firsts.get(one.dest)![rank] === one);
+  return (messages) => {
+    const values = messages.reduce(
+      (sum, one) => sum + (carried.get(one)?.length ?? 0),
+      0,
+    );
+    return values > 0
+      ? { values, nothingNew: messages.filter(isStale).length }
+      : {};
+  };
 }

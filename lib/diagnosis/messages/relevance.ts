@@ -1,8 +1,22 @@
 /** Decides whether a key or a value in a message concerns the failed operations. */
+import type { TracedBody } from "../../sim/trace/event.ts";
 import { canonical } from "../../util/canonical.ts";
+import type { TracedMessage } from "./message.ts";
 
 /** Fields of a message that carry no values. */
 export const ENVELOPE: readonly string[] = ["type", "msg_id", "in_reply_to"];
+
+/** Returns a body without those fields. */
+export function dataOf(
+  { type: _, msg_id: __, in_reply_to: ___, ...data }: TracedBody,
+): Record<string, unknown> {
+  return data;
+}
+
+/** Returns a text that only exact copies of a message share, for cases with too little to learn from. */
+export function exactContentOf({ body }: TracedMessage): string {
+  return canonical([body.type, dataOf(body)]);
+}
 
 /** Whether a body contains a value. It may be a key. */
 export function contains(body: unknown, value: unknown): boolean {

@@ -2,7 +2,8 @@
 import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../util/canonical.ts";
-import type { MessageTable, TracedMessage } from "./table.ts";
+import type { TracedMessage } from "./message.ts";
+import type { MessageTable } from "./table.ts";
 
 /** A problem, and the run in which it occurred. */
 export interface Subject {

@@ -1,112 +1,103 @@
 /** The messages and faults of a trace, linked to each other. */
-import type { HistoryEntry } from "../../checkers/history.ts";
+import { type HistoryEntry, requestsOf } from "../../checkers/history.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import type { TracedBody, TraceEvent } from "../../sim/trace/event.ts";
 import { canonical } from "../../util/canonical.ts";
-import { contains } from "./relevance.ts";
-import { ByRequest } from "./by_request.ts";
-
-/** A fault in a trace. */
-export interface TracedFault {
-  /** Its kind, such as "crash". */
-  kind: string;
-  /** Its node, unless it affects the network. */
-  node: string | undefined;
-  /** Its start, in ms. */
-  fromMs: number;
-  /** Its end, in ms; `Infinity` if the trace ends earlier. */
-  untilMs: number;
-}
-
-/** A message in a trace. */
-export interface TracedMessage {
-  /** Its number in the trace. */
-  m: number;
-  /** The sender's id. */
-  src: string;
-  /** The receiver's id. */
-  dest: string;
-  /** Its body. */
-  body: TracedBody;
-  /** The time at which it was sent, in ms. */
-  sentMs: number;
-  /** The time of its first arrival, in ms; `Infinity` if it never arrived. */
-  arrivedMs: number;
-  /** The number of copies that arrived. */
-  arrivals: number;
-  /** The reason for its loss, such as "partition". */
-  lost?: string | undefined;
-  /** The partition or crash that caused its loss. */
-  fault?: TracedFault | undefined;
-  /** The number of the last message that its sender had received. */
-  after: number | undefined;
-  /** The number of its first reply. */
-  reply?: number;
-  /** The number of the request that it answers. */
-  request?: number;
-}
-
-/** Clients' ids start with "c", as in Maelstrom. */
-export function isClient(id: string): boolean {
-  return id.startsWith("c");
-}
-
-/** Whether a message is between nodes, or between a node and a service. */
-export function isInternal(
-  { src, dest }: { src: string; dest: string },
-): boolean {
-  return !isClient(src) && !isClient(dest);
-}
-
-/** Whether a message is between two nodes. */
-export function isBetweenNodes(ends: { src: string; dest: string }): boolean {
-  return isInternal(ends) && !SERVICES.has(ends.src) &&
-    !SERVICES.has(ends.dest);
-}
-
-/** Returns a message's type. Between nodes, it may have none. */
-export function labelOf({ type }: { type?: unknown }): string {
-  return typeof type === "string" ? type : "(no type)";
-}
-
-/** Returns the id of an operation's client. */
-export function clientOf({ process }: HistoryEntry): string {
-  return process.split(".")[0]!;
-}
+import { groupBy } from "../../util/group_by.ts";
+import { asksForReply, hasReplyType, isReply, Linker } from "./linker.ts";
+import {
+  byArrival,
+  clientOf,
+  isBetweenNodes,
+  isClient,
+  isInternal,
+  isStore,
+  linkOf,
+  type TracedFault,
+  type TracedMessage,
+} from "./message.ts";
+import { type Payload, payloadsOf } from "./payloads.ts";
+import { contains, dataOf, isCollection } from "./relevance.ts";
+import { SetValues } from "./set_values.ts";
 
 /** The facts about a run that its trace lacks. */
 export interface RunFacts {
   history?: readonly HistoryEntry[];
   /** The nodes' ids. Without them, every id is a node's that is no client's or service's. */
   nodes?: readonly string[] | undefined;
+  /** The number of messages between nodes, and with services, if the trace may lack some. */
+  messagesBetweenNodes?: number;
+  /** Before the message with this number, the trace has only the clients' requests. */
+  gapUntil?: number;
 }
 
+/** An acknowledgement leaves within this time after the arrival of its message, in ms. */
+const REACTION_MS = 100;
+/** The fields that a store reads, by the type of the request. */
+const STORE_FIELDS = new Map([["read", ["key"]], ["write", ["key", "value"]], [
+  "cas",
+  ["key", "from", "to"],
+]]);
 /** Times are whole µs, but their differences in ms are not exact. */
 const ROUNDING_MS = 0.0005;
 
-/** Reads a trace, event by event. */
+/** Links messages as it reads a trace. It learns the rest on demand and only once, so the trace must be complete by then. */
 export class MessageTable {
   /** The messages, in the order of sending. */
   readonly messages: TracedMessage[] = [];
+  /** The messages between nodes, and with services. */
+  readonly internal: TracedMessage[] = [];
+  /** The ids of their senders and receivers. */
+  readonly ids = new Set<unknown>();
+  readonly history: readonly HistoryEntry[];
+  readonly facts: RunFacts;
   readonly faults: TracedFault[] = [];
   /** The events "eof" and "unfinished" of programs. */
   readonly pipeEvents: TraceEvent[] = [];
   readonly #byNumber: TracedMessage[] = [];
   readonly #faultByNumber = new Map<number | undefined, TracedFault>();
-  readonly #requests = new ByRequest<TracedMessage>();
+  readonly #linker = new Linker<TracedMessage>();
   /** By receiver: the number of its last message. */
   readonly #received = new Map<string, number>();
+  readonly #byType = once(() =>
+    groupBy(this.internal, ({ body }) => body.type)
+  );
+  readonly #operations = once(() => operationsOf(this));
+  readonly #requests = once(() =>
+    new Map([...this.#operations()].map(([one, { index }]) => [index, one]))
+  );
+  readonly #values = once(() => new SetValues(this));
+  readonly #payloads = once(() => payloadsOf(this));
+  readonly #answerTypes = once(() => {
+    const asked = this.internal.filter((one) =>
+      isBetweenNodes(one) && !isReply(one) && !hasReplyType(one.body)
+    );
+    const links = groupBy(asked.sort(byArrival), linkOf);
+    return this.#typesWhere((all) => areAnswers(all, links));
+  });
+  readonly #typesWithoutIds = once(() => this.#typesWhere(haveNoIds));
 
-  readonly #history: readonly HistoryEntry[];
-  readonly #nodes: ReadonlySet<string> | undefined;
-
-  constructor(
-    trace: Iterable<string | TraceEvent> = [],
-    { history = [], nodes }: RunFacts = {},
-  ) {
-    this.#history = history;
-    this.#nodes = nodes && new Set(nodes);
+  constructor(trace: Iterable<string | TraceEvent> = [], facts: RunFacts = {}) {
+    this.facts = facts;
+    this.history = facts.history ?? [];
     for (const event of trace) this.add(event);
+  }
+
+  /** The values of a set, and the fields that carry them. Other workloads have none. */
+  get values(): SetValues {
+    return this.#values();
+  }
+
+  /** The number of messages between nodes, and with services, per request. */
+  get perRequest(): number {
+    const { messages, history, facts: { messagesBetweenNodes: total } } = this;
+    const untilMs = total ? Infinity : messages.at(-1)?.sentMs ?? 0;
+    const requests = this.facts.history
+      ? requestsOf(
+        history.filter(({ invokedAt }) => invokedAt < untilMs + ROUNDING_MS),
+      )
+      : messages.filter(({ src }) => isClient(src)).length;
+    return requests && (total || this.internal.length) / requests;
   }
 
   /** Returns a message by its number. */
@@ -116,12 +107,7 @@ export class MessageTable {
 
   /** Returns the message that started an operation. */
   requestOf(entry: HistoryEntry): TracedMessage | undefined {
-    const client = clientOf(entry);
-    const fromMs = entry.invokedAt - ROUNDING_MS;
-    return this.messages.find(({ src, dest, sentMs, body }) =>
-      sentMs > fromMs && src === client && dest === entry.node &&
-      body.type === (entry.request ?? body).type
-    );
+    return this.#requests().get(entry.index);
   }
 
   /** Returns the first reply to an operation's request. */
@@ -131,12 +117,7 @@ export class MessageTable {
 
   /** Returns the operation of a client's request, or of a reply to it. */
   operationOf(message: TracedMessage): HistoryEntry | undefined {
-    const request = this.at(message.request) ?? message;
-    return this.#history.find((entry) =>
-      clientOf(entry) === request.src &&
-      Math.abs(entry.invokedAt - request.sentMs) < 100 &&
-      this.requestOf(entry) === request
-    );
+    return this.#operations().get(this.at(message.request) ?? message);
   }
 
   /** Returns a node's requests to services during an operation, if it had no other operation then, or if they have its value. */
@@ -147,11 +128,14 @@ export class MessageTable {
     ) =>
       src === node && invokedAt - ROUNDING_MS < sentMs &&
       sentMs < completedAt + ROUNDING_MS;
-    return this.messages.filter((one) => {
+    const first = this.requestOf(entry)?.m ?? Infinity;
+    const last = this.replyTo(entry)?.m ?? Infinity;
+    return this.internal.filter((one) => {
+      if (one.m < first || one.m > last) return false;
       if (!SERVICES.has(one.dest) || !isDuring(entry, one)) return false;
       const hasValueOf = ({ value }: HistoryEntry) =>
-        value != null && contains(one.body, value);
-      const others = this.#history.filter((other) =>
+        value != null && this.carries(one, value);
+      const others = this.history.filter((other) =>
         other !== entry && isDuring(other, one)
       );
       return others.length === 0 ||
@@ -160,36 +144,72 @@ export class MessageTable {
   }
 
   roleOf(id: string): "client" | "node" | "service" {
-    if (this.#nodes?.has(id)) return "node";
-    return isClient(id) ? "client" : SERVICES.has(id) ? "service" : "node";
+    if (isClient(id)) return "client";
+    const isNode = this.facts.nodes?.includes(id) ?? !SERVICES.has(id);
+    return isNode ? "node" : "service";
   }
 
-  isReply({ request, body }: TracedMessage): boolean {
-    return request !== undefined || Boolean(body.in_reply_to);
+  isReply(message: TracedMessage): boolean {
+    return isReply(message);
   }
 
-  /** Returns a text that the copies of a message share. It has no bookkeeping. */
-  contentOf({ body }: TracedMessage): string {
-    return canonical({ ...body, msg_id: undefined, in_reply_to: undefined });
+  /** Whether a message asks for a reply. */
+  isRequest(message: TracedMessage): boolean {
+    const { msg_id: id, type } = message.body;
+    if (!asksForReply(message)) return false;
+    return Boolean(id) || !isInternal(message) ||
+      !this.#typesWithoutIds().has(type);
+  }
+
+  /** Whether a message answers another one. It need not have an `in_reply_to`. */
+  acknowledges(message: TracedMessage): boolean {
+    return isReply(message) || hasReplyType(message.body) ||
+      this.#answerTypes().has(message.body.type);
+  }
+
+  /** Returns the body of a request's reply, if that is an error. */
+  errorOf({ reply }: TracedMessage): TracedBody | undefined {
+    const body = this.at(reply)?.body;
+    return body?.type === "error" ? body : undefined;
+  }
+
+  /** Returns a message's fields without its bookkeeping. */
+  payloadOf(message: TracedMessage): Payload {
+    if (isBetweenNodes(message)) return this.#payloads().get(message) ?? {};
+    const { dest, body } = message;
+    const names = isStore(dest) && STORE_FIELDS.get(body.type);
+    return names
+      ? Object.fromEntries(names.map((name) => [name, body[name]]))
+      : dataOf(body);
+  }
+
+  /** Returns a text that the copies of a message share. */
+  contentOf(message: TracedMessage): string {
+    return canonical([message.body.type, this.payloadOf(message)]);
   }
 
   /** Whether a message has one of the workload's values. False if that is unclear. */
-  carries({ body }: TracedMessage, value: unknown): boolean {
-    return contains(body, value);
+  carries(message: TracedMessage, value: unknown): boolean {
+    if (isClient(message.dest)) {
+      return contains(this.operationOf(message)?.result, value);
+    }
+    if (this.values.rankOf(value) !== undefined) {
+      return this.values.carriersOf(value).has(message);
+    }
+    if (isCollection(value)) return contains(message.body, value);
+    return [value, `${value}`].some((form) =>
+      contains(this.payloadOf(message), form)
+    );
   }
 
   /** Returns the first arrivals that brought a set's value from its client's node to a node. None if that is unclear. */
   routeTo(node: string, value: unknown): TracedMessage[] {
     const route: TracedMessage[] = [];
-    for (;;) {
-      const [first] = this.messages.filter((one) =>
-        one.dest === node && one.arrivals > 0 && this.carries(one, value)
-      ).sort((a, b) => a.arrivedMs - b.arrivedMs);
-      if (!first || route.includes(first)) return [];
-      if (isClient(first.src)) return route;
-      route.unshift(first);
-      node = first.src;
+    let hop = this.values.isClear && this.values.firstAt(node, value);
+    for (; hop && isInternal(hop); hop = this.values.firstAt(hop.src, value)) {
+      route.unshift(hop);
     }
+    return route;
   }
 
   /** Returns a node's first crash in a period. */
@@ -251,20 +271,71 @@ export class MessageTable {
     };
     this.messages.push(message);
     this.#byNumber[m] = message;
-    if (["number", "bigint"].includes(typeof body.in_reply_to)) {
-      const request = this.#requests.get(dest, src, body.in_reply_to);
-      if (request) {
-        request.reply ??= m;
-        message.request = request.m;
-      }
-    } else if (isRequest(message)) {
-      this.#requests.set(src, dest, body.msg_id, message);
+    if (isInternal(message)) {
+      this.internal.push(message);
+      this.ids.add(src).add(dest);
+    }
+    const request = this.#linker.add(message, message);
+    if (request) {
+      request.reply ??= m;
+      message.request = request.m;
     }
     return message;
   }
+
+  #typesWhere(holds: (all: TracedMessage[]) => boolean): Set<string> {
+    const types = [...this.#byType()].filter(([, all]) => holds(all));
+    return new Set(types.map(([type]) => type));
+  }
 }
 
-/** Whether a message asks for a reply. */
-export function isRequest({ body }: { body: TracedBody }): boolean {
-  return body.msg_id != null && body.in_reply_to == null;
+function once<Value>(compute: () => Value): () => Value {
+  let value: Value | undefined;
+  return () => value ??= compute();
+}
+
+/** Pairs each client's requests with its operations, in order. */
+function operationsOf(
+  { messages, history }: MessageTable,
+): Map<TracedMessage, HistoryEntry> {
+  // Reverse the history, so that pop() returns each client's next operation.
+  const waiting = groupBy(history.toReversed(), clientOf);
+  const operations = new Map<TracedMessage, HistoryEntry>();
+  for (const message of messages) {
+    const { src, dest, sentMs, body } = message;
+    const entry = waiting.get(src)?.at(-1);
+    // In real time, a request is sent slightly after its operation begins.
+    const isNext = entry?.node === dest &&
+      entry.invokedAt < sentMs + ROUNDING_MS &&
+      body.type === (entry.request ?? body).type;
+    if (isNext) operations.set(message, waiting.get(src)!.pop()!);
+  }
+  return operations;
+}
+
+/** Whether each message of a type left just after one of another type had come from its receiver. */
+function areAnswers(
+  all: readonly TracedMessage[],
+  links: ReadonlyMap<string, TracedMessage[]>,
+): boolean {
+  return [...groupBy(all, linkOf).values()].every((answers) => {
+    const { src, dest, body: { type } } = answers[0]!;
+    const got = links.get(linkOf({ src: dest, dest: src })) ?? [];
+    let next = 0;
+    return answers.every(({ sentMs, m }) => {
+      let one = got[next++];
+      while (
+        one && (one.body.type === type || one.arrivedMs < sentMs - REACTION_MS)
+      ) one = got[next++];
+      return one && one.arrivedMs <= sentMs && one.m < m;
+    });
+  });
+}
+
+/** Whether a type's `msg_id` is only Go's zero value: it stays 0, and gets no reply or stands beside another such zero. */
+function haveNoIds(all: readonly TracedMessage[]): boolean {
+  return all.every(({ body, reply }) =>
+    !body.msg_id && (reply === undefined || body.in_reply_to === 0)
+  ) &&
+    new Set(all.map(({ src }) => src)).size < all.length;
 }

@@ -2,7 +2,11 @@
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { listed } from "../../util/listed.ts";
 import type { AnyCause } from "../detectors/programs.ts";
-import { clientOf, isInternal, type TracedMessage } from "../messages/table.ts";
+import {
+  clientOf,
+  isInternal,
+  type TracedMessage,
+} from "../messages/message.ts";
 import { shown } from "./phrases.ts";
 
 /** Formats a time that is given in ms. */

@@ -1,7 +1,7 @@
 /** The parts of sentences, for the terminal and for pages. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonicalStart } from "../../util/canonical.ts";
-import type { TracedMessage } from "../messages/table.ts";
+import type { TracedMessage } from "../messages/message.ts";
 
 /** A part of a sentence. A page links it to a time, or to the message with the number `m`. */
 export type Phrase = string | { atMs: number } | { text: string; m: number };

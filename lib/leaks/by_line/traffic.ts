@@ -2,10 +2,8 @@
  * Counts the messages of a cluster, and detects a storm: a round with too many
  * messages to measure.
  */
-import type { Cause } from "../../diagnosis/detectors/cause.ts";
 import { floodOf } from "../../diagnosis/detectors/programs.ts";
 import { subjectOf } from "../../diagnosis/messages/subject.ts";
-import { isClient, isInternal } from "../../diagnosis/messages/table.ts";
 import { MessageLog } from "../../runner/message_log.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import { tableOf } from "../../runner/trace.ts";
@@ -54,18 +52,9 @@ export class Traffic {
     this.#onStorm({
       messages: this.#limit,
       flows: flowsOf(this.#last),
-      cause: causeOf(this.#round.kept),
+      cause: floodOf(subjectOf(tableOf({ messages: this.#round.kept }))),
     });
   }
-}
-
-/** Explains the messages of a round as `gyre test` explains a flood. */
-function causeOf(messages: readonly SentMessage[]): Cause | undefined {
-  const cause = floodOf(subjectOf(tableOf({ messages })));
-  if (cause?.kind !== "storm") return cause;
-  const requests = messages.filter(({ src }) => isClient(src)).length;
-  const perRequest = messages.filter(isInternal).length / Math.max(1, requests);
-  return { ...cause, perRequest: Math.round(perRequest) };
 }
 
 /** Groups messages by their type, and then by their direction. The most frequent come first. */

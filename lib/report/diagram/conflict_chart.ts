@@ -1,6 +1,6 @@
 /** Draws operations on a register as bars, from their requests to their replies. */
 import type { HistoryEntry } from "../../checkers/history.ts";
-import { clientOf } from "../../diagnosis/messages/table.ts";
+import { clientOf } from "../../diagnosis/messages/message.ts";
 import { registerOperationText } from "../../diagnosis/words/phrases.ts";
 import { escape } from "../pages/html.ts";
 

@@ -1,17 +1,18 @@
 /** The layout of a space-time diagram. */
-import { OptionError } from "../../util/option_error.ts";
+import { isClient } from "../../diagnosis/messages/message.ts";
 import { isSetUpClient } from "../../maelstrom/clients.ts";
 import { type Body, show } from "../../rpc/message.ts";
+import type { TraceEvent } from "../../sim/trace/event.ts";
+import { describeFault, type Fault } from "../../sim/trace/fault.ts";
 import { isDefinite } from "../../util/errors.ts";
+import { OptionError } from "../../util/option_error.ts";
 import {
   baseType,
   COLOURS,
   FAILED,
-  isReply,
+  looksLikeReply,
   REFUSED,
 } from "./message_colours.ts";
-import { describeFault, type Fault } from "../../sim/trace/fault.ts";
-import type { TraceEvent } from "../../sim/trace/event.ts";
 
 /** A message's description: see {@linkcode DiagramOptions.describe}. */
 export interface Described {
@@ -216,7 +217,6 @@ export class Layout {
       if (e !== "send") continue;
       for (const id of [src!, dest!]) others.add(id);
     }
-    const isClient = (id: string) => /^c\d+$/.test(id);
     const byNumber = (a: string, b: string) =>
       a.length - b.length || (a < b ? -1 : 1);
     const rest = [...others]
@@ -287,7 +287,7 @@ export class Layout {
     const { type, code } = body;
     const { text, kind, answer } = this.#describe?.(body) ??
       { text: type, kind: baseType(type), answer: undefined };
-    const isAnswer = answer !== undefined || isReply(body);
+    const isAnswer = answer !== undefined || looksLikeReply(body);
     if (kind === "error") {
       const colour = isDefinite(Number(code)) ? REFUSED : FAILED;
       return { text, colour, isReply: isAnswer };

@@ -1,4 +1,6 @@
 /** The colours of messages in diagrams and in the playground. */
+import { hasReplyType, isReply } from "../../diagnosis/messages/linker.ts";
+import type { TracedBody } from "../../sim/trace/event.ts";
 
 /** The colour of an indefinite error, after which the outcome is unknown. */
 export const FAILED = "#d93025";
@@ -24,11 +26,9 @@ export const COLOURS: readonly string[] = [
   "#3d3d99",
 ];
 
-/** Whether a message is a reply: to an RPC, or to a message of Raft. */
-export function isReply(
-  { type, in_reply_to }: { type: string; in_reply_to?: unknown },
-): boolean {
-  return in_reply_to !== undefined || type.endsWith("Reply");
+/** Whether a message is drawn as a reply: to an RPC, or to a message of Raft. Its request may lie outside the picture. */
+export function looksLikeReply(body: TracedBody): boolean {
+  return isReply({ body }) || hasReplyType(body) || body.type.endsWith("Reply");
 }
 
 /**

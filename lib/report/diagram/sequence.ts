@@ -2,7 +2,7 @@
  * Draws a few messages as rows of HTML, each of which the reader can select.
  * Unlike an SVG, it keeps its text legible at any width.
  */
-import { isClient } from "../../diagnosis/messages/table.ts";
+import { isClient } from "../../diagnosis/messages/message.ts";
 import { preciseSeconds } from "../../diagnosis/words/phrases.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import { type Content, type Html, markup } from "../pages/html.ts";

@@ -6,9 +6,9 @@ import {
   isBetweenNodes,
   isClient,
   labelOf,
-  MessageTable,
   type TracedMessage,
-} from "../../diagnosis/messages/table.ts";
+} from "../../diagnosis/messages/message.ts";
+import { MessageTable } from "../../diagnosis/messages/table.ts";
 import { MAX_WORD } from "../../diagnosis/words/phrases.ts";
 import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
 import type { TestResult } from "../../runner/result.ts";

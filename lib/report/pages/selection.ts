@@ -3,7 +3,7 @@ import type { FoundLines } from "../../diagnosis/analysis/source_lines.ts";
 import {
   isClient,
   type TracedMessage,
-} from "../../diagnosis/messages/table.ts";
+} from "../../diagnosis/messages/message.ts";
 import { preciseSeconds, shown } from "../../diagnosis/words/phrases.ts";
 import { SERVICES } from "../../node/reply_limits.ts";
 import { tableOf } from "../../runner/trace.ts";

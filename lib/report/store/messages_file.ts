@@ -3,7 +3,7 @@ import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Blame, Mark } from "../../diagnosis/analysis/pointers.ts";
 import type { Senders } from "../../diagnosis/analysis/source_lines.ts";
-import { isClient } from "../../diagnosis/messages/table.ts";
+import { isClient } from "../../diagnosis/messages/message.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";

@@ -1,5 +1,6 @@
 /** The words for messages, log lines and faults. Timelines, `gyre show` and `gyre replay` share them. */
 import { stripVTControlCharacters } from "node:util";
+import { isReply } from "../../diagnosis/messages/linker.ts";
 import { bodyText } from "../../diagnosis/words/evidence_lines.ts";
 import { MAX_LINE } from "../../diagnosis/words/phrases.ts";
 import type { TracedBody } from "../../sim/trace/event.ts";
@@ -54,12 +55,16 @@ export function contentText(
   return bodyText(content);
 }
 
-export function verbOf({ in_reply_to }: TracedBody): string {
-  return in_reply_to == null ? "sent" : "replied";
+/** A message, and the request that a {@linkcode Linker} has found for it. */
+type Linked = Envelope & { request?: unknown };
+
+export function verbOf(message: Linked): string {
+  return isReply(message) ? "replied" : "sent";
 }
 
-export function sentText({ src, dest, body }: Envelope): string {
-  return `${src} ${verbOf(body)} ${contentText(body)} to ${dest}`;
+export function sentText(message: Linked): string {
+  const { src, dest, body } = message;
+  return `${src} ${verbOf(message)} ${contentText(body)} to ${dest}`;
 }
 
 export function gotText({ src, dest, body }: Envelope): string {

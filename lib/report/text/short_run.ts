@@ -1,6 +1,5 @@
 /** The text of a run of `gyre sim`, for both engines. */
 import type { HistoryEntry } from "../../checkers/history.ts";
-import { messagesPerRequest } from "../../diagnosis/analysis/figures.ts";
 import { natureOf } from "../../diagnosis/analysis/problems.ts";
 import { STORM_PER_REQUEST } from "../../diagnosis/detectors/storm.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
@@ -10,6 +9,7 @@ import { noteLines } from "../../diagnosis/words/note.ts";
 import { problemLines } from "../../diagnosis/words/problem_words.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { tableOf } from "../../runner/trace.ts";
 import { plural } from "../../util/plural.ts";
 import { type LogLine, timelineOf } from "./timeline.ts";
 
@@ -53,7 +53,7 @@ export function requestCount(history: readonly HistoryEntry[]): number {
  */
 export function isWorthShowing(result: TestResult): boolean {
   return result.failure === undefined || result.looping !== undefined ||
-    messagesPerRequest(result) >= STORM_PER_REQUEST ||
+    tableOf(result).perRequest >= STORM_PER_REQUEST ||
     causesOfTest(result).some(({ kind }) => kind === "circle");
 }
 

@@ -2,8 +2,8 @@
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { type Silence, silencesOf } from "../../diagnosis/analysis/silences.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import type { TracedMessage } from "../../diagnosis/messages/message.ts";
 import { entriesOf } from "../../diagnosis/messages/subject.ts";
-import type { TracedMessage } from "../../diagnosis/messages/table.ts";
 import {
   bodyText,
   operationText,
@@ -284,7 +284,7 @@ function messageStep(
   const { m, src, dest, body, sentMs } = message;
   const fate = fateOf(message);
   const answer = reply?.lost && reply.arrivals === 0 ? "lost reply" : "reply";
-  const verb = verbOf(body);
+  const verb = verbOf(message);
   const text = `${sentText(message)}${fate && `, ${fate}`}${
     reply ? `, ${answer}: ${contentText(reply.body)}` : ""
   }`;

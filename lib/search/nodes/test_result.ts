@@ -1,6 +1,6 @@
 /** Converts a simulation to the result of a test, which reports are made from. */
 import type { Finding } from "../../checkers/history.ts";
-import { isInternal } from "../../diagnosis/messages/table.ts";
+import { isInternal } from "../../diagnosis/messages/message.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
