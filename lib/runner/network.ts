@@ -222,15 +222,15 @@ export class TestNetwork {
     const sentUs = time.nowUs();
     const line = stringifyExact(message);
     // Clients and services may change the bodies that they send or receive.
-    const isReusable = printed !== undefined && this.nodes.has(dest) &&
-      isPlain(line);
+    const isReusable = printed !== undefined && this.nodes.has(dest);
+    const kept = isReusable ? body : flatCopyOf(body);
     const sent: SentMessage = {
       sentUs,
       src,
       dest,
       line,
       printed,
-      body: isReusable ? body as TracedBody : undefined,
+      body: kept && isPlain(line) ? kept as TracedBody : undefined,
     };
     this.#options.onSend(sent);
     const mailbox = this.#mailboxes.get(dest);
@@ -337,6 +337,14 @@ export class TestNetwork {
     const in_reply_to = (body.msg_id ?? null) as number;
     this.send({ src: dest, dest: src, body: { ...reply, in_reply_to } });
   }
+}
+
+/** Copies a body that has only texts and numbers, which is faster than parsing it later. */
+function flatCopyOf(body: object): object | undefined {
+  const isFlat = Object.values(body).every((one) =>
+    typeof one === "string" || Number.isFinite(one)
+  );
+  return isFlat ? { ...body } : undefined;
 }
 
 /** Describes a part of a message that Maelstrom reads in another way than its sender means it. */
