@@ -10,7 +10,7 @@ import type { Summary } from "./analysis/summary.ts";
 import { ALL_RULES } from "./causes/programs.ts";
 import type { Suspect } from "./causes/rule.ts";
 import { STORE_RULES } from "./causes/stores.ts";
-import type { AnyCause } from "./detectors/programs.ts";
+import type { AnyCause } from "./detectors/cause.ts";
 import { clientOf, isClient } from "./messages/message.ts";
 import { entriesOf, type Subject } from "./messages/subject.ts";
 

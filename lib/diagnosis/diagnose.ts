@@ -8,18 +8,18 @@ import { type NodeError, nodeErrorOf } from "./analysis/node_error.ts";
 import type { Blame, Conditions, Mark } from "./analysis/pointers.ts";
 import { firstProblemOf } from "./analysis/problems.ts";
 import { firstStuck, firstUnanswered } from "./analysis/stuck.ts";
-import { blameOf } from "./blame.ts";
-import type { AnyCause } from "./detectors/programs.ts";
-import { cautionsOf, hint, hintsOf, replicationHints } from "./hints.ts";
-import { marksOf, MAX_OPERATIONS, slowestMarks } from "./marks.ts";
-import { entriesOf, type Subject } from "./messages/subject.ts";
-import { failureNotes } from "./notes.ts";
 import {
   gradeOf,
   type Grading,
   type Summary,
   summaryOf,
 } from "./analysis/summary.ts";
+import { blameOf } from "./blame.ts";
+import type { AnyCause } from "./detectors/cause.ts";
+import { cautionsOf, hint, hintsOf, replicationHints } from "./hints.ts";
+import { marksOf, MAX_OPERATIONS, slowestMarks } from "./marks.ts";
+import { entriesOf, type Subject } from "./messages/subject.ts";
+import { failureNotes } from "./notes.ts";
 import { hasLines, type Symptoms, symptomsOf } from "./symptoms.ts";
 import { causesOfTest, mainCauseOf, subjectOfTest } from "./test_causes.ts";
 import { missedCases, shownText } from "./words/gap_words.ts";

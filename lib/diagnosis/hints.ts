@@ -3,11 +3,11 @@ import type { Exercised } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
 import { groupBy } from "../util/group_by.ts";
 import { listed } from "../util/listed.ts";
-import type { AnyCause } from "./detectors/programs.ts";
+import type { AnyCause } from "./detectors/cause.ts";
 import { hangLines } from "./hang_hint.ts";
 import { hintOf } from "./notes.ts";
-import { shown } from "./words/phrases.ts";
 import type { Note } from "./words/note.ts";
+import { shown } from "./words/phrases.ts";
 import { MAX_SHOWN, rejectionsOf } from "./words/problem_words.ts";
 import { raceLines, threadErrorText, waitLines } from "./words/thread_lines.ts";
 

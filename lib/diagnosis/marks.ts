@@ -12,8 +12,8 @@ import {
   MAX_EVIDENCE,
   operationMarks,
 } from "./causes/rule.ts";
+import type { AnyCause } from "./detectors/cause.ts";
 import { missingAddition } from "./detectors/missing_value.ts";
-import type { AnyCause } from "./detectors/programs.ts";
 import { isClient, type TracedMessage } from "./messages/message.ts";
 import type { Route } from "./messages/spread.ts";
 import type { Subject } from "./messages/subject.ts";

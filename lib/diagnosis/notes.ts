@@ -7,12 +7,12 @@ import { exitOf } from "./analysis/node_error.ts";
 import { remedyOf } from "./analysis/remedies.ts";
 import { firstStuck } from "./analysis/stuck.ts";
 import { ALL_RULES } from "./causes/programs.ts";
-import type { AnyCause } from "./detectors/programs.ts";
+import type { AnyCause } from "./detectors/cause.ts";
 import type { Subject } from "./messages/subject.ts";
 import { evidenceLines, type TimeFormat } from "./words/evidence_lines.ts";
-import { preciseSeconds, seconds, textOf } from "./words/phrases.ts";
 import { fixNotes, fixText } from "./words/fix_words.ts";
 import type { Note } from "./words/note.ts";
+import { preciseSeconds, seconds, textOf } from "./words/phrases.ts";
 import { switchNote } from "./words/switch_lines.ts";
 import {
   raceLines,

@@ -10,10 +10,10 @@ import {
   problemsOf,
   silentNode,
 } from "./analysis/problems.ts";
-import { ALL_RULES } from "./causes/programs.ts";
-import type { AnyCause } from "./detectors/programs.ts";
-import { STORM_PER_REQUEST } from "./detectors/storm.ts";
 import type { Summary } from "./analysis/summary.ts";
+import { ALL_RULES } from "./causes/programs.ts";
+import type { AnyCause } from "./detectors/cause.ts";
+import { STORM_PER_REQUEST } from "./detectors/storm.ts";
 
 /** The problems in which something has failed to happen. */
 const OMISSIONS: readonly (FindingKind | undefined)[] = [

@@ -7,8 +7,9 @@ import { problemsOf } from "./analysis/problems.ts";
 import { FLOOD_RULES } from "./causes/floods.ts";
 import { ALL_RULES } from "./causes/programs.ts";
 import { findCauses } from "./causes/rules.ts";
+import type { AnyCause } from "./detectors/cause.ts";
 import { lateInput } from "./detectors/late_input.ts";
-import { type AnyCause, floodOf } from "./detectors/programs.ts";
+import { floodOf } from "./detectors/programs.ts";
 import { isStore, type TracedMessage } from "./messages/message.ts";
 import {
   nameIn,

@@ -84,7 +84,7 @@ export type {
   ValueCause,
 } from "../diagnosis/detectors/cause.ts";
 export { explain, type ExplainedRun } from "../diagnosis/explain.ts";
-export type { Remedy } from "../diagnosis/detectors/remedy.ts";
+export type { Remedy } from "../diagnosis/detectors/cause.ts";
 export type {
   TracedFault,
   TracedMessage,

@@ -1,6 +1,6 @@
 /** The opposite of the tests of advice: a node that follows a fix, and goes wrong for another reason, doesn't get it. */
 import { assert, assertStringIncludes } from "@std/assert";
-import type { Remedy } from "../../lib/diagnosis/detectors/remedy.ts";
+import type { Remedy } from "../../lib/diagnosis/detectors/cause.ts";
 import type { FakeProgram, Fields } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 import {

@@ -1,7 +1,7 @@
 /** Finds the remedies that need no cause, because the problem itself names the mistake. */
 import type { TestResult } from "../../runner/result.ts";
 import { ErrorCode } from "../../util/errors.ts";
-import type { Remedy } from "../detectors/remedy.ts";
+import type { Remedy } from "../detectors/cause.ts";
 import { clientOf, isBetweenNodes } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";

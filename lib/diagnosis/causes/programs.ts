@@ -1,14 +1,17 @@
 /** The mistakes of programs that handle pipes and ids themselves. Gyre's node can't make them. */
-import type { Cause } from "../detectors/cause.ts";
-import { type KeptCallback, keptCallback } from "../detectors/kept_callback.ts";
+import type {
+  AnyCause,
+  Cause,
+  KeptCallback,
+  ProgramCause,
+} from "../detectors/cause.ts";
+import { keptCallback } from "../detectors/kept_callback.ts";
 import { lateInput } from "../detectors/late_input.ts";
 import { unansweredRequest } from "../detectors/missing_reply.ts";
 import {
-  type AnyCause,
   floodOf,
   lateReply,
   missingType,
-  type ProgramCause,
   reusedId,
   roundedId,
   unsyncedRead,

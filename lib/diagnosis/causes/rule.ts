@@ -1,8 +1,8 @@
 /** The declaration of a cause. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { Blame, Conditions, Mark, Role } from "../analysis/pointers.ts";
+import type { AnyCause } from "../detectors/cause.ts";
 import { missingAddition } from "../detectors/missing_value.ts";
-import type { AnyCause } from "../detectors/programs.ts";
 import type { TracedMessage } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { Phrase } from "../words/phrases.ts";

@@ -1,6 +1,5 @@
 /** The causes that both engines have, and the search for them. */
-import type { Cause } from "../detectors/cause.ts";
-import type { AnyCause } from "../detectors/programs.ts";
+import type { AnyCause, Cause } from "../detectors/cause.ts";
 import type { Subject } from "../messages/subject.ts";
 import { type Phrase, textOf } from "../words/phrases.ts";
 import { FLOOD_RULES } from "./floods.ts";

@@ -1,16 +1,7 @@
 /** Finds an RPC whose callback a node of the callback exercise has kept. */
 import { isInternal } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
-import type { Evidence } from "./cause.ts";
-
-/** The messages are the RPC, and its reply if that came before the count. The operation is the count. */
-export interface KeptCallback extends Evidence {
-  kind: "kept-callback";
-  /** The RPC's age at the count, in ms. */
-  ageMs: number;
-  /** Whether the count proves that this callback stayed. Otherwise one that was due earlier may have stayed instead. */
-  isCertain: boolean;
-}
+import type { KeptCallback } from "./cause.ts";
 
 export function keptCallback(
   { problem: { kind, keys = [] }, operations, table }: Subject,

@@ -5,7 +5,7 @@ import {
   type TracedMessage,
 } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
-import type { Evidence } from "./cause.ts";
+import type { ProgramCause } from "./cause.ts";
 
 /** The node must have been idle for at least this long, in ms. */
 const MIN_IDLE_MS = 1000;
@@ -14,19 +14,13 @@ const REACTION_MS = 100;
 /** The number of late requests that are examined. Each takes a pass over the trace. */
 const MAX_EXAMINED = 20;
 
-/** The messages are the request, its reply after `ms`, and the next input. */
-export interface LateInput extends Evidence {
-  kind: "late-input";
-  ms: number;
-}
-
 /**
  * Returns the first such request. A timer can also fire just when a request arrives,
  * so the node must wait for no reply, and must have answered that type quickly at other times.
  */
 export function lateInput(
   { table, isTruncated }: Subject,
-): LateInput | undefined {
+): ProgramCause | undefined {
   const { messages, faults } = table;
   const replyTo = ({ reply }: TracedMessage) => table.at(reply);
   const tookMs = (one: TracedMessage) =>

@@ -12,8 +12,7 @@ import {
 } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
-import type { ValueCause } from "./cause.ts";
-import type { Remedy } from "./remedy.ts";
+import type { Remedy, ValueCause } from "./cause.ts";
 import {
   precedesReply,
   remedyForLastTry,

@@ -5,46 +5,11 @@ import { isInternal, type TracedMessage } from "../messages/message.ts";
 import { contains, dataOf } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
-import type { Cause, Evidence } from "./cause.ts";
+import type { Cause, ProgramCause } from "./cause.ts";
 import { findCircle } from "./circle.ts";
-import type { KeptCallback } from "./kept_callback.ts";
 import { isRounded } from "./rounding.ts";
 import { isDuring, Stores } from "./stores.ts";
 import { storm } from "./storm.ts";
-
-/**
- * A mistake of a program. In the first six, the messages are a request and its reply.
- * - `wrong-id`: the reply's `in_reply_to` is not the request's `msg_id`.
- * - `wrong-address`: the reply's `src` or `dest` is wrong.
- * - `buffered`: the reply came only when the program's input was closed.
- * - `slow`: the reply came after the time limit.
- * - `no-line-break`: instead of a reply, the program printed `text` without a line break.
- * - `late-input`: the reply came only when the next input arrived, which is the third message.
- * - `no-type`: the node crashed at this message, which has no `type`.
- * - `reused-id`: two different requests have the same `msg_id`.
- * - `rounded-id`: a duplicate id has the digits of a printed float.
- * - `unsynced-read`: a correct final read relied on another node's key in seq-kv.
- */
-export interface ProgramCause extends Evidence {
-  kind:
-    | "wrong-id"
-    | "wrong-address"
-    | "buffered"
-    | "slow"
-    | "no-line-break"
-    | "late-input"
-    | "no-type"
-    | "reused-id"
-    | "rounded-id"
-    | "unsynced-read";
-  text?: string;
-  ms?: number;
-}
-
-/** A cause in a run of either engine. It `isUnrelated` if its messages don't concern the failed operations. */
-export type AnyCause = (Cause | ProgramCause | KeptCallback) & {
-  isUnrelated?: boolean;
-};
 
 /** The longest time from the end of a program's input to the output that it causes, in ms. */
 const FLUSH_MS = 400;

@@ -3,7 +3,7 @@ import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { isClient, isStore, type TracedMessage } from "../messages/message.ts";
 import type { MessageTable } from "../messages/table.ts";
-import type { Remedy } from "./remedy.ts";
+import type { Remedy } from "./cause.ts";
 
 /** A node that hasn't repeated a message for this long has stopped, in ms, */
 export const STOPPED_MS = 5000;

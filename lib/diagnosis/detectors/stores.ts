@@ -6,8 +6,7 @@ import { isStore, type TracedMessage } from "../messages/message.ts";
 import { contains, isCollection } from "../messages/relevance.ts";
 import { nameIn, type Subject, valuesOf } from "../messages/subject.ts";
 import { MessageTable } from "../messages/table.ts";
-import type { StoreCause } from "./cause.ts";
-import type { Remedy } from "./remedy.ts";
+import type { Remedy, StoreCause } from "./cause.ts";
 
 /** The number of failures of `cas` that are examined. Each costs a pass over the run. */
 const MAX_CONFLICTS = 1000;

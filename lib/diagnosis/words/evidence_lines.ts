@@ -1,7 +1,7 @@
 /** The evidence for a cause, as a short timeline. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { listed } from "../../util/listed.ts";
-import type { AnyCause } from "../detectors/programs.ts";
+import type { AnyCause } from "../detectors/cause.ts";
 import {
   clientOf,
   isInternal,

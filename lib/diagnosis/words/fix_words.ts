@@ -1,5 +1,5 @@
 /** Puts remedies into words. */
-import type { Remedy } from "../detectors/remedy.ts";
+import type { Remedy } from "../detectors/cause.ts";
 import type { Note } from "./note.ts";
 
 /** Formats a duration, with a fraction only if it is very short. */
