@@ -88,9 +88,8 @@ export class SenderIndex {
 
   /** Counts the messages between nodes, and to services, by line. The most frequent come first. */
   frequent(): FrequentLine[] {
-    const sent = this.#messages.filter(isInternal).flatMap(({ printed }) =>
-      printed ?? []
-    );
+    const internal = this.#messages.filter(isInternal);
+    const sent = internal.flatMap(({ printed }) => printed ?? []);
     const callsOf = (at: number) => this.#at(at).slice(0, COUNTED_CALLS);
     return [
       ...groupBy(sent, (at) => `${this.#types[at]} ${keyOf(...callsOf(at))}`)
@@ -100,7 +99,7 @@ export class SenderIndex {
         stack: callsOf(group[0]!),
         type: this.#types[group[0]!]!,
         count: group.length,
-        share: group.length / sent.length,
+        share: group.length / internal.length,
       }))
       .filter(({ stack }) => stack.length > 0)
       .sort((a, b) => b.count - a.count);
