@@ -223,6 +223,13 @@ Deno.test("a missing value that was killed, is still spreading, or has become a 
   assertStringIncludes(cause([], {}, ["8"]), "as a string");
 });
 
+Deno.test("an ignored value names its first arrival since the node's restart", () => {
+  const copies = [2000, 3500, 4000].map((ms) => sent(ms, "n0", "n1", tell(8)));
+  const killed = { causedFaults: [fault("kill", 2400, 3000, "n1")] };
+  assertStringIncludes(reasons(missing(copies)).join(), "from n0 at 2.00 s");
+  assertStringIncludes(reasons(missing(copies, killed)).join(), "at 3.50 s");
+});
+
 Deno.test("a long timeline is shortened in the middle", () => {
   const hops = Array.from(
     { length: 12 },
