@@ -8,7 +8,7 @@ import type {
 } from "../diagnosis/analysis/source_lines.ts";
 import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { hasLine } from "../diagnosis/marks.ts";
-import { labelOf } from "../diagnosis/messages/table.ts";
+import { labelOf } from "../diagnosis/messages/message.ts";
 import { sourceLine } from "../report/text/source_line.ts";
 import { tableOf } from "../runner/trace.ts";
 import { textOf } from "../runtimes/shared/folders.ts";

@@ -93,3 +93,19 @@ Deno.test("an acknowledgement needs neither an id nor a certain name", () => {
     false,
   ]);
 });
+
+Deno.test("a sequence number doesn't stand in for a value that was skipped", () => {
+  const table = tableWith(
+    ...upTo(5).map(add),
+    ...[0, 1, 3, 4].flatMap((
+      value,
+      seq,
+    ): Sent[] => [["n0", "n1", { value, seq }], ["n0", "n2", {
+      type: "ping",
+      seq,
+    }]]),
+  );
+  const countOf = (value: number) =>
+    table.internal.filter((one) => table.carries(one, value)).length;
+  assertEquals(upTo(5).map(countOf), [1, 1, 0, 1, 1]);
+});

@@ -136,15 +136,15 @@ Deno.test("set-up: an error may lack its code and its text", async () => {
   );
 });
 
-Deno.test("network: the first messages to nodes keep their bodies, if their numbers are plain", () => {
+Deno.test("network: the first messages to nodes, and flat ones, keep their bodies if their numbers are plain", () => {
   const { network, log } = setUp();
   network.fromNode("n0", from("n0", "n1", '{"a":1}'));
   network.fromNode("n0", from("n0", "n1", '{"a":1.0}'));
-  network.fromNode("n0", from("n0", network.connect(() => {}), '{"a":1}'));
+  network.fromNode("n0", from("n0", network.connect(() => {}), '{"a":[1]}'));
   network.send({ src: "c0", dest: "n1", body: { type: "read" } });
   network.fromNode("n0", from("n0", "n1", `{"a":"${"x".repeat(1e7)}"}`));
   assertEquals(
     log.kept.map(({ body }) => body && JSON.stringify(body).slice(0, 20)),
-    ['{"a":1}', undefined, undefined, undefined, undefined],
+    ['{"a":1}', undefined, undefined, '{"type":"read"}', undefined],
   );
 });

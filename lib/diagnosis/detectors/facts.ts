@@ -4,7 +4,7 @@ import { contains } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { Cause } from "./cause.ts";
 import { isRounded } from "./rounding.ts";
-import { amountOf, Stores } from "./stores.ts";
+import { amountOf, type Stores } from "./stores.ts";
 
 /** A message that is sent later than this after the last addition comes from a timer or a read, in ms. */
 const REACTION_MS = 100;

@@ -5,7 +5,7 @@ import { ErrorCode } from "../../util/errors.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
 import { contains, isCollection } from "../messages/relevance.ts";
 import { nameIn, type Subject, valuesOf } from "../messages/subject.ts";
-import { MessageTable } from "../messages/table.ts";
+import type { MessageTable } from "../messages/table.ts";
 import type { Remedy, StoreCause } from "./cause.ts";
 
 /** The number of failures of `cas` that are examined. Each costs a pass over the run. */

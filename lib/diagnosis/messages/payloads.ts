@@ -16,8 +16,8 @@ export type Payload = Record<string, unknown>;
 
 /** Returns the payloads of the internal messages that have one. */
 export function payloadsOf(table: MessageTable): Map<TracedMessage, Payload> {
-  const { fields, found } = table.values;
-  const valueFields = new Set(found.map(({ field }) => field));
+  const { fields, found, isClear } = table.values;
+  const valueFields = new Set(isClear ? found.map(({ field }) => field) : []);
   const payloads = new Map<TracedMessage, Payload>();
   const keep = ({ path, cells }: Field) => {
     const name = path.join("");

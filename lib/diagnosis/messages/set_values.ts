@@ -5,7 +5,13 @@
 import { canonical } from "../../util/canonical.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { type Cell, type Field, fieldsOf, isNumber } from "./fields.ts";
-import { byArrival, isClient, type TracedMessage } from "./message.ts";
+import {
+  byArrival,
+  isBetweenNodes,
+  isClient,
+  linkOf,
+  type TracedMessage,
+} from "./message.ts";
 import { contains, isCollection } from "./relevance.ts";
 import type { MessageTable } from "./table.ts";
 
@@ -54,13 +60,16 @@ export class SetValues {
     );
     const best = without(large, isOutdone);
     const plain = without(best, contradicts);
-    const current = plain.filter((one) => !this.#staysSmall(one));
+    const current = plain.filter((one) => !this.#isWeak(one));
     let chosen = current.length < known.found.length
       ? this.#settle(current)
       : known;
-    // A field that stays small has values after all if the reads need it.
-    if (!chosen.isClear && current.length < plain.length) {
-      chosen = this.#settle(plain);
+    // Weak fields have values after all if the reads need them. Those of acknowledgements come last.
+    const asked = plain.filter((one) =>
+      current.includes(one) || !table.acknowledges(one.cells[0]!.message)
+    );
+    for (const more of [asked, plain]) {
+      if (!chosen.isClear) chosen = this.#settle(more);
     }
     ({ found: this.found, firsts: this.firsts, isClear: this.isClear } =
       chosen);
@@ -213,10 +222,15 @@ export class SetValues {
     });
   }
 
-  /** Whether a field never had one of the newer half of the values, like a constant or a round. */
-  #staysSmall({ cells, reach }: Candidate): boolean {
-    return (this.#requests[2 * reach - 1]?.message.m ?? Infinity) <
-      cells.at(-1)!.message.m;
+  /** Whether a field looks like bookkeeping: it stays in the older half of the values, counts and lags, or is an acknowledgement's single number. */
+  #isWeak(one: Candidate): boolean {
+    const last = one.cells.at(-1)!.message;
+    const wasAdded = (rank: number) =>
+      (this.#requests[rank]?.message.m ?? Infinity) < last.m;
+    return wasAdded(2 * one.reach - 1) ||
+      wasAdded(one.reach) && countsMessages(one) ||
+      listOf(one) === "" && isBetweenNodes(last) &&
+        this.#table.acknowledges(last);
   }
 }
 
@@ -250,8 +264,26 @@ function listOf({ field: { path } }: Candidate): string {
   return path.slice(0, end).join("").replace(/keys$/, "values");
 }
 
+/** Whether a field numbers the messages of each link or sender, from 0 or 1. */
+function countsMessages({ cells }: Candidate): boolean {
+  const start = cells[0]!.parts[0]!;
+  return start <= 1 &&
+    [linkOf, ({ src }: TracedMessage) => src].some((keyOf) => {
+      const counts = new Map<string, number>();
+      return cells.every(({ message, parts }) => {
+        const count = counts.get(keyOf(message)) ?? start;
+        counts.set(keyOf(message), count + 1);
+        return parts[0] === count;
+      });
+    });
+}
+
 /** A single number beside a list is its length or its position. A constant or a gapless count lags behind the values beside it. */
 function isOutdone(one: Candidate, other: Candidate): boolean {
+  const [behind] = [one, other].sort((a, b) => a.reach - b.reach);
+  if (one.reach !== other.reach && countsMessages(behind!)) {
+    return behind === one;
+  }
   const lags = (a: Candidate, b: Candidate) =>
     a.ranks.size < b.ranks.size &&
     (a.ranks.size === 1 || a.ranks.size >= a.reach - 1) &&
