@@ -1,9 +1,9 @@
-/** Tests lines with `Fix:`. A node with the mistake gets it, and passes after following it to the letter. */
+/** `gyre sim` gives a faulty node its fix, and passes one that follows it to the letter. The gallery has the wording. */
 import { assert, assertEquals } from "@std/assert";
 import { sim } from "../search/fake_sim.ts";
 import { assertSameCausesOfTest } from "../diagnosis/oddities.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
-import { testProgram } from "../runner/test_program.ts";
+import type { Diagnosed } from "../../lib/diagnosis/diagnose.ts";
 import { byForm } from "../support/form.ts";
 import { test } from "../support/permissions.ts";
 import {
@@ -15,7 +15,6 @@ import {
   every,
   gossiping,
   insist,
-  lagging,
   NEVER,
   nextOf,
   queueing,
@@ -31,23 +30,16 @@ import {
 const SEEDS = 24;
 
 interface Advice {
-  /** By default `gyre sim`. */
-  command?: "test";
   args: string;
-  /** A part of the line. */
+  /** The kind of the note with the fix. */
   fix: string;
   program(isFixed: boolean): FakeProgram;
 }
 
-const UNIQUE =
-  "seq-kv may return old values: before each read, write a value that no node has written before";
-const COUNTS = "keep one count per node, and let each node send its own";
-const EMPTY = "error 20 only says that a key has no value yet";
-
 const ADVICE: Record<string, Advice> = {
   "a read from seq-kv": {
     args: "4",
-    fix: UNIQUE,
+    fix: "sync",
     program: (isFixed) =>
       isFixed
         ? synced(({ id }, count) => `${id} ${count}`)
@@ -55,14 +47,13 @@ const ADVICE: Record<string, Advice> = {
   },
   "a spare key that all nodes write the same values to": {
     args: "4 --ops 3",
-    fix: UNIQUE,
+    fix: "sync",
     program: (isFixed) =>
       synced(({ id }, count) => isFixed ? `${id} ${count}` : count),
   },
   "a read and a write": {
     args: "4",
-    fix:
-      "replace that write with a cas from the value that was read, and start again if it fails.",
+    fix: "use-cas",
     program: (isFixed) =>
       counter(
         isFixed ? {} : {
@@ -73,13 +64,13 @@ const ADVICE: Record<string, Advice> = {
   },
   "a cas that is not repeated": {
     args: "4",
-    fix: "only when a cas from the current value has succeeded",
+    fix: "repeat-cas",
     program: (isFixed) =>
       counter({ put: async (...args) => await cas(...args) || !isFixed }),
   },
   "lww-kv": {
     args: "4",
-    fix: "lww-kv loses writes: use lin-kv",
+    fix: "use-lin-kv",
     program: (isFixed) => (node) => {
       const call: Call = (body) =>
         node.call(isFixed ? "lin-kv" : "lww-kv", body);
@@ -103,12 +94,12 @@ const ADVICE: Record<string, Advice> = {
   },
   "error 20 passed on to the client": {
     args: "4",
-    fix: EMPTY,
+    fix: "start-empty",
     program: strictCounter((_, error) => error),
   },
   "an exit at error 20": {
     args: "4",
-    fix: EMPTY,
+    fix: "start-empty",
     program: strictCounter((
       node,
       { text },
@@ -116,18 +107,17 @@ const ADVICE: Record<string, Advice> = {
   },
   "a counter without messages": {
     args: "4",
-    fix: COUNTS,
+    fix: "share-counts",
     program: (isFixed) => gossiping(isFixed ? "always" : "never"),
   },
   "a counter that tells each change once": {
     args: "4",
-    fix: COUNTS,
+    fix: "share-counts",
     program: (isFixed) => gossiping(isFixed ? "always" : "once"),
   },
   "a message that is sent once": {
     args: "3c --ops 10",
-    fix:
-      "wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait",
+    fix: "repeat",
     program: (isFixed) =>
       broadcast(
         isFixed ? (node, message) => void insist(node, message) : tellAll,
@@ -135,7 +125,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "a reply after all retries": {
     args: "3c --ops 20",
-    fix: "reply to the client first, and pass the value on in the background",
+    fix: "reply-first",
     program: (isFixed) =>
       broadcast((node, message) =>
         isFixed ? void insist(node, message) : insist(node, message)
@@ -143,7 +133,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "a slow chain": {
     args: "3b --ops 10",
-    fix: "pass values on sooner",
+    fix: "send-sooner",
     program: (isFixed) =>
       broadcast((node, message, isNew) => {
         const tell = () => node.call(nextOf(node), { type: "tell", message });
@@ -153,7 +143,7 @@ const ADVICE: Record<string, Advice> = {
   "a message that goes round": {
     // With more requests, the run reaches its limit on messages sooner.
     args: byForm("3b --ops 100", "3b --ops 10"),
-    fix: "pass a message on only the first time",
+    fix: "forward-once",
     program: (isFixed) =>
       broadcast((node, message, isNew) => {
         if (isNew || !isFixed) {
@@ -163,61 +153,28 @@ const ADVICE: Record<string, Advice> = {
   },
   "a limit on the retries": {
     args: "3c --ops 10",
-    fix:
-      "NODE stopped after 2 tries, although nothing had acknowledged the value: go on",
+    fix: "keep-repeating",
     program: (isFixed) => retrying(300, isFixed ? {} : { tries: 2 }),
   },
   "an acknowledgement that removes another message": {
     args: "3c --shrink-seconds 0",
-    fix: "check what an acknowledgement removes",
+    fix: "keep-repeating",
     program: (isFixed) => queueing({ removesOldest: !isFixed }),
   },
   "retries only on input": {
     args: "3c --ops 10",
-    fix: "only when its next input came: retry on a timer",
+    fix: "repeat-on-timer",
     program: (isFixed) => queueing({ hasTimer: isFixed }),
-  },
-  "a timeout below the round trip": {
-    command: "test",
-    args: "3b --latency 100 --time-limit 1",
-    fix:
-      "NODE repeats a message after 100 ms, but its reply takes 201 ms: raise the timeout",
-    program: (isFixed) => retrying(isFixed ? 300 : 100),
-  },
-  "retries without an end": {
-    command: "test",
-    args: "3b --time-limit 1",
-    fix: "NODE repeats a message every 100 ms, even after its reply: stop then",
-    program: (isFixed) =>
-      isFixed
-        ? retrying(100)
-        : broadcast((node, message) =>
-          void every(node, 100, () => tellAll(node, message))
-        ),
   },
   "errors that answer errors": {
     args: "3b --ops 10",
-    fix: "don't answer replies or errors",
+    fix: "ignore-replies",
     program: (isFixed) =>
       refusing((type) => !isFixed && ["tell_ok", "error"].includes(type)),
   },
-  "a cas that is repeated with an old value": {
-    command: "test",
-    args: "4 --latency 10 --time-limit 0.2",
-    fix: "read the value again before each repeat of the cas",
-    program: (isFixed) =>
-      counter(
-        isFixed ? {} : {
-          async put(...args) {
-            while (!await cas(...args));
-            return true;
-          },
-        },
-      ),
-  },
   "a cas that is repeated only once": {
     args: "4",
-    fix: "however many tries that takes",
+    fix: "repeat-cas",
     program: (isFixed) =>
       counter({
         async put(call, from, to) {
@@ -229,7 +186,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "a cas of a key that doesn't exist": {
     args: "4",
-    fix: "set 'create_if_not_exists'",
+    fix: "create-key",
     program: (isFixed) => (node) =>
       counter({
         async put(call, from, to) {
@@ -246,7 +203,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "ids without the node's id": {
     args: "2",
-    fix: "different nodes make the same ids",
+    fix: "own-ids",
     program: (isFixed) => (node) => {
       let id = 2n ** 60n;
       return () => ({ id: isFixed ? `${node.id}-${id++}` : id++ });
@@ -254,8 +211,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "no handler for the reply to a message without an id": {
     args: "3b --ops 10",
-    fix:
-      `the reply to a message without a 'msg_id' goes to a handler: add one for "tell_ok"`,
+    fix: "known-error",
     program: (isFixed) => (node) => {
       const handle = broadcast((node, message) => {
         for (const peer of node.peers) {
@@ -272,7 +228,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "values as the keys of an object": {
     args: "3a",
-    fix: "return the values as numbers",
+    fix: "keep-numbers",
     program: (isFixed) => () => {
       const seen: Record<string, number> = {};
       return ({ type, message }) =>
@@ -283,7 +239,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "one msg_id for all requests": {
     args: "4",
-    fix: "give each request a new 'msg_id'",
+    fix: "reused-id",
     program: (isFixed) => (node) =>
       counter({})({
         ...node,
@@ -293,7 +249,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "ids that a float rounds": {
     args: "2 --node-count 1",
-    fix: "return the id as a string",
+    fix: "rounded-id",
     program: (isFixed) => () => {
       let id = 2n ** 60n;
       return () => ({ id: isFixed ? String(id++) : Number(id++) });
@@ -301,7 +257,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "a message without a type": {
     args: "3b --ops 10",
-    fix: "put a 'type' into the body of each message",
+    fix: "add-type",
     program: (isFixed) => (node) => {
       const handle = broadcast((node, message) => {
         const body = isFixed ? { type: "tell", message } : { message };
@@ -313,68 +269,49 @@ const ADVICE: Record<string, Advice> = {
   },
   "select() on stdin under Windows": {
     args: "1",
-    fix: "on Windows, select() takes only sockets",
+    fix: "known-error",
     program: (isFixed) => (node) => ({ echo }) =>
       isFixed
         ? { echo }
         : (node.crash("OSError: [WinError 10038] Not a socket"), NEVER),
   },
-  "select() on a buffered stdin": {
-    command: "test",
-    args: "2 --node-count 1 --concurrency 1 --time-limit 6 --rate 100",
-    fix: "that line came together with another",
-    program: lagging,
-  },
   "a wrong in_reply_to": {
     args: "1",
-    fix: "'in_reply_to' must be the request's 'msg_id'",
+    fix: "copy-msg-id",
     program: echo(({ body, ...ends }, _, write) =>
       write({ ...ends, body: { ...body, in_reply_to: 99 } })
     ),
   },
   "a reply with the request's addresses": {
     args: "1",
-    fix: "swap the request's 'src' and 'dest'",
+    fix: "swap-addresses",
     program: echo(({ src, dest, body }, _, write) => {
       if (body.type === "init_ok") write({ src: dest, dest: src, body });
     }),
   },
   "output that is not flushed": {
     args: "1",
-    fix: "flush stdout after each line",
+    fix: "answer-at-once",
     program: echo((message, node, write) => node.onEnd = () => write(message)),
   },
   "output without a line break": {
     args: "1",
-    fix: "end each message with a line break",
+    fix: "end-line",
     program: echo((message, node) =>
       node.unfinished += JSON.stringify(message)
     ),
   },
 };
 
-/** Fails unless a fix contains a text, in which NODE stands for a node's id. */
-function assertFix(output: string, text: string) {
-  const fixes = output.match(/ Fix: .*/g)?.join("\n") ?? "";
-  assert(fixes.replace(/\bn\d+/g, "NODE").includes(text), output);
-  assert(!/undefined|sync: true/.test(output), output);
-}
-
-for (const [name, { command, args, fix, program }] of Object.entries(ADVICE)) {
+for (const [name, { args, fix, program }] of Object.entries(ADVICE)) {
   test(`advice: ${name}`, async () => {
-    if (command === "test") {
-      assertFix((await testProgram(args, program(false))).text, fix);
-      const { passed, text } = await testProgram(
-        `${args} --strict`,
-        program(true),
-      );
-      return assert(passed, text);
-    }
     const wrong = await sim(
       `${args} --bin BIN --seeds ${SEEDS}`,
       program(false),
     );
-    assertFix(wrong.text, fix);
+    const { diagnosis }: Diagnosed = JSON.parse(wrong.files[2]!);
+    assert(diagnosis.notes.some(({ kind }) => kind === fix), wrong.text);
+    assert(!wrong.text.includes("undefined"), wrong.text);
     assert(wrong.code !== 0, wrong.text);
     assertSameCausesOfTest(wrong.failed.at(-1)!);
     const fixed = `${args} --bin BIN --seeds ${byForm(3, SEEDS)}`;

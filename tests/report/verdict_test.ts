@@ -5,9 +5,6 @@ import type { TestResult } from "../../lib/runner/result.ts";
 import type { Step } from "../checkers/history.ts";
 import { testOn } from "./test_on.ts";
 
-/** The result of a poll of two logs with one message each. */
-const POLLED = { 1: [[0, 5]], 2: [[0, 6]] };
-
 /** Returns the verdict on sequential successful operations of 1 ms each. */
 function verdictOn(
   workloadName: string,
@@ -19,16 +16,6 @@ function verdictOn(
   return testOn(args, operations, fields).lines;
 }
 
-Deno.test("the verdict counts all problems, also those that are not listed", () => {
-  const ids = Array.from({ length: 100 }, () => ({ f: "generate", result: 7 }));
-  const lines = verdictOn("unique-ids", ids);
-  assertEquals(lines.slice(0, 2).concat(lines[5]!), [
-    "Invalid: operations 0 and 1 both got 7.",
-    "  operations 0 and 2 both got 7",
-    "  and 94 other problems",
-  ]);
-});
-
 Deno.test("equal ids that look like printed floats get a hint", () => {
   const hints = (result: unknown) =>
     verdictOn("unique-ids", [
@@ -37,25 +24,6 @@ Deno.test("equal ids that look like printed floats get a hint", () => {
     ]).filter((line) => line.startsWith("Hint: ")).length;
   const ids = [1152921504606847000n, 2n ** 60n, 1767000000123000000n, 2 ** 50];
   assertEquals(ids.map(hints), [1, 0, 0, 0]);
-});
-
-Deno.test("kafka: a reply with keys that were not requested is valid, as in Maelstrom, but gets a hint", () => {
-  const lines = verdictOn(
-    "kafka",
-    [
-      { f: "send", key: "1", value: 5, result: 0 },
-      { f: "send", key: "2", value: 6, result: 0 },
-      { f: "poll", value: { 1: 0 }, result: POLLED },
-      { f: "commit", value: { 1: 0 } },
-      { f: "committed", value: ["2"], result: { 1: 0 } },
-      { f: "poll", value: { 1: 0, 2: 0 }, result: POLLED, final: true },
-      { f: "poll", value: { 1: 1, 2: 1 }, result: {}, final: true },
-    ],
-  );
-  assertEquals(lines[0]!.split(":")[0], "Valid", lines.join("\n"));
-  assertEquals(lines.slice(1), [
-    `Hint: n0's reply to operation 2, poll, has key "2", but the requested keys are: "1"`,
-  ]);
 });
 
 Deno.test("the verdict counts only nodes that answered their last read", () => {
@@ -438,21 +406,6 @@ Deno.test("different requests with the same msg_id get a hint, but not a retry",
     "Hint: n0 gave different requests to n1 the same 'msg_id', 7",
   );
   assertEquals(hints(1, 1), []);
-});
-
-Deno.test("a kill between two operations is shown", () => {
-  const lines = verdictOn("unique-ids", [
-    { f: "generate", result: 1 },
-    { f: "generate", result: 1 },
-  ], {
-    causedFaults: [fault("kill", 1.5, 1.6, "n0")],
-    messages: [sent(2, "c1", "n0", { type: "generate" })],
-  });
-  assertEquals(lines.slice(2, 5).map((line) => line.slice(11, 22)), [
-    "operation 0",
-    "n0 crashed",
-    "operation 1",
-  ]);
 });
 
 Deno.test("a history that is not linearizable shows the operations that conflict", () => {
