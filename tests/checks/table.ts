@@ -208,6 +208,12 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     ),
     reuses: BINARY,
   },
+  "gallery": {
+    does:
+      "all that Gyre prints about faulty nodes in Python, Go and JavaScript",
+    stage: "systems",
+    full: tests("gallery/programs.system"),
+  },
   "exercise": {
     does:
       "whether gyre test or gyre leaks fails each mutant of four reapers in Python",

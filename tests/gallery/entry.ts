@@ -43,6 +43,13 @@ export function entriesIn(folder: "entries" | "programs"): Entry[] {
     });
 }
 
+export function withSeed(entry: Entry, seed: number): Entry {
+  const commands = entry.commands.map((args) =>
+    args.map((arg, i) => args[i - 1] === "--seed" ? String(seed) : arg)
+  );
+  return { ...entry, commands };
+}
+
 /** Adds the options that all entries share. */
 function argumentsOf(line: string, name: string): string[] {
   const args = line.split(" ");

@@ -6,8 +6,6 @@ import type { RawReport } from "../../lib/runtimes/javascript/report.ts";
 import { COUNTS_VARIABLE } from "../../lib/runtimes/shared/observer.ts";
 import type { ProcessOptions } from "../../lib/process/machine.ts";
 
-const CALL = /^\s+at (async )?(?:.*? \()?(.+\.cjs):(\d+):(\d+)\)?$/gm;
-
 interface Watch {
   /** Returns the code to run in place of a file's. */
   loads(file: string, code: string): string;
@@ -45,14 +43,11 @@ export class ScriptObserver {
         return script.code;
       },
       wrote(text) {
-        const stack = new Error().stack!;
+        const calls = currentCalls();
+        const stack = calls.join();
         if (!indices.has(stack)) {
           indices.set(stack, report.stacks.length);
-          report.stacks.push(
-            [...stack.matchAll(CALL)].map((
-              [, async, file, line, column],
-            ) => [file!, Number(line), Number(column), Boolean(async)]),
-          );
+          report.stacks.push(calls);
         }
         writes.push([indices.get(stack)!, text]);
       },
@@ -90,4 +85,20 @@ function countingSession(): Session {
     detailed: true,
   });
   return session;
+}
+
+/** Returns the calls in the node's files. */
+function currentCalls(): RawReport["stacks"][number] {
+  const { prepareStackTrace } = Error;
+  Error.prepareStackTrace = (_, calls) => calls;
+  const calls = new Error().stack as unknown as NodeJS.CallSite[];
+  Error.prepareStackTrace = prepareStackTrace;
+  return calls.filter((call) => call.getFileName()?.endsWith(".cjs")).map((
+    call,
+  ) => [
+    call.getFileName()!,
+    call.getLineNumber()!,
+    call.getColumnNumber()!,
+    call.isAsync(),
+  ]);
 }

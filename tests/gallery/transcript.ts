@@ -29,18 +29,31 @@ export function transcriptOf(
   { stdout, stderr, code }: Outcome,
   folder: string,
 ): string {
-  const printed = (stderr + stdout)
+  // Apart from warnings, a run prints only its progress to stderr, which depends on the machine's speed.
+  const hasProgress = args[0] !== "show" && stdout !== "";
+  const notes = hasProgress ? stderr.replace(/^(?!gyre ).*\n/gm, "") : stderr;
+  const printed = (notes + stdout)
     .replaceAll(pathToFileURL(folder).href, "$DIR").replaceAll(folder, "$DIR");
   const text = VARYING.reduce((text, rule) => text.replace(...rule), printed);
   return `$ gyre ${args.join(" ")}\n${text}[exit code ${code}]\n`;
+}
+
+/** On Windows, paths have backslashes, commands have more quotes, and `store/latest` may be missing. */
+function comparable(text: string): string {
+  return Deno.build.os === "windows"
+    ? text.replaceAll("\\", "/").replace(/["']/g, "").replace(
+      / store\/(latest|[\w-]+\/\$TIME)/g,
+      "",
+    )
+    : text;
 }
 
 export function assertExpected({ path }: Entry, transcript: string): void {
   const file = `${path}.out`;
   if (variable("GYRE_UPDATE")) Deno.writeTextFileSync(file, transcript);
   assertEquals(
-    transcript,
-    existsSync(file) ? Deno.readTextFileSync(file) : "",
+    comparable(transcript),
+    comparable(existsSync(file) ? Deno.readTextFileSync(file) : ""),
     `the output differs from ${file}. GYRE_UPDATE=1 rewrites that file`,
   );
 }

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 // $ gyre sim 3c --ops 20
+// $ gyre test 3c --node-count 3
 const node = require("./node.cjs");
 
 const seen = new Set();

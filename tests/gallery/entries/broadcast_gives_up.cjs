@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 // $ gyre test 3c --node-count 3 --time-limit 4 --nemesis-interval 2
+// $ gyre test 3a 3b 3c --time-limit 2
 const node = require("./node.cjs");
 
 const seen = new Set();

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 // $ gyre sim 3c --ops 10
+// $ gyre test 3c --node-count 3 --time-limit 2
 const node = require("./node.cjs");
 
 const seen = new Set();

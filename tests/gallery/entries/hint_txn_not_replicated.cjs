@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// $ gyre test 6a --node-count 2 --time-limit 0.5
+// $ gyre test 6b --time-limit 20 --rate 5 --key-count 30
 const node = require("./node.cjs");
 
 // Bug (not named): each node has its own values.

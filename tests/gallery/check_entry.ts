@@ -1,0 +1,57 @@
+/** Runs an entry's commands, and checks the properties of each run that they store. */
+import { assert, assertEquals } from "@std/assert";
+import { latestRun } from "../support/latest_run.ts";
+import type { Entry } from "./entry.ts";
+import { falseEvidence } from "./evidence.ts";
+import { wrongFigures } from "./figures.ts";
+import type { Gyre } from "./gyre.ts";
+import { readRun, type StoredRun } from "./stored_run.ts";
+import { folderFor, transcriptOf } from "./transcript.ts";
+
+export interface Played {
+  /** One for each command. */
+  transcripts: string[];
+  runs: StoredRun[];
+}
+
+export async function play(gyre: Gyre, entry: Entry): Promise<Played> {
+  const folder = folderFor(entry, entry.source);
+  const played: Played = { transcripts: [], runs: [] };
+  for (const args of entry.commands) {
+    const outcome = await gyre.run(folder, args);
+    played.transcripts.push(transcriptOf(args, outcome, folder));
+    // A table, a listing and a search without a failure have no run of their own.
+    if (!/^Details: /m.test(outcome.stdout) || /^== /m.test(outcome.stdout)) {
+      continue;
+    }
+    const shown = await gyre.run(folder, ["show", "--json"]);
+    played.runs.push(
+      readRun(latestRun(folder), outcome.stdout, shown.stdout),
+    );
+  }
+  return played;
+}
+
+export function assertProperties({ runs }: Played): void {
+  for (const run of runs) {
+    const errors = new Set([
+      ...wrongFigures(run).map((text) => `Wrong figure: ${text}`),
+      ...falseEvidence(run).map((text) => `False evidence: ${text}`),
+    ]);
+    assert(
+      errors.size === 0,
+      [run.results.command, ...errors, "", run.printed].join("\n"),
+    );
+  }
+}
+
+/** A node that passes after its repair had no other bug than the marked one. */
+export async function assertRepaired(gyre: Gyre, entry: Entry): Promise<void> {
+  if (!entry.bug?.repaired) return;
+  const folder = folderFor(entry, entry.bug.repaired);
+  const { code, stdout, stderr } = await gyre.run(folder, [
+    ...entry.commands[0]!,
+    "--strict",
+  ]);
+  assertEquals(code, 0, `the repaired node fails: ${stderr}${stdout}`);
+}

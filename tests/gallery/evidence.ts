@@ -1,0 +1,136 @@
+/** The evidence is true, no problem is printed twice, and advice fits the node's language. */
+import { extname } from "node:path";
+import {
+  falseClaims,
+  isRounded,
+  type StoredMessage,
+  type StoredRun,
+  wordsOf,
+} from "./stored_run.ts";
+
+/** The gallery's nodes put a set's values into these fields, and into no others. */
+const VALUE_FIELDS = ["message", "element", "values"];
+/** The words that belong to one language, by the extensions of its files. */
+const LANGUAGES: Record<string, RegExp> = {
+  ".go": /\bGo\b|goroutine|SyncRPC|fmt\.\w+/g,
+  ".py": /Python|asyncio|flush=True|sys\.std\w+/g,
+  ".rs": /\bRust\b|tokio|println!/g,
+  ".cjs .ts": /JavaScript|Node\.js|console\.\w+/g,
+};
+/** Stored times are rounded to this many ms. */
+const PRECISION_MS = 0.001;
+
+export function falseEvidence(run: StoredRun): string[] {
+  const extension = extname(run.results.program);
+  return [
+    ...falseMarks(run),
+    ...falseSentences(run),
+    ...repetitions(run).map((text) => `printed twice: ${text}`),
+    ...Object.entries(LANGUAGES)
+      .filter(([extensions]) => !extensions.split(" ").includes(extension))
+      .flatMap(([, words]) => run.printed.match(words) ?? [])
+      .map((word) => `advice for another language: ${word}`),
+  ];
+}
+
+function carries({ body }: StoredMessage, value: unknown): boolean {
+  return VALUE_FIELDS.flatMap((name) => body[name]).includes(value);
+}
+
+function falseMarks(
+  { results: { diagnosis, lines }, messages, history }: StoredRun,
+): string[] {
+  const quoted = lines?.fromOtherRun === "all" ? [] : lines?.sent ?? [];
+  return [...diagnosis.marks, ...quoted].flatMap(({ m, role, operation }) => {
+    if (m === undefined) return [];
+    const message = messages.find((one) => one.m === m);
+    if (message === undefined) return `message ${m} doesn't exist`;
+    const { t, src, dest, lost, arrived } = message;
+    const entry = history.find(({ index }) => index === operation);
+    const faults = {
+      "is not marked in the diagnosis": !diagnosis.marks.some((one) =>
+        one.m === m
+      ),
+      "was not lost": role === "lost" && !lost,
+      "never arrived": role === "carrier" && arrived.length === 0,
+      "lacks the value": (role === "lost" || role === "carrier") &&
+        !carries(message, diagnosis.values[0]),
+      [`is outside operation ${operation}`]: entry &&
+        (t < entry.invokedAt - PRECISION_MS ||
+          t > entry.completedAt + PRECISION_MS),
+      [`is not at the node of operation ${operation}`]: entry &&
+        src !== entry.node && dest !== entry.node,
+    };
+    return Object.keys(faults).filter((text) => faults[text]).map((text) =>
+      `message ${m} (${role}) ${text}`
+    );
+  });
+}
+
+function falseSentences(run: StoredRun): string[] {
+  const { messages, history } = run;
+  const to = (node: string, value: string) =>
+    messages.filter((one) => one.dest === node && carries(one, +value));
+  const between = (src: string, type: string, dest: string) =>
+    messages.filter((one) =>
+      one.src === src && one.dest === dest && one.body.type === type
+    );
+  const claims: [RegExp, (...parts: string[]) => boolean][] = [
+    [/(n\d+) got # from (\w+)(?: at # s)?/, (node, value, src, seconds) => {
+      const ms = Math.min(...to(node, value).flatMap(({ arrived }) => arrived));
+      return to(node, value).some((one) =>
+        one.src === src && one.arrived[0] === ms
+      ) && (!seconds || isRounded(seconds, ms / 1000));
+    }],
+    [
+      /(\w+) sent the value # to (\w+), but that message was lost/,
+      (src, value, dest) =>
+        to(dest, value).some((one) => one.src === src && one.lost),
+    ],
+    [
+      /the value # to (\w+), but that message was lost in a partition\. No node tried again\./,
+      (value, dest) => to(dest, value).length === 1,
+    ],
+    [
+      /got #, but no message with it was sent to (n\d+)/,
+      (value, node) => to(node, value).length === 0,
+    ],
+    [
+      /(?<!-)# s {2}(\S+) sent (?!it )(\w+) (?:\{.*\} )?to ([\w-]+)/,
+      (seconds, src, type, dest) =>
+        between(src, type, dest).some(({ t, arrived }) =>
+          [t, ...arrived].some((ms) => isRounded(seconds, ms / 1000))
+        ),
+    ],
+    [
+      /"(\w+)" from (\S+) to (\S+) during operation #/,
+      (type, src, dest, index) => {
+        const { invokedAt, completedAt } = history.find((one) =>
+          one.index === +index
+        )!;
+        return between(src, type, dest).some(({ t }) =>
+          invokedAt - PRECISION_MS <= t && t <= completedAt + PRECISION_MS
+        );
+      },
+    ],
+  ];
+  const words = wordsOf(run);
+  return claims.flatMap((claim) => falseClaims(words, ...claim));
+}
+
+/** Returns the repeated notes and problems, also if a problem is quoted in another with other numbers. */
+function repetitions({ printed, results: { diagnosis } }: StoredRun): string[] {
+  const problems = [diagnosis.headline, ...diagnosis.problems].map((text) =>
+    text.trim()
+  );
+  const notes = printed.match(/\b(Cause|Seen|Hint|Fix): .*/g) ?? [];
+  const shapes = problems.map((text) =>
+    text.replace(/ \(\d+ times\)/, "").replace(/\d+/g, "N")
+  );
+  return [
+    ...[...problems, ...notes].filter((text, i, all) => all.indexOf(text) < i),
+    ...problems.filter((_, i) =>
+      shapes.some((other) => other.includes(`: ${shapes[i]}`))
+    ),
+  ];
+}

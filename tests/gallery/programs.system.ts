@@ -1,0 +1,26 @@
+/** Checks the gallery's entries that need a real Python, Go or Node.js. */
+import { assertProperties, assertRepaired, play } from "./check_entry.ts";
+import { entriesIn } from "./entry.ts";
+import { startGyre } from "./gyre.ts";
+import { assertBugNamed, assertExpected } from "./transcript.ts";
+
+/** Removes the parts that depend on the version of a runtime. */
+function portable(transcript: string): string {
+  return transcript
+    .replace(/^These lines come from another run\b.*\n/gm, "")
+    .replace(/ +\d+(\.\d+)? s\b/g, " $N s")
+    .replace(/--(from|to) [\d.]+/g, "--$1 $N");
+}
+
+Deno.test("gallery of real programs", async (t) => {
+  await using gyre = startGyre(false);
+  for (const entry of entriesIn("programs")) {
+    await t.step(entry.name, async () => {
+      const played = await play(gyre, entry);
+      assertExpected(entry, portable(played.transcripts.join("\n")));
+      assertBugNamed(entry, played.transcripts[0]!);
+      assertProperties(played);
+      await assertRepaired(gyre, entry);
+    });
+  }
+});

@@ -1,0 +1,168 @@
+/** The spelling of a node's messages changes neither the cause, nor the fix, nor the marked messages. */
+import { assert } from "@std/assert";
+import { diagnose } from "../../lib/diagnosis/diagnose.ts";
+import type { Machine } from "../../lib/process/machine.ts";
+import type { TestOptions } from "../../lib/runner/options.ts";
+import type { TestResult } from "../../lib/runner/result.ts";
+import { TestRun } from "../../lib/runner/run.ts";
+import { Random } from "../../lib/util/random.ts";
+import { byForm, seed } from "../support/form.ts";
+import { test } from "../support/permissions.ts";
+import { testCommand } from "../support/test_command.ts";
+import { entriesIn, type Entry } from "./entry.ts";
+import { renamed, respellingMachine, respeltResult } from "./respelt_run.ts";
+import { scriptMachine } from "./script_machine.ts";
+import {
+  ADDITIONS,
+  composed,
+  FORMS,
+  LAYOUTS,
+  OPAQUE,
+  type Sending,
+} from "./spellings.ts";
+
+/** The number of random combinations for each entry. */
+const COMBINATIONS = byForm(3, 20);
+/** The short form tries each spelling alone only in runs with fewer messages. */
+const MANY_MESSAGES = byForm(500, Infinity);
+const RENAMED = "renamed nodes";
+/** They are sorted like the usual ones, and some start like a client's. */
+const NAMES = "ant cat cow dog eel fox gnu hen owl".split(" ");
+const CLEAR = [RENAMED, ...Object.keys({ ...FORMS, ...ADDITIONS, ...LAYOUTS })];
+
+interface Claims {
+  /** The grade, and the point at which the run ended. */
+  end: string;
+  notes: string[];
+  marks: string;
+}
+
+/** Plays an entry, and returns a function that says what a spelling changes. */
+async function trialOf({ name, path }: Entry, args: string[]) {
+  const command = testCommand(
+    args.slice(1, args.indexOf("--bin")).concat("--virtual-time"),
+  );
+  const usual = { ...command.options, bin: path, seed };
+  const start = (options: TestOptions, machine: Machine) =>
+    new TestRun(options, machine, { print() {} });
+
+  function claimsOn(result: TestResult, options: TestOptions): Claims {
+    const { grade, counts, notes, marks } =
+      diagnose(result, options, { ...command, args }, 0).diagnosis;
+    return {
+      end: `${grade} after ${counts.messages} messages`,
+      notes: notes.filter(({ label }) => label).map(({ label, kind, text }) =>
+        `${label} (${kind}): ${text}`.replace(/\{.*\}|"[^"]*"/g, "…")
+          .replace(
+            /\w+/g,
+            (word) => usual.nodeIds[options.nodeIds.indexOf(word)] ?? word,
+          )
+      ),
+      marks: marks.map(({ m, role }) => `${m} ${role}`).join(", "),
+    };
+  }
+
+  const plain = await start(usual, scriptMachine()).run();
+  const expected = claimsOn(plain, usual);
+  const bodies = plain.messages
+    .filter(({ src, dest }) =>
+      [src, dest].every((id) => usual.nodeIds.includes(id))
+    )
+    .map(({ line }) => JSON.parse(line).body);
+  const value =
+    plain.findings.flatMap(({ values = [] }) => values).find((one) =>
+      typeof one === "number"
+    ) ?? 0;
+
+  async function claimsWith(names: readonly string[]): Promise<Claims> {
+    const isRenamed = names.includes(RENAMED);
+    const nodeIds = usual.nodeIds.map((id, i) => isRenamed ? NAMES[i]! : id);
+    const options = { ...usual, nodeIds };
+    const spell = composed(names, {
+      random: new Random(seed, name),
+      value,
+      bodies,
+    }, nodeIds);
+    if (plain.outcome !== "unknown") {
+      return claimsOn(
+        respeltResult(isRenamed ? renamed(plain, nodeIds) : plain, spell),
+        options,
+      );
+    }
+    let left = 2 * (plain.messageCount + plain.setUp!.length);
+    const run = start(
+      options,
+      respellingMachine(scriptMachine(), (sending: Sending) => {
+        // A flood that Gyre misses would go on for minutes.
+        if (--left === 0) run.abandon("interrupted");
+        return spell(sending);
+      }),
+    );
+    return claimsOn(await run.run(), options);
+  }
+
+  return {
+    messages: plain.messagesBetweenNodes,
+    changesBy: async (names: readonly string[]) =>
+      changes(
+        expected,
+        await claimsWith(names),
+        names.some((one) => one in OPAQUE),
+      ),
+  };
+}
+
+/** With an opaque encoding, a cause or a fix may vanish, but no other may appear. */
+function changes(
+  expected: Claims,
+  actual: Claims,
+  isOpaque: boolean,
+): string[] {
+  const [before, after] = [expected, actual].map(({ end, notes, marks }) =>
+    isOpaque ? [end, ...notes] : [end, ...notes, `marks: ${marks}`]
+  ) as [string[], string[]];
+  const added = after.filter((one) => !before.includes(one));
+  if (isOpaque && added.every((one) => one.startsWith("Seen"))) return [];
+  return [
+    ...before.filter((one) => !after.includes(one)).map((one) => `  - ${one}`),
+    ...added.map((one) => `  + ${one}`),
+  ];
+}
+
+for (const entry of entriesIn("entries")) {
+  const args = entry.commands.find(([command]) => command === "test");
+  // The other nodes send only messages whose form the workload dictates.
+  if (!args || !/node\.(send|rpc|key)\(/.test(entry.source)) continue;
+  test(`spelling doesn't matter: ${entry.name}`, async () => {
+    const { messages, changesBy } = await trialOf(entry, args);
+    const random = new Random(seed, entry.name);
+    const some = () => random.shuffle(CLEAR).slice(0, 2 + random.int(5));
+    const alone = messages < MANY_MESSAGES
+      ? [...CLEAR, ...Object.keys(OPAQUE)]
+      : [];
+    const failed: string[][] = [];
+    const report: string[] = [];
+    for (
+      let names of [
+        ...alone.map((one) => [one]),
+        ...Array.from({ length: COMBINATIONS }, some),
+        [random.pick(Object.keys(OPAQUE)), ...some()],
+      ]
+    ) {
+      const isKnown = failed.some((all) =>
+        all.every((one) => names.includes(one))
+      );
+      if (isKnown || (await changesBy(names)).length === 0) continue;
+      for (const name of names) {
+        const fewer = names.filter((one) => one !== name);
+        if ((await changesBy(fewer)).length > 0) names = fewer;
+      }
+      failed.push(names);
+      report.push(
+        `${entry.name} with ${names.join(" + ")}:`,
+        ...await changesBy(names),
+      );
+    }
+    assert(failed.length === 0, [`GYRE_SEED=${seed}`, ...report].join("\n"));
+  });
+}
