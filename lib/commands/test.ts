@@ -1,13 +1,12 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
 import { join, parse } from "node:path";
 import process from "node:process";
-import { diagnose } from "../diagnosis/diagnose.ts";
 import {
-  gradeOf,
   type Grading,
   limitsOf,
   shadeOf,
 } from "../diagnosis/analysis/summary.ts";
+import { diagnose } from "../diagnosis/diagnose.ts";
 import { leadOf } from "../inspect/lead.ts";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { staysFree } from "../process/capacity.ts";
@@ -197,7 +196,9 @@ async function run(
   const { program, gyre } = invocation;
   const stored = { kind: "test" as const, program, ...summary, text: lines };
   const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
-  const grade = context.signal.aborted ? "interrupted" : gradeOf(summary);
+  const grade = context.signal.aborted
+    ? "interrupted"
+    : summary.diagnosis.grade;
   const lead = summary.passed || grade === "interrupted" ? undefined : {
     ...leadOf(result, options, summary, logs),
     // Name the run's own directory, because running the suggested search

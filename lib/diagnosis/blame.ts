@@ -7,44 +7,38 @@ import { exitOf } from "./analysis/node_error.ts";
 import type { Blame, Conditions } from "./analysis/pointers.ts";
 import { problemsOf } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
+import type { Case } from "./case.ts";
 import { ALL_RULES } from "./causes/programs.ts";
 import type { Suspect } from "./causes/rule.ts";
 import { STORE_RULES } from "./causes/stores.ts";
 import type { AnyCause } from "./detectors/cause.ts";
+import { MAX_OPERATIONS } from "./marks.ts";
 import { clientOf, isClient } from "./messages/message.ts";
 import { entriesOf, type Subject } from "./messages/subject.ts";
 
 /** The maximum number of a cause's messages that a replay marks. */
 const MAX_MESSAGES = 20;
-/** The maximum number of operations that `gyre show` is asked for. */
-const MAX_OPERATIONS = 4;
 
+type Leads = { blame?: Blame; filter: Conditions };
 type Blamed = Blame & Suspect;
 
 /** Returns the node at fault, if anything points to one, and the events that show the failure. */
-export function blameOf(
-  result: TestResult,
-  summary: Summary,
-  subject: Subject,
-  cause: AnyCause | undefined,
-): { blame?: Blame; filter: Conditions } {
+export function blameOf(run: Case, summary: Summary): Leads {
+  const { result, problem } = run;
   const found: Blamed | false | undefined = result.outcome === "valid"
-    ? summary.strict && ofHint(subject)
-    : ofFailure(result, subject, cause);
+    ? summary.strict && ofHint(run)
+    : ofFailure(run);
   if (!found) return { filter: filterOfLimits(summary) };
   const { filter = filterOf(found, result), ...blame } = found;
   const isRace = result.threadSwitch !== undefined ||
-    subject.problem.kind === "data-race" ||
+    problem.kind === "data-race" ||
     overlapsWithDataRace(blame, result) ||
     all("races").some(({ crash }) => crash?.test(exitOf(result)?.text ?? ""));
   return { blame: { ...blame, ...isRace && { isRace } }, filter };
 }
 
-function ofFailure(
-  result: TestResult,
-  subject: Subject,
-  cause: AnyCause | undefined,
-): Blamed | undefined {
+function ofFailure(run: Case): Blamed | undefined {
+  const { result, main: cause } = run;
   const { faults: [fault], threadError: error, startUs = 0 } = result;
   const exit = exitOf(result);
   if (exit) {
@@ -52,7 +46,7 @@ function ofFailure(
     return { ...nodeAt(exit.node!, exit.t - startUs / 1000), symptom };
   }
   if (fault) return ofOutput(fault, result);
-  const blame = cause ? ofCause(cause, subject) : ofLastMessage(result);
+  const blame = cause ? ofCause(cause, run) : ofLastMessage(result);
   // A thread's uncaught error comes first, unless the messages prove an independent mistake.
   if (!error || cause && cause.kind in STORE_RULES) return blame;
   const { node, atMs } = error;

@@ -1,13 +1,11 @@
 /** Turns a finished run of either engine into plain data. All outputs only render that. */
-import type { Facts } from "../checkers/facts.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { Exercised } from "../runner/exercised.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { type NodeError, nodeErrorOf } from "./analysis/node_error.ts";
 import type { Blame, Conditions, Mark } from "./analysis/pointers.ts";
-import { firstProblemOf } from "./analysis/problems.ts";
-import { firstStuck, firstUnanswered } from "./analysis/stuck.ts";
+import { firstStuck } from "./analysis/stuck.ts";
 import {
   gradeOf,
   type Grading,
@@ -15,13 +13,11 @@ import {
   summaryOf,
 } from "./analysis/summary.ts";
 import { blameOf } from "./blame.ts";
-import type { AnyCause } from "./detectors/cause.ts";
+import { type Case, caseOf } from "./case.ts";
 import { cautionsOf, hint, hintsOf, replicationHints } from "./hints.ts";
 import { marksOf, MAX_OPERATIONS, slowestMarks } from "./marks.ts";
-import { entriesOf, type Subject } from "./messages/subject.ts";
 import { failureNotes } from "./notes.ts";
 import { hasLines, type Symptoms, symptomsOf } from "./symptoms.ts";
-import { causesOfTest, mainCauseOf, subjectOfTest } from "./test_causes.ts";
 import { missedCases, shownText } from "./words/gap_words.ts";
 import type { Note } from "./words/note.ts";
 import { problemLines } from "./words/problem_words.ts";
@@ -54,7 +50,7 @@ interface Clues {
   values: readonly unknown[];
   /** The node whose stacks show it. */
   stacksOf: string | undefined;
-  blame?: Blame;
+  blame: Blame | undefined;
   filter: Conditions;
   symptoms: Symptoms | undefined;
   /** Whether a repeat could add lines of the user's code. */
@@ -72,23 +68,17 @@ export function diagnose(
   durationMs: number,
 ): Diagnosed {
   const isValid = result.outcome === "valid";
-  const causes = causesOfTest(result);
-  const mistakes = isValid ? hintsOf(result, causes) : [];
-  const summary = summaryOf(
-    result,
-    options,
-    grading,
-    durationMs,
-    mistakes.length > 0,
-  );
-  const subject = shownSubject(result);
+  const run = caseOf(result);
+  const mistakes = isValid ? hintsOf(run) : [];
+  const hasMistake = mistakes.length > 0;
+  const summary = summaryOf(result, options, grading, durationMs, hasMistake);
   const notes = isValid
     ? [
       ...mistakes,
       ...cautionsOf(result),
       ...hint("replication", replicationHints(new Exercised().add(result))),
     ]
-    : failureNotes(result, subject, causes, options.bin);
+    : failureNotes(run, options.bin);
   // The simulator has workloads that programs don't have.
   const workload = WORKLOADS[options.workload]?.create(options);
   const claim = () =>
@@ -118,50 +108,32 @@ export function diagnose(
         internal: result.messagesBetweenNodes,
         stored: inSetUp + result.messages.length,
       },
-      ...cluesOf(result, summary, subject, causes),
+      ...cluesOf(run, summary),
     },
   };
 }
 
-/** Returns the problem that a verdict starts with. Wrong output comes before any finding. */
-function shownSubject(result: TestResult): Subject {
-  const facts: Facts = result.faults[0] ?? firstProblemOf(result) ?? {};
-  const problem = { check: "", ...facts };
-  const numbers = problem.operations?.slice(0, MAX_OPERATIONS - 1);
-  const operations = entriesOf(result.history, numbers);
-  return { ...subjectOfTest(result), problem, operations };
-}
-
-function cluesOf(
-  result: TestResult,
-  summary: Summary,
-  subject: Subject,
-  causes: readonly AnyCause[],
-): Clues {
-  const main = mainCauseOf(result, causes);
-  const cause = main ?? causes[0];
-  const suspect = blameOf(result, summary, subject, main);
-  const symptoms = symptomsOf(result, summary, main);
-  const unanswered = firstUnanswered(result, summary.stuck);
-  const numbers = [
-    unanswered,
-    ...subject.operations,
-    ...cause?.operations ?? [],
-  ].flatMap((entry) => entry?.index ?? []);
-  const operations = [...new Set(numbers)].slice(0, MAX_OPERATIONS);
-  const involved = entriesOf(result.history, operations);
+function cluesOf(run: Case, summary: Summary): Clues {
+  const { result, history, main: cause = run.causes[0] } = run;
+  const { blame, filter } = blameOf(run, summary);
+  const symptoms = symptomsOf(run, summary);
+  const unanswered = history.find((one) =>
+    one.unanswered && summary.stuck?.nodes.includes(one.node)
+  );
+  const all = [unanswered ?? [], run.operations, cause?.operations ?? []]
+    .flat();
+  const involved = [...new Set(all)].slice(0, MAX_OPERATIONS);
   const slowest = symptoms?.isSlow && summary.traffic?.slowest;
-  const { values = [], keys = [] } = subject.problem;
+  const { values = [], keys = [] } = run.problem;
   return {
-    operations,
+    operations: involved.map(({ index }) => index),
     marks: slowest
       ? slowestMarks(slowest)
-      : marksOf(result, { ...subject, cause, blame: suspect.blame, involved }),
+      : marksOf({ ...run, cause, blame, involved }),
     values: [...values.slice(0, 3), ...keys.slice(0, 1)],
     stacksOf: (result.outcome === "valid" ? unanswered : firstStuck(result))
       ?.node,
-    ...suspect,
-    symptoms,
+    ...{ blame, filter, symptoms },
     needsLines: !!symptoms && !hasLines(result, symptoms),
   };
 }

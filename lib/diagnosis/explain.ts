@@ -59,7 +59,7 @@ export interface ExplainedRun {
 export function explain(run: ExplainedRun): Cause[] {
   const { findings, history, trace, isTruncated } = run;
   const table = new MessageTable(trace, { history });
-  const subject = subjectOf(table, history, findings, isTruncated);
+  const subject = subjectOf(table, findings, isTruncated);
   const isFact = ({ kind }: Cause) => Number(RULES[kind].find === factsOf);
   return (findCauses(RULES, subject) as Cause[]).sort((a, b) =>
     isFact(a) - isFact(b) || a.atMs - b.atMs

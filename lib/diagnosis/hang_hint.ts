@@ -8,7 +8,7 @@ import { missingReply } from "./detectors/missing_reply.ts";
 import { isInternal } from "./messages/message.ts";
 import { subjectOf } from "./messages/subject.ts";
 import { evidenceLines } from "./words/evidence_lines.ts";
-import { seconds, shown } from "./words/phrases.ts";
+import { shown } from "./words/phrases.ts";
 import { stacksLines } from "./words/thread_lines.ts";
 
 /**
@@ -38,30 +38,23 @@ export function hangLines(result: TestResult): string[] {
 }
 
 function headingOf({ entries, isStuck }: Unanswered): string {
-  const [{ node, index, request }, ...later] = entries as [HistoryEntry];
+  const { node, index, request } = entries[0]!;
   const type = shown(request!.type);
-  const { length } = later as HistoryEntry[];
+  const later = entries.length - 1;
   if (isStuck) {
-    const since = length === 0
+    const since = later === 0
       ? `its last ${type} request, operation ${index},`
-      : `its last ${length + 1} ${type} requests, from operation ${index} on,`;
+      : `its last ${later + 1} ${type} requests, from operation ${index} on,`;
     return `${node} may be stuck, as it left ${since} unanswered:`;
   }
-  const others = length === 0 ? "" : ` and ${plural(length, "later one")}`;
+  const others = later === 0 ? "" : ` and ${plural(later, "later one")}`;
   return `${node} left a request${others} unanswered, although no fault disturbed it:`;
 }
 
 /** Shows a request, and the RPC at which it got stuck. */
 function messageLines(entry: HistoryEntry, result: TestResult): string[] {
-  const { node, invokedAt: atMs } = entry;
   const operations = [entry];
-  const cause = missingReply({
-    ...subjectOf(tableOf(result), result.history),
-    operations,
-  });
+  const cause = missingReply({ ...subjectOf(tableOf(result)), operations });
   const messages = cause?.messages.filter(isInternal) ?? [];
-  return evidenceLines(
-    { kind: "waiting", node, atMs, operations, messages },
-    seconds,
-  );
+  return evidenceLines({ operations, messages });
 }

@@ -3,7 +3,7 @@ import type { Exercised } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
 import { groupBy } from "../util/group_by.ts";
 import { listed } from "../util/listed.ts";
-import type { AnyCause } from "./detectors/cause.ts";
+import type { Case } from "./case.ts";
 import { hangLines } from "./hang_hint.ts";
 import { hintOf } from "./notes.ts";
 import type { Note } from "./words/note.ts";
@@ -19,10 +19,7 @@ export const NOTHING_CUT =
 type Hint = readonly string[];
 
 /** Returns the hints that show a mistake in a valid test. They fail it with `--strict`. */
-export function hintsOf(
-  result: TestResult,
-  causes: readonly AnyCause[],
-): Note[] {
+export function hintsOf({ result, causes }: Case): Note[] {
   return [
     ...rejectionsOf(result.faults).flatMap((lines) => hint("output", lines)),
     ...causes.map(hintOf),

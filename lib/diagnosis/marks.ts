@@ -5,6 +5,7 @@ import { groupBy } from "../util/group_by.ts";
 import { crashOf } from "./analysis/node_error.ts";
 import type { Blame, Mark } from "./analysis/pointers.ts";
 import type { BlamedMessage } from "./analysis/source_lines.ts";
+import type { Case } from "./case.ts";
 import { ALL_RULES } from "./causes/programs.ts";
 import {
   exchangeOf,
@@ -27,7 +28,7 @@ export const MAX_OPERATIONS = 4;
 const MAX_LAST = 3;
 
 /** A failure, and the conclusions about it so far. */
-interface Failure extends Subject {
+interface Failure extends Case {
   cause: AnyCause | undefined;
   blame: Blame | undefined;
   /** The failed operations, and those that the cause affected. */
@@ -35,12 +36,12 @@ interface Failure extends Subject {
 }
 
 /** Returns the marks, by importance. */
-export function marksOf(result: TestResult, failure: Failure): Mark[] {
+export function marksOf(failure: Failure): Mark[] {
   const { cause, table } = failure;
   const own = cause
     ? ALL_RULES[cause.kind].marks(cause, failure)
     : operationMarks(failure);
-  const chosen = choose(result, failure, own);
+  const chosen = choose(failure, own);
   const marks = [
     ...own,
     ...cause?.messages.flatMap((one) => mark(one, "evidence")) ?? [],
@@ -62,23 +63,19 @@ export function marksOf(result: TestResult, failure: Failure): Mark[] {
 function defectOf(message: TracedMessage, subject: Subject): string | false {
   const entry = subject.table.operationOf(message);
   if (entry === undefined) return false;
-  const name = `operation ${entry.index}`;
   if (message.dest === entry.node) {
     return !!entry.unanswered && "no reply in time";
   }
   const add = missingAddition(subject);
   return add && entry === subject.operations[0]
     ? `lacks the value ${shown(add.value, MAX_WORD)}`
-    : entry !== add && subject.operations.includes(entry) && name;
+    : entry !== add && subject.operations.includes(entry) &&
+      `operation ${entry.index}`;
 }
 
 /** Takes groups of messages in the order of their importance, as long as they fit. */
-function choose(
-  result: TestResult,
-  failure: Failure,
-  own: readonly Mark[],
-): Set<number> {
-  const { cause, table, history, blame } = failure;
+function choose(failure: Failure, own: readonly Mark[]): Set<number> {
+  const { result, cause, table, history, blame } = failure;
   let chosen = new Set<number>();
   const add = (group: readonly number[]) => {
     const more = new Set([...chosen, ...group]);
@@ -91,12 +88,11 @@ function choose(
     [table.requestOf(entry) ?? []].flat().flatMap(exchangeOf);
   const calls = (entry: HistoryEntry) =>
     table.callsOf(entry).flatMap(exchangeOf);
-  const racing = racingOperations(result, failure.involved);
+  const racing = racingOperations(failure);
   const operations = [...racing, ...failure.involved];
   const isFlood = cause && ALL_RULES[cause.kind].code === "frequent";
-  const evidence = (cause?.messages ?? []).slice(0, MAX_EVIDENCE).map(
-    isFlood ? alone : exchangeOf,
-  );
+  const first = cause?.messages.slice(0, MAX_EVIDENCE) ?? [];
+  const evidence = first.map(isFlood ? alone : exchangeOf);
   // Further messages of one role and type probably come from the same line of code.
   const leading = groupBy(
     own.filter(hasLine),
@@ -117,9 +113,8 @@ function choose(
   if (result.isShort && result.outcome !== "valid" && !isExplained) {
     const all = table.messages.slice(result.setUp?.length);
     add(all.flatMap(alone));
-    all.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS).map(alone).forEach(
-      add,
-    );
+    const lost = all.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS);
+    lost.map(alone).forEach(add);
     for (const entry of history.slice(0, MAX_MESSAGES)) {
       add([...withClient(entry), ...calls(entry)]);
     }
@@ -142,18 +137,16 @@ export function endsOf(messages: readonly TracedMessage[]): string[] {
 
 /** Returns the operations of a race: the involved ones, or else those that a node was serving while a thread waited. */
 function racingOperations(
-  { threadSwitch, history }: TestResult,
-  involved: readonly HistoryEntry[],
+  { result, history, involved }: Failure,
 ): HistoryEntry[] {
-  const { node, waits = [] } = threadSwitch?.place ?? {};
+  const { node, waits = [] } = result.threadSwitch?.place ?? {};
   const own = history.filter((one) => one.node === node && !one.final);
   const groups = waits.map(({ fromMs, untilMs }) =>
     own.filter((one) => one.invokedAt <= untilMs && fromMs <= one.completedAt)
   );
-  const group = [own.filter((one) => involved.includes(one)), ...groups].find((
-    { length },
-  ) => length > 1) ?? groups[0] ?? [];
-  return group.slice(0, MAX_OPERATIONS);
+  const named = own.filter((one) => involved.includes(one));
+  const several = [named, ...groups].find(({ length }) => length > 1);
+  return (several ?? groups[0] ?? []).slice(0, MAX_OPERATIONS);
 }
 
 type Moment = Pick<Blame, "node" | "atMs"> | undefined;

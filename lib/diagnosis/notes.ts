@@ -6,10 +6,10 @@ import { allAdvice } from "../runtimes/runtimes.ts";
 import { exitOf } from "./analysis/node_error.ts";
 import { remedyOf } from "./analysis/remedies.ts";
 import { firstStuck } from "./analysis/stuck.ts";
+import type { Case } from "./case.ts";
 import { ALL_RULES } from "./causes/programs.ts";
 import type { AnyCause } from "./detectors/cause.ts";
-import type { Subject } from "./messages/subject.ts";
-import { evidenceLines, type TimeFormat } from "./words/evidence_lines.ts";
+import { evidenceLines } from "./words/evidence_lines.ts";
 import { fixNotes, fixText } from "./words/fix_words.ts";
 import type { Note } from "./words/note.ts";
 import { preciseSeconds, seconds, textOf } from "./words/phrases.ts";
@@ -28,49 +28,39 @@ const DATA_RACE =
   "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them.";
 const OTHER_RACE = "a data race, which may be a separate bug.";
 
-export function failureNotes(
-  result: TestResult,
-  subject: Subject,
-  causes: readonly AnyCause[],
-  bin: string,
-): Note[] {
-  const { isShort, threadSwitch, looping } = result;
-  const usesLibrary = result.causes !== undefined;
+export function failureNotes(run: Case, bin: string): Note[] {
+  const { result, causes } = run;
+  const { threadSwitch, looping } = result;
   const stacks = firstStuck(result);
   // Bare evidence must come directly below the problem that it illustrates.
   const rank = ({ kind }: AnyCause) =>
     ALL_RULES[kind].label === "Hint" ? 2 : ALL_RULES[kind].label ? 1 : 0;
   return [
     ...causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) =>
-      // A short run has a whole timeline in place of the evidence.
-      isShort
-        ? causeNotes(cause, preciseSeconds, [], usesLibrary)
-        : causeNotes(cause, seconds, evidenceLines(cause, seconds))
+      causeNotes(cause, result)
     ),
     ...threadSwitch ? [switchNote(threadSwitch)] : [],
     ...threadErrorNotes(result),
-    ...languageNotes(result, causes, bin),
-    ...adviceNotes(result, subject),
+    ...languageNotes(run, bin),
+    ...adviceNotes(run),
     ...stacks ? [{ text: "", evidence: stacksLines(stacks, looping) }] : [],
-    ...raceNotes(result, subject),
+    ...raceNotes(run),
   ];
 }
 
 /** Returns the statement of a cause, and its fix. */
-export function causeNotes(
-  cause: AnyCause,
-  timeOf: TimeFormat = seconds,
-  evidence: readonly string[] = [],
-  usesLibrary = false,
-): Note[] {
+export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
   const { kind, isUnrelated, remedy } = cause;
   const { label, words } = ALL_RULES[kind];
+  // A short run has a whole timeline in place of the evidence.
+  const evidence = result && !result.isShort ? evidenceLines(cause) : [];
+  const timeOf = result?.isShort ? preciseSeconds : seconds;
   if (label === undefined) return [{ kind, text: "", evidence }];
   if (label === "Hint") return [hintOf(cause)];
   const text = `${textOf(words(cause), timeOf)}.`;
   return [
     { label: isUnrelated ? "Seen" : label, kind, text, evidence },
-    ...fixNotes(remedy, usesLibrary),
+    ...fixNotes(remedy, result?.causes !== undefined),
   ];
 }
 
@@ -83,20 +73,16 @@ export function hintOf(cause: AnyCause): Note {
 }
 
 /** Names a pitfall of the program's own language. */
-function languageNotes(
-  { faults }: TestResult,
-  causes: readonly AnyCause[],
-  bin: string,
-): Note[] {
-  const pitfall = faults[0]?.pitfall ??
+function languageNotes({ result, causes }: Case, bin: string): Note[] {
+  const pitfall = result.faults[0]?.pitfall ??
     (causes.some(({ kind }) => kind === "rounded-id") && "rounding");
   const text = pitfall && runtimeAt(bin)?.advice?.[pitfall];
   return text ? [{ label: "Hint", text }] : [];
 }
 
 /** Returns the fix for a mistake that the problem itself names. */
-function adviceNotes(result: TestResult, subject: Subject): Note[] {
-  const { problem: { kind, nodes }, history } = subject;
+function adviceNotes(run: Case): Note[] {
+  const { problem: { kind, nodes }, history, result } = run;
   const crash = exitOf(result)?.text ?? "";
   if (history.length === 0 && USAGE.test(crash)) return [{ text: HOW_TO_PASS }];
   // A node that never answered "init" may have caught its error, and logged it.
@@ -106,10 +92,10 @@ function adviceNotes(result: TestResult, subject: Subject): Note[] {
   const [fix] = allAdvice("fixFor").flatMap((find) => find(error ?? "") ?? []);
   return fix
     ? [{ label: "Fix", kind: "known-error", text: `${fix}.` }]
-    : fixNotes(remedyOf(result, subject));
+    : fixNotes(remedyOf(result, run));
 }
 
-function raceNotes(result: TestResult, { problem }: Subject): Note[] {
+function raceNotes({ result, problem }: Case): Note[] {
   const race = { kind: "data-race", evidence: raceLines(result) };
   if (race.evidence.length === 0) return [];
   return problem.kind === race.kind

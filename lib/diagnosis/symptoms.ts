@@ -4,15 +4,10 @@ import { isNeverAnswered } from "../runner/resend.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { exitOf } from "./analysis/node_error.ts";
-import {
-  firstProblemOf,
-  natureOf,
-  problemsOf,
-  silentNode,
-} from "./analysis/problems.ts";
+import { natureOf, problemsOf, silentNode } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
+import type { Case } from "./case.ts";
 import { ALL_RULES } from "./causes/programs.ts";
-import type { AnyCause } from "./detectors/cause.ts";
 import { STORM_PER_REQUEST } from "./detectors/storm.ts";
 
 /** The problems in which something has failed to happen. */
@@ -41,11 +36,8 @@ export interface Symptoms {
 }
 
 /** Returns `undefined` if the run shows no mistake of a node. */
-export function symptomsOf(
-  result: TestResult,
-  summary: Summary,
-  cause: AnyCause | undefined,
-): Symptoms | undefined {
+export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
+  const { result, problem, main: cause } = run;
   const { outcome, faults, looping } = result;
   const missed = summary.limits.filter(({ met, doubtful }) =>
     !met && !doubtful
@@ -57,8 +49,7 @@ export function symptomsOf(
   }
   if (!summary.stuck && (summary.passed || summary.undecided)) return undefined;
   const code = cause ? ALL_RULES[cause.kind].code : "stuck";
-  const problem = firstProblemOf(result);
-  const isCutShort = outcome === "unknown" && !problem;
+  const isCutShort = outcome === "unknown" && problemsOf(result).length === 0;
   if (
     outcome !== "valid" && code === "frequent" ||
     isCutShort && tableOf(result).perRequest >= STORM_PER_REQUEST
@@ -74,7 +65,7 @@ export function symptomsOf(
   ) {
     return { key: "silence", silent: looping ?? silent, isOmission: !looping };
   }
-  if (problem === undefined || problem.kind === "unchecked") return undefined;
+  if (!problem.check || problem.kind === "unchecked") return undefined;
   const isOmission = !silent && code !== "senders" &&
     OMISSIONS.includes(problem.kind);
   const stuck = result.history.find((one) => one.final && isNeverAnswered(one));

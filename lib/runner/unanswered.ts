@@ -1,5 +1,6 @@
 /** Finds the requests without a reply that no fault explains. */
 import type { HistoryEntry } from "../checkers/history.ts";
+import { groupBy } from "../util/group_by.ts";
 import { disruptionsOf, type FaultRecord } from "./disruptions.ts";
 import { isNeverAnswered } from "./resend.ts";
 
@@ -31,11 +32,7 @@ export function unansweredOf(run: ReplyRecord): Unanswered[] {
     disruptions.every(({ fromMs, untilMs }) =>
       ms < fromMs - NEAR_MS || ms > untilMs + NEAR_MS
     );
-  const groups = new Map<string, HistoryEntry[]>();
-  for (const entry of history) {
-    const key = `${entry.node} ${entry.f}`;
-    if (!groups.get(key)?.push(entry)) groups.set(key, [entry]);
-  }
+  const groups = groupBy(history, ({ node, f }) => `${node} ${f}`);
   return [...groups.values()].flatMap((group): Unanswered[] => {
     const lastAnswered = group.findLastIndex((one) =>
       !isNeverAnswered(one) || answeredAgain.includes(one.index)

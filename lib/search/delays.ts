@@ -3,8 +3,8 @@ import type { FindingKind } from "../checkers/facts.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
 import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
 import { problemsOf } from "../diagnosis/analysis/problems.ts";
+import { caseOf } from "../diagnosis/case.ts";
 import { ALL_RULES } from "../diagnosis/causes/programs.ts";
-import { causesOfTest } from "../diagnosis/test_causes.ts";
 import { disruptionsOf } from "../runner/disruptions.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -79,7 +79,7 @@ function provesMistake(
         name === one.kind || "check" in one && name === one.check
       )
     ) ||
-    causesOfTest(result).some(({ kind, isUnrelated }) =>
+    caseOf(result).causes.some(({ kind, isUnrelated }) =>
       isValid
         ? kind !== "late-input" && kind !== "storm"
         : !isUnrelated && ALL_RULES[kind].proves === "always" ||

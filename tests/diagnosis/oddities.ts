@@ -11,7 +11,6 @@ import { MessageTable } from "../../lib/diagnosis/messages/table.ts";
 import { causeNotes } from "../../lib/diagnosis/notes.ts";
 import { evidenceLines } from "../../lib/diagnosis/words/evidence_lines.ts";
 import { noteLines } from "../../lib/diagnosis/words/note.ts";
-import { seconds } from "../../lib/diagnosis/words/phrases.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
 import { eventsOf } from "../../lib/runner/trace.ts";
 import type { TracedBody, TraceEvent } from "../../lib/sim/trace/event.ts";
@@ -93,9 +92,9 @@ function withOddity(trace: readonly TraceEvent[], oddity: Oddity) {
 
 export function causeLines(causes: readonly AnyCause[]) {
   return noteLines(
-    causes.flatMap((one) =>
-      causeNotes(one, seconds, evidenceLines(one, seconds))
-    ),
+    causes.flatMap((
+      one,
+    ) => [...causeNotes(one), { text: "", evidence: evidenceLines(one) }]),
   );
 }
 
@@ -103,7 +102,7 @@ export function causeLines(causes: readonly AnyCause[]) {
 function claimsOn(run: ExplainedRun): string[] {
   const { trace, history, findings, isTruncated } = run;
   const table = new MessageTable(trace, { history });
-  const subject = subjectOf(table, history, findings, isTruncated);
+  const subject = subjectOf(table, findings, isTruncated);
   return causeLines(findCauses(ALL_RULES, subject))
     .filter((line) => /^(Cause| {2}Fix): /.test(line))
     .map((line) => line.replace(/\d+ messages per request/, ""));

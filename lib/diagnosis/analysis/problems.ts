@@ -12,11 +12,6 @@ export function problemsOf({ findings, outcome }: TestResult): Finding[] {
   );
 }
 
-/** Returns the first problem, or the first hint of a valid run. */
-export function firstProblemOf(result: TestResult): Finding | undefined {
-  return problemsOf(result)[0] ?? result.hints[0];
-}
-
 /** Returns the node whose missing reply is the first problem. */
 export function silentNode(result: TestResult): string | undefined {
   const [{ kind, nodes, operations } = {}] = problemsOf(result);

@@ -76,6 +76,6 @@ export interface FoundLines {
   /** The repeat, if it differs from the failed run. The senders are then those of its messages. */
   other?: {
     result: TestResult;
-    diagnosis: { blame?: Blame; marks: readonly Mark[] };
+    diagnosis: { blame: Blame | undefined; marks: readonly Mark[] };
   };
 }

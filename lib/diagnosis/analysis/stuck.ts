@@ -1,5 +1,4 @@
 /** Finds the nodes that have stopped answering, which Maelstrom's checks accept. */
-import type { HistoryEntry } from "../../checkers/history.ts";
 import { isNeverAnswered } from "../../runner/resend.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
@@ -38,16 +37,6 @@ export function stuckOf(result: TestResult): Stuck | undefined {
     stuck.waitsForLock && final.length > 0 &&
       !history.some((one) => one.final && one.status === "ok");
   return nodes.length > 0 && leads ? stuck : undefined;
-}
-
-/** Returns the first request that a stuck node left unanswered. */
-export function firstUnanswered(
-  { history }: TestResult,
-  stuck: Stuck | undefined,
-): HistoryEntry | undefined {
-  return history.find(({ node, unanswered }) =>
-    unanswered && stuck?.nodes.includes(node)
-  );
 }
 
 /** Returns the stacks that say most about a run that did not pass. */

@@ -20,10 +20,10 @@ export interface Subject {
 /** Selects a run's first problem that has a kind. */
 export function subjectOf(
   table: MessageTable,
-  history: readonly HistoryEntry[] = [],
   findings: readonly (Subject["problem"] & { outcome?: string })[] = [],
   isTruncated = false,
 ): Subject {
+  const { history } = table;
   const problem = findings.find((one) => one.outcome !== "pass" && one.kind) ??
     { check: "" };
   const operations = entriesOf(history, problem.operations);

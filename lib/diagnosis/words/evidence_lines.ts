@@ -1,16 +1,16 @@
 /** The evidence for a cause, as a short timeline. */
 import type { HistoryEntry } from "../../checkers/history.ts";
+import { groupBy } from "../../util/group_by.ts";
 import { listed } from "../../util/listed.ts";
-import type { AnyCause } from "../detectors/cause.ts";
+import type { Evidence } from "../detectors/cause.ts";
 import {
   clientOf,
   isInternal,
+  linkOf,
+  type TracedFault,
   type TracedMessage,
 } from "../messages/message.ts";
-import { shown } from "./phrases.ts";
-
-/** Formats a time that is given in ms. */
-export type TimeFormat = (ms: number) => string;
+import { seconds, shown } from "./phrases.ts";
 
 /** The maximum number of lines in a timeline. */
 const MAX_STEPS = 8;
@@ -20,38 +20,35 @@ export const MAX_BODY = 160;
 /** A line of a timeline. */
 type Step = readonly [atMs: number, text: string];
 
+type Events = Pick<Evidence, "operations" | "messages" | "crash">;
+
 /** Lists the operations, messages and crash of a cause by time. */
-export function evidenceLines(cause: AnyCause, timeOf: TimeFormat): string[] {
+export function evidenceLines(cause: Events): string[] {
   const { operations = [], crash } = cause;
   // An operation's line covers its request and its reply.
   const messages = cause.messages.filter((one) =>
     operations.length === 0 || isInternal(one) || one.lost !== undefined
   );
   const steps: Step[] = [
-    ...operations.map((
-      entry,
-    ): Step => [entry.invokedAt, operationText(entry, timeOf)]),
-    ...("value" in cause ? grouped(messages) : messages.map((one) => [one]))
-      .map((group): Step => [
-        group[0]!.sentMs,
-        sendingText(group, "value" in cause) + lossText(group, timeOf),
-      ]),
+    ...operations.map((one): Step => [one.invokedAt, operationText(one)]),
+    ..."value" in cause
+      ? grouped(messages).map((group) => sendingStep(group, "it"))
+      : messages.map((one) => sendingStep([one], bodyText(one.body))),
     ...crash ? [[crash.fromMs, `${crash.node} crashed`] as const] : [],
   ];
-  steps.sort((a, b) => a[0] - b[0]);
-  const lines = steps.map((step) => stepLine(step, timeOf));
+  const lines = steps.sort((a, b) => a[0] - b[0]).map((one) => stepLine(one));
   return lines.length <= MAX_STEPS
     ? lines
     : [...lines.slice(0, MAX_STEPS - 2), `${" ".repeat(11)}…`, lines.at(-1)!];
 }
 
 /** Formats a line of a timeline. */
-export function stepLine([atMs, text]: Step, timeOf: TimeFormat): string {
+export function stepLine([atMs, text]: Step, timeOf = seconds): string {
   return `${timeOf(atMs).padStart(9)}  ${text}`;
 }
 
 /** Describes a request and its result. */
-export function operationText(entry: HistoryEntry, timeOf: TimeFormat): string {
+export function operationText(entry: HistoryEntry, timeOf = seconds): string {
   const { index, node, completedAt, status, result, error, code } = entry;
   const { request = { type: entry.f } } = entry;
   const reply = status !== "ok"
@@ -81,34 +78,24 @@ export function bodyText(
  */
 function grouped(messages: readonly TracedMessage[]): TracedMessage[][] {
   const isToOne = new Set(messages.map(({ dest }) => dest)).size === 1;
-  const links = new Set<string>();
-  const groups = new Map<string, TracedMessage[]>();
-  for (const message of messages) {
-    const { src, dest, lost, fault } = message;
-    if (links.has(`${src} ${dest}`)) continue;
-    links.add(`${src} ${dest}`);
-    const key = `${isToOne ? "" : src} ${lost} ${fault?.fromMs}`;
-    groups.set(key, [...groups.get(key) ?? [], message]);
-  }
-  return [...groups.values()];
+  const firsts = [...groupBy(messages, linkOf).values()].map(([one]) => one!);
+  const fateOf = ({ src, lost, fault }: TracedMessage) =>
+    `${isToOne ? "" : src} ${lost} ${fault?.fromMs}`;
+  return [...groupBy(firsts, fateOf).values()];
 }
 
-function sendingText(group: TracedMessage[], isValue: boolean): string {
-  const [from, to] = (["src", "dest"] as const)
-    .map((end) => listed([...new Set(group.map((one) => one[end]))]));
-  return `${from} sent ${isValue ? "it" : bodyText(group[0]!.body)} to ${to}`;
+function sendingStep(group: TracedMessage[], what: string): Step {
+  const [from, to] = (["src", "dest"] as const).map((end) =>
+    listed([...new Set(group.map((one) => one[end]))])
+  );
+  const { sentMs, lost, fault } = group[0]!;
+  const sent = `${from} sent ${what} to ${to}`;
+  if (lost === undefined) return [sentMs, sent];
+  const were = ["it was", "both were"][group.length - 1] ?? "all were";
+  return [sentMs, `${sent}; ${were} lost (${fault ? spanOf(fault) : lost})`];
 }
 
-function lossText(group: readonly TracedMessage[], timeOf: TimeFormat): string {
-  const { lost, fault } = group[0]!;
-  if (lost === undefined) return "";
-  const until = fault?.untilMs === Infinity
-    ? "the end"
-    : fault && timeOf(fault.untilMs);
-  const why = fault
-    ? `${fault.kind} from ${timeOf(fault.fromMs)} to ${until}`
-    : lost;
-  return `; ${
-    ["it was", "both were"][group.length - 1] ?? "all were"
-  } lost (${why})`;
+function spanOf({ kind, fromMs, untilMs }: TracedFault): string {
+  const until = untilMs === Infinity ? "the end" : seconds(untilMs);
+  return `${kind} from ${seconds(fromMs)} to ${until}`;
 }

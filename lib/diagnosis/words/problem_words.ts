@@ -4,8 +4,10 @@ import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
 import type { Fault } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { canonical } from "../../util/canonical.ts";
+import { groupBy } from "../../util/group_by.ts";
 import { plural } from "../../util/plural.ts";
 import { problemsOf, silentNode } from "../analysis/problems.ts";
+import { entriesOf } from "../messages/subject.ts";
 import { MAX_LINE } from "./phrases.ts";
 
 /** The maximum number of problems, and of hints from checks. */
@@ -69,7 +71,7 @@ function describeMissing(
   const adds = history.filter(({ f, status }) =>
     f === "add" && status === "ok"
   );
-  const read = history.find(({ index }) => index === operations[0]);
+  const [read] = entriesOf(history, operations);
   const who = read?.final === false
     ? `no final read succeeded, so the last other one counts: operation ${read.index}, a read of ${read.node},`
     : nodes![0];
@@ -83,8 +85,7 @@ function describeMissing(
 
 /** Describes the first rejected output of each kind, followed by the line that the node printed. */
 export function rejectionsOf(faults: readonly Fault[]): string[][] {
-  return [...new Set(faults.map(({ kind }) => kind))].map((kind) => {
-    const group = faults.filter((fault) => fault.kind === kind);
+  return [...groupBy(faults, ({ kind }) => kind).values()].map((group) => {
     const [{ text, line }] = group as [Fault];
     const more = group.length > 1 ? ` (${group.length} times)` : "";
     return [text + more, ...line === "" ? [] : [line.slice(0, MAX_LINE)]];

@@ -1,11 +1,7 @@
 /** The verdict of a test for its report: a headline, and then the causes before all else. */
 import { crashOf, shortened } from "../../diagnosis/analysis/node_error.ts";
+import { shadeOf, type Summary } from "../../diagnosis/analysis/summary.ts";
 import type { Diagnosed, Diagnosis } from "../../diagnosis/diagnose.ts";
-import {
-  gradeOf,
-  shadeOf,
-  type Summary,
-} from "../../diagnosis/analysis/summary.ts";
 import { WORKLOADS } from "../../maelstrom/workloads.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -28,7 +24,8 @@ export function verdictOf(
   summary: Diagnosed,
   remarks: readonly string[] | undefined,
 ): Verdict {
-  const { verdict, stuck, diagnosis: { notes, problems: rows } } = summary;
+  const { verdict, stuck, diagnosis: { grade, notes, problems: rows } } =
+    summary;
   // The error of a crash is too long for a headline.
   const crash = crashOf(result);
   const text = crash && verdict === "failed"
@@ -42,7 +39,7 @@ export function verdictOf(
   return {
     shade: options.staleBuild && summary.passed ? "unknown" : shadeOf(summary),
     word: stuck ? undefined : wordOf(summary),
-    headline: stuck ? `${stuckText(stuck, gradeOf(summary))}.` : sentence,
+    headline: stuck ? `${stuckText(stuck, grade)}.` : sentence,
     notes: [
       ...crash && verdict !== "valid"
         ? [{ label: "Error", text: shortened(crash.text) } as const]
@@ -91,8 +88,7 @@ export function uncheckedOf(
   { unchecked }: Diagnosis,
 ): string[] {
   const { workload, nodeIds } = options;
-  const { leakLoad } = WORKLOADS[workload]?.create(options) ??
-    {};
+  const { leakLoad } = WORKLOADS[workload]?.create(options) ?? {};
   const had = (...kinds: string[]) =>
     result.causedFaults.some(({ kind }) => kinds.includes(kind));
   const faults = [

@@ -1,11 +1,11 @@
 /** The text of a run of `gyre sim`, for both engines. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { natureOf } from "../../diagnosis/analysis/problems.ts";
+import { caseOf } from "../../diagnosis/case.ts";
 import { STORM_PER_REQUEST } from "../../diagnosis/detectors/storm.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
-import { causesOfTest } from "../../diagnosis/test_causes.ts";
-import { MAX_LINE } from "../../diagnosis/words/phrases.ts";
 import { noteLines } from "../../diagnosis/words/note.ts";
+import { MAX_LINE } from "../../diagnosis/words/phrases.ts";
 import { problemLines } from "../../diagnosis/words/problem_words.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -54,7 +54,7 @@ export function requestCount(history: readonly HistoryEntry[]): number {
 export function isWorthShowing(result: TestResult): boolean {
   return result.failure === undefined || result.looping !== undefined ||
     tableOf(result).perRequest >= STORM_PER_REQUEST ||
-    causesOfTest(result).some(({ kind }) => kind === "circle");
+    caseOf(result).causes.some(({ kind }) => kind === "circle");
 }
 
 /**

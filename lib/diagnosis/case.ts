@@ -1,4 +1,4 @@
-/** Finds the causes in the result of either engine. */
+/** Selects the problem that a verdict starts with, and finds its causes. */
 import { parseLine } from "../runner/envelope.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
@@ -12,45 +12,57 @@ import { lateInput } from "./detectors/late_input.ts";
 import { floodOf } from "./detectors/programs.ts";
 import { isStore, type TracedMessage } from "./messages/message.ts";
 import {
+  entriesOf,
   nameIn,
   type Subject,
   subjectOf,
   valuesOf,
 } from "./messages/subject.ts";
 
-/** Returns the causes of a test's first problem, or the risks of a valid one. */
-export function causesOfTest(result: TestResult): AnyCause[] {
-  const subject = subjectOfTest(result);
+/** The largest number of a problem's operations that are examined. */
+const MAX_FAILED = 3;
+
+/** A run of either engine, with its first wrong output, or else its first problem or hint. */
+export interface Case extends Subject {
+  result: TestResult;
+  /** In a valid run, these are only risks. */
+  causes: readonly AnyCause[];
+  /** The first cause that concerns the failed operations. A crash or wrong output matters more than any. */
+  main: AnyCause | undefined;
+}
+
+export function caseOf(result: TestResult): Case {
+  const { history, messages, messageCount, faults: [fault] } = result;
+  const isTruncated = messages.length < messageCount;
+  const problems = problemsOf(result);
+  const subject = subjectOf(tableOf(result), problems, isTruncated);
+  const causes = causesOf(result, subject);
+  const isOutweighed = fault || exitOf(result);
+  const related = causes.filter(({ kind, isUnrelated }) =>
+    !isOutweighed && !isUnrelated && ALL_RULES[kind].label !== "Hint"
+  );
+  // A storm may have nothing to do with the failure.
+  const main = related.find(({ kind }) => kind !== "storm") ?? related[0];
+  const problem: Case["problem"] = {
+    check: "",
+    ...fault ?? problems[0] ?? result.hints[0],
+  };
+  const numbers = problem.operations?.slice(0, MAX_FAILED);
+  const operations = entriesOf(history, numbers);
+  return { ...subject, problem, operations, result, causes, main };
+}
+
+function causesOf(result: TestResult, subject: Subject): AnyCause[] {
   const { causes = programCauses(result, subject), isShort, outcome } = result;
   // Shrinking removes requests but not background messages, so a short run can
   // look like a storm. Report a storm there only if the run has no verdict.
   const hasRatio = !isShort || outcome === "unknown";
-  return causes.filter(({ kind }) => hasRatio || kind !== "storm").map(
-    (cause) => {
-      if (!isUnrelated(cause, subject)) return cause;
-      const remedy = cause.kind === "storm" ? undefined : cause.remedy;
-      return { ...cause, remedy, isUnrelated: true };
-    },
-  );
-}
-
-export function subjectOfTest(result: TestResult): Subject {
-  const { history, messages, messageCount } = result;
-  const isTruncated = messages.length < messageCount;
-  return subjectOf(tableOf(result), history, problemsOf(result), isTruncated);
-}
-
-/** Returns the first cause that concerns the failed operations. A crash or wrong output matters more than any. */
-export function mainCauseOf(
-  result: TestResult,
-  causes: readonly AnyCause[],
-): AnyCause | undefined {
-  if (result.faults.length > 0 || exitOf(result)) return undefined;
-  const related = causes.filter(({ kind, isUnrelated }) =>
-    ALL_RULES[kind].label !== "Hint" && !isUnrelated
-  );
-  // A storm may have nothing to do with the failure.
-  return related.find(({ kind }) => kind !== "storm") ?? related[0];
+  return causes.flatMap((cause) => {
+    if (cause.kind === "storm" && !hasRatio) return [];
+    if (!isUnrelated(cause, subject)) return cause;
+    const remedy = cause.kind === "storm" ? undefined : cause.remedy;
+    return { ...cause, remedy, isUnrelated: true };
+  });
 }
 
 function programCauses(result: TestResult, subject: Subject): AnyCause[] {
@@ -75,7 +87,7 @@ function programCauses(result: TestResult, subject: Subject): AnyCause[] {
  * ignored.
  */
 function overdueCauses(result: TestResult, whole: Subject): AnyCause[] {
-  const { history, messages, faults } = result;
+  const { messages, faults } = result;
   const { goneClient: dest, nodes, atUs: sentUs = 0, line } = faults[0]!;
   // A long line is stored only in part, and can't be parsed.
   const parsed = parseLine(line);
@@ -83,7 +95,7 @@ function overdueCauses(result: TestResult, whole: Subject): AnyCause[] {
   const before = messages.filter((one) => one.sentUs <= sentUs);
   const overdue = { sentUs, line, ...parsed.message, src: nodes![0]! };
   const table = tableOf({ ...result, messages: [...before, overdue] });
-  const subject = subjectOf(table, history, [], whole.isTruncated);
+  const subject = subjectOf(table, [], whole.isTruncated);
   // The rejected line is not among the test's messages, so a cause can't show it.
   const stored = (one: TracedMessage) =>
     one === table.messages.at(-1) ? [] : whole.table.at(one.m)!;
