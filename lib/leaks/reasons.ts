@@ -1,6 +1,5 @@
 /** The reasons why a run has no verdict, and the facts behind them. */
 import { causeNotes } from "../diagnosis/notes.ts";
-import { seconds } from "../diagnosis/words/phrases.ts";
 import { noteLines } from "../diagnosis/words/note.ts";
 import { indentedTable } from "../util/columns.ts";
 import { listed } from "../util/listed.ts";

@@ -1,6 +1,7 @@
 /** A test's messages and faults in the format of a simulation's trace. */
+import type { RunFacts } from "../diagnosis/messages/links.ts";
 import { labelOf } from "../diagnosis/messages/message.ts";
-import { MessageTable, type RunFacts } from "../diagnosis/messages/table.ts";
+import { MessageTable } from "../diagnosis/messages/table.ts";
 import type { TracedBody, TraceEvent } from "../sim/trace/event.ts";
 import type { Fault } from "../sim/trace/fault.ts";
 import { bigintOf, parseExact, stringifyExact } from "../util/exact_json.ts";

@@ -66,7 +66,7 @@ Deno.test("lead: a value that has arrived leads to its receiver", async () => {
 });
 
 Deno.test("lead: a duplicate id shows both operations, and a race gets no replay", async () => {
-  const { show, lead, result, options, summary } = await failure(
+  const { show, lead, result, options } = await failure(
     "2 --time-limit 0.1",
     () => ({ type }) => type === "generate" ? { id: 1 } : {},
   );

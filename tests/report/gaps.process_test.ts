@@ -71,7 +71,7 @@ Deno.test("gaps: the first line and the row say what a valid run has not shown",
   ];
   for (const [workload, steps, gap] of cases) {
     const args = `-w ${workload} --node-count 2`.split(" ");
-    const { result, summary, lines } = testOn(args, steps);
+    const { summary, lines } = testOn(args, steps);
     const row = shortVerdict(summary);
     if (gap.includes("answered")) {
       assertStringIncludes(

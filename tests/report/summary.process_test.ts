@@ -61,7 +61,7 @@ Deno.test("one long delay of Gyre's makes a miss doubtful, and is named beside a
 });
 
 Deno.test("a missed limit is shown beside the last run", () => {
-  const { result, options, summary } = broadcast("3d", 214, 394);
+  const { options, summary } = broadcast("3d", 214, 394);
   const last = broadcast("3d", 244, 1097).summary.limits;
   const [headline, ...rest] = verdictLines(summary, options.nodeIds, {
     limits: last,

@@ -4,7 +4,6 @@ import type { PlainCause } from "../detectors/cause.ts";
 import { factsOf, ownSum } from "../detectors/facts.ts";
 import { missingReply } from "../detectors/missing_reply.ts";
 import { missingAddition } from "../detectors/missing_value.ts";
-import { Stores } from "../detectors/stores.ts";
 import { clientOf, type TracedMessage } from "../messages/message.ts";
 import {
   at,
@@ -16,7 +15,7 @@ import {
   typeText,
   wasLost,
 } from "../words/phrases.ts";
-import { FLOOD_RULES } from "./floods.ts";
+import type { FLOOD_RULES } from "./floods.ts";
 import {
   mark,
   operationMarks,
@@ -48,7 +47,7 @@ type Kind = Exclude<PlainCause["kind"], keyof typeof FLOOD_RULES>;
 export const OPERATION_RULES: Rules<PlainCause, Kind> = {
   "no-messages": {
     ...FACT,
-    find: (subject) => ownSum(subject, new Stores(subject)),
+    find: ownSum,
     proves: "after-recovery",
     words: ({ node }) => [`${node} returned only the sum of its own additions`],
   },

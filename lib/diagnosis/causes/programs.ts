@@ -7,15 +7,13 @@ import type {
 } from "../detectors/cause.ts";
 import { keptCallback } from "../detectors/kept_callback.ts";
 import { lateInput } from "../detectors/late_input.ts";
-import { unansweredRequest } from "../detectors/missing_reply.ts";
 import {
   floodOf,
-  lateReply,
   missingType,
   reusedId,
   roundedId,
   unsyncedRead,
-  wrongReply,
+  uselessReply,
 } from "../detectors/programs.ts";
 import { MAX_BODY } from "../words/evidence_lines.ts";
 import { at, say, shown, typeText } from "../words/phrases.ts";
@@ -29,11 +27,7 @@ import { VALUE_RULES } from "./values.ts";
 /** The node did reply, so no other reason for the missing reply counts. */
 const REPLY: Omit<Rule, "words"> = {
   ...FACT,
-  find(subject) {
-    const request = unansweredRequest(subject);
-    return request &&
-      (wrongReply(request, subject.table) ?? lateReply(request, subject));
-  },
+  find: uselessReply,
   hides: [...Object.keys(RULES) as Cause["kind"][], "reused-id"],
   label: "Cause",
   proves: "always",
@@ -58,6 +52,7 @@ const PROGRAM_RULES: Rules<ProgramCause> & Rules<KeptCallback> = {
   },
   "wrong-id": {
     ...REPLY,
+    remedy: { kind: "copy-msg-id" },
     words({ node, messages: [request, reply] }) {
       const { in_reply_to: id } = reply!.body;
       return [
@@ -71,6 +66,7 @@ const PROGRAM_RULES: Rules<ProgramCause> & Rules<KeptCallback> = {
   },
   "wrong-address": {
     ...REPLY,
+    remedy: { kind: "swap-addresses" },
     words: ({ node, messages: [request, reply] }) => [
       `${node}'s reply to ${request!.src} has `,
       `the 'src' ${reply!.src} and the 'dest' ${reply!.dest}`,
@@ -83,6 +79,7 @@ const PROGRAM_RULES: Rules<ProgramCause> & Rules<KeptCallback> = {
   },
   "buffered": {
     ...REPLY,
+    remedy: { kind: "answer-at-once" },
     proves: "never",
     words: ({ node, messages: [request] }) =>
       say`${node} printed its reply to ${
@@ -112,6 +109,7 @@ const PROGRAM_RULES: Rules<ProgramCause> & Rules<KeptCallback> = {
   },
   "no-type": {
     ...FACT,
+    remedy: { kind: "add-type" },
     find: missingType,
     label: "Cause",
     words: ({ node, messages: [last] }) =>
@@ -119,14 +117,14 @@ const PROGRAM_RULES: Rules<ProgramCause> & Rules<KeptCallback> = {
   },
   "rounded-id": {
     ...RISK,
-    find: (subject) =>
-      subject.problem.kind === "duplicate" ? roundedId(subject) : undefined,
+    find: roundedId,
     words: () =>
       say`The ids above ${Number.MAX_SAFE_INTEGER} have only the digits of a float, so they seem to be rounded`,
   },
   "unsynced-read": {
     ...RISK,
-    find: (subject) => subject.problem.kind ? undefined : unsyncedRead(subject),
+    remedy: { kind: "sync" },
+    find: unsyncedRead,
     words: ({ node, messages: [read] }) => [
       `${node}'s final read was correct, but it only read `,
       `${shown(read!.body["key"])}, which another node had written`,
@@ -134,7 +132,8 @@ const PROGRAM_RULES: Rules<ProgramCause> & Rules<KeptCallback> = {
   },
   "reused-id": {
     ...RISK,
-    find: ({ table }) => reusedId(table),
+    remedy: { kind: "new-msg-id" },
+    find: reusedId,
     words: ({ node, messages: [request] }) => [
       `${node} gave different requests to ${request!.dest} `,
       `the same 'msg_id', ${request!.body.msg_id}`,

@@ -1,7 +1,7 @@
 /** The declaration of a cause. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { Blame, Conditions, Mark, Role } from "../analysis/pointers.ts";
-import type { AnyCause } from "../detectors/cause.ts";
+import type { AnyCause, Remedy } from "../detectors/cause.ts";
 import { missingAddition } from "../detectors/missing_value.ts";
 import type { TracedMessage } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
@@ -18,6 +18,8 @@ export interface Rule<C = AnyCause> {
   hides: readonly AnyCause["kind"][];
   /** A "Cause" is proven, "Seen" states a fact, and a "Hint" need not concern the problem. Without a label, only the evidence is shown. */
   label: "Cause" | "Seen" | "Hint" | undefined;
+  /** The fix, if it needs no further condition. Otherwise `find` supplies it. */
+  remedy?: Remedy;
   /** One sentence, without a full stop. */
   words(cause: C): Phrase[];
   /** The messages that have a role or a label, by importance. The cause's other messages are marked as plain evidence. */

@@ -74,6 +74,7 @@ export const VALUE_RULES: Rules<ValueCause> = {
   },
   "value-as-string": {
     ...VALUE,
+    remedy: { kind: "keep-numbers" },
     proves: "always",
     words: ({ node, value }) =>
       say`${node} returned ${shown(value)} as a string, "${shown(value)}"`,

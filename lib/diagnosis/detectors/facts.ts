@@ -1,19 +1,15 @@
 /** Finds the facts about a problem whose cause the messages may not show. */
+import { REACTION_MS } from "../messages/links.ts";
 import { isBetweenNodes, isInternal } from "../messages/message.ts";
 import { contains } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { Cause } from "./cause.ts";
 import { isRounded } from "./rounding.ts";
-import { amountOf, type Stores } from "./stores.ts";
-
-/** A message that is sent later than this after the last addition comes from a timer or a read, in ms. */
-const REACTION_MS = 100;
+import { amountOf, Stores } from "./stores.ts";
 
 /** Finds a wrong sum that has only the additions of its node, and doesn't stem from a store. */
-export function ownSum(
-  { problem, operations: [read], history, table }: Subject,
-  stores: Stores,
-): Cause | undefined {
+export function ownSum(subject: Subject): Cause | undefined {
+  const { problem, operations: [read], history, table } = subject;
   if (problem.check !== "counter" || !read) return undefined;
   const { node, result, invokedAt: atMs, completedAt } = read;
   const adds = history.filter((one) =>
@@ -26,7 +22,9 @@ export function ownSum(
     one.body.type !== "error" && table.carries(one, problem.values?.[1])
   );
   const isOwn = result === amountOf(own) && own.length < adds.length;
-  if (!isOwn || wasTold || stores.sumKeys(read).length > 0) return undefined;
+  const isStored = new Stores(subject).sumKeys(read).length > 0;
+  if (!isOwn || wasTold || isStored) return undefined;
+  // Any later message comes from a timer or a read.
   const quietMs = adds.at(-1)!.invokedAt + REACTION_MS;
   const shares = table.internal.some((one) =>
     isBetweenNodes(one) && one.body.type !== "error" &&

@@ -1,5 +1,4 @@
 /** Finds an RPC whose callback a node of the callback exercise has kept. */
-import { isInternal } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { KeptCallback } from "./cause.ts";
 
@@ -8,8 +7,8 @@ export function keptCallback(
 ): KeptCallback | undefined {
   if (kind !== "kept-callback") return undefined;
   const { node, invokedAt } = operations[0]!;
-  const rpc = table.messages.find((one) =>
-    one.src === node && isInternal(one) && one.body.msg_id === keys.at(-1)
+  const rpc = table.internal.find((one) =>
+    one.src === node && one.body.msg_id === keys.at(-1)
   );
   if (rpc === undefined) return undefined;
   const reply = table.at(rpc.reply);

@@ -1,4 +1,5 @@
 /** Finds a node that acted on a request only when its next input came. */
+import { REACTION_MS } from "../messages/links.ts";
 import {
   isClient,
   isInternal,
@@ -9,8 +10,6 @@ import type { ProgramCause } from "./cause.ts";
 
 /** The node must have been idle for at least this long, in ms. */
 const MIN_IDLE_MS = 1000;
-/** It must have replied within this time after the next input, in ms. */
-const REACTION_MS = 100;
 /** The number of late requests that are examined. Each takes a pass over the trace. */
 const MAX_EXAMINED = 20;
 
@@ -21,7 +20,7 @@ const MAX_EXAMINED = 20;
 export function lateInput(
   { table, isTruncated }: Subject,
 ): ProgramCause | undefined {
-  const { messages, faults } = table;
+  const { messages } = table;
   const replyTo = ({ reply }: TracedMessage) => table.at(reply);
   const tookMs = (one: TracedMessage) =>
     (replyTo(one)?.sentMs ?? NaN) - one.arrivedMs;
@@ -44,10 +43,7 @@ export function lateInput(
           one.sentMs < next.arrivedMs && isInternal(one) &&
             table.isRequest(one) &&
             !replyTo(one)?.arrivals)
-    ) || faults.some((fault) =>
-      fault.node === node && fault.fromMs < reply.sentMs &&
-      fault.untilMs > next.arrivedMs - MIN_IDLE_MS
-    );
+    ) || table.disturbs(node, next.arrivedMs - MIN_IDLE_MS, reply.sentMs);
     const isUsuallyFast = requests.some((one) =>
       one.body.type === type && tookMs(one) < MIN_IDLE_MS
     );
@@ -58,12 +54,11 @@ export function lateInput(
       one.dest === node && one.m < request.m && one.arrivedMs <= atMs &&
       one.arrivedMs > atMs - REACTION_MS
     );
-    const shown = [request, reply, next];
     return {
       kind: "late-input",
       node,
       atMs,
-      messages: shown,
+      messages: [request, reply, next],
       ms: tookMs(request),
       remedy: cameSecond ? { kind: "read-unbuffered" } : undefined,
     };

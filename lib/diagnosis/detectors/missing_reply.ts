@@ -1,15 +1,10 @@
 /** Follows a request that has no answer, up to its node's last step. */
-import {
-  isClient,
-  isInternal,
-  type TracedMessage,
-} from "../messages/message.ts";
+import { REACTION_MS } from "../messages/links.ts";
+import { isClient, type TracedMessage } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { PlainCause } from "./cause.ts";
 
-/** A node's message counts as a reaction to the last one that it got within this time, in ms. */
-const REACTION_MS = 100;
 /** A request is stuck in retries once it has got this many errors. */
 const REPEATED_ERRORS = 10;
 
@@ -52,13 +47,8 @@ export function missingReply(subject: Subject): PlainCause | undefined {
   const isSilent = !table.messages.some(({ m, src, sentMs }) =>
     m > request.m && src === node && sentMs >= arrivedMs
   );
-  return isSilent
-    ? {
-      ...common,
-      kind: "silent",
-      crash: table.crashOf(node, arrivedMs, Infinity),
-    }
-    : undefined;
+  const crash = table.crashOf(node, arrivedMs, Infinity);
+  return isSilent ? { ...common, kind: "silent", crash } : undefined;
 }
 
 /** Follows the RPCs that a request has caused. Returns one that fails again and again, the first unanswered one, or the last one. */
@@ -69,13 +59,9 @@ function lastStep(
   const awaited = new Set([request.m]);
   let step: TracedMessage[] = [];
   let errors = 0;
-  for (const message of table.messages) {
+  for (const message of table.internal) {
     const { after, sentMs } = message;
-    if (
-      !awaited.has(after!) || !isInternal(message) || !table.isRequest(message)
-    ) {
-      continue;
-    }
+    if (!awaited.has(after!) || !table.isRequest(message)) continue;
     if (sentMs > table.at(after)!.arrivedMs + REACTION_MS) continue;
     const reply = table.at(message.reply);
     step = reply ? [message, reply] : [message];

@@ -28,16 +28,14 @@ const KEPT_MS = 1000;
 const FIRST_RETRY_MS = 2000;
 
 /** Returns the addition of the first value that a set lacks. */
-export function missingAddition(
-  { problem, history }: Pick<Subject, "problem" | "history">,
-): HistoryEntry | undefined {
-  const { check, kind = "", values = [] } = problem;
+export function missingAddition(subject: Subject): HistoryEntry | undefined {
+  const { check, kind = "", values = [] } = subject.problem;
   if (
     check !== "set" ||
     !["missing-values", "disagreement", "stale-read"].includes(kind)
   ) return undefined;
   const text = canonical(values[0]);
-  return history.find(({ f, status, value }) =>
+  return subject.history.find(({ f, status, value }) =>
     f === "add" && status !== "fail" && canonical(value) === text
   );
 }
@@ -52,12 +50,8 @@ export function missingValue(subject: Subject): ValueCause | undefined {
   const common = { node, value, operations: [add], atMs: readMs };
   if (typeof value === "number" && (result as unknown[]).includes(`${value}`)) {
     const reply = table.replyTo(read);
-    return {
-      ...common,
-      kind: "value-as-string",
-      messages: reply ? [reply] : [],
-      remedy: { kind: "keep-numbers" },
-    };
+    const messages = reply ? [reply] : [];
+    return { ...common, kind: "value-as-string", messages };
   }
   if (isTruncated) return undefined;
   const all = carriersOf(value, table);
@@ -80,9 +74,8 @@ export function missingValue(subject: Subject): ValueCause | undefined {
   );
   if (!values.isClear || isInDoubt) return undefined;
   // If nothing was sent to the node, the value may have been lost on its way there.
-  for (
-    const [dest, group] of groupBy(toNode[0] ? toNode : all, (one) => one.dest)
-  ) {
+  const sent = toNode.length > 0 ? toNode : all;
+  for (const [dest, group] of groupBy(sent, ({ dest }) => dest)) {
     const retry = group.find(({ lost }) => lost === undefined);
     const lost = retry ? group.slice(0, group.indexOf(retry)) : group;
     if (isStore(dest) || lost.length === 0) continue;
@@ -99,12 +92,8 @@ export function missingValue(subject: Subject): ValueCause | undefined {
       remedy: remedyForLoss(lost, retry, subject),
     };
   }
-  const firsts = new Map(
-    all.toReversed().filter(({ arrivals }) => arrivals > 0).map((
-      { dest, sentMs },
-    ) => [dest, sentMs]),
-  );
-  const lastMs = Math.max(...firsts.values());
+  const firsts = all.filter((one) => one === values.firstAt(one.dest, value));
+  const lastMs = firsts.at(-1)?.sentMs ?? -Infinity;
   const isSpreading = toNode.length > 0 ||
     lastMs > readMs - SPREADING_MS && lastMs > add.invokedAt + SPREADING_MS;
   // An ordinary read counts only if no final one succeeded. It may well be too early for the value.
@@ -130,7 +119,7 @@ function remedyForLoss(
 ): Remedy | undefined {
   const { table, operations: [read] } = subject;
   const { src, sentMs } = lost.at(-1)!;
-  if (isDisturbed(src, sentMs, table)) return undefined;
+  if (table.disturbs(src, sentMs)) return undefined;
   if (retry) {
     const isRepeat = lost.some((one) => one.src === retry.src);
     return isRepeat ? remedyForLateTry(retry, table) : undefined;
@@ -151,21 +140,10 @@ function remedyForLoss(
   );
   const hadTime = [tries[0]!, ...asksMore ? [] : firsts].some((one) =>
     read!.invokedAt - one.sentMs >= STOPPED_MS &&
-    !isDisturbed(one.src, one.sentMs, table) &&
+    !table.disturbs(one.src, one.sentMs) &&
     !precedesReply(one, FIRST_RETRY_MS, table)
   );
   return hadTime && !repeatsValues(table) ? { kind: "repeat" } : undefined;
-}
-
-/** Whether a fault, such as a crash, affected a node after some time. */
-function isDisturbed(
-  node: string,
-  sinceMs: number,
-  { faults }: MessageTable,
-): boolean {
-  return faults.some((fault) =>
-    fault.node === node && fault.untilMs >= sinceMs
-  );
 }
 
 /** Whether any node sent any value to the same peer twice. */
@@ -188,18 +166,14 @@ function remedyForDelay(
   carriers: readonly TracedMessage[],
   table: MessageTable,
 ): Remedy | undefined {
-  for (
-    const [node, [first]] of groupBy(
-      carriers.filter(isBetweenNodes),
-      ({ src }) => src,
-    )
-  ) {
+  const bySender = groupBy(carriers.filter(isBetweenNodes), ({ src }) => src);
+  for (const [node, [first]] of bySender) {
     const gotMs = carriers.filter(({ dest }) => dest === node)
       .reduce((ms, { arrivedMs }) => Math.min(ms, arrivedMs), Infinity);
     const { sentMs, arrivedMs, request } = first!;
     const ms = sentMs - gotMs;
     // A node that is polled can't answer before it is asked.
-    if (request !== undefined || isDisturbed(node, gotMs, table)) continue;
+    if (request !== undefined || table.disturbs(node, gotMs)) continue;
     if (ms >= Math.max(KEPT_MS, arrivedMs - sentMs)) {
       return { kind: "send-sooner", node, ms };
     }

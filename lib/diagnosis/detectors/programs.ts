@@ -7,9 +7,12 @@ import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { Cause, ProgramCause } from "./cause.ts";
 import { findCircle } from "./circle.ts";
+import { unansweredRequest } from "./missing_reply.ts";
 import { isRounded } from "./rounding.ts";
 import { isDuring, Stores } from "./stores.ts";
 import { storm } from "./storm.ts";
+
+type Found = ProgramCause | undefined;
 
 /** The longest time from the end of a program's input to the output that it causes, in ms. */
 const FLUSH_MS = 400;
@@ -19,41 +22,33 @@ export function floodOf(subject: Subject): Cause | undefined {
   return storm(subject, findCircle);
 }
 
+/** Finds the reply to an unanswered request, if the node did print one. */
+export function uselessReply(subject: Subject): Found {
+  const request = unansweredRequest(subject);
+  const find = request?.reply === undefined ? wrongReply : lateReply;
+  return request && find(request, subject.table);
+}
+
 /** Finds a reply that its client could not recognize. */
-export function wrongReply(
-  request: TracedMessage,
-  table: MessageTable,
-): ProgramCause | undefined {
-  if (request.reply !== undefined) return undefined;
+function wrongReply(request: TracedMessage, table: MessageTable): Found {
   const { src: client, dest: node, body: { type, msg_id }, sentMs: atMs } =
     request;
   const common = { node, atMs };
-  for (
-    const reply of table.messages.slice(table.messages.indexOf(request) + 1)
-  ) {
+  const later = table.messages.slice(table.messages.indexOf(request) + 1);
+  for (const reply of later) {
     const { src, dest, body } = reply;
     if (src === client && table.isRequest(reply)) break; // its next request
     if (table.at(reply.request)?.reply === reply.m) continue; // of an earlier request
     const messages = [request, reply];
     if (src === node && dest === client) {
-      return {
-        ...common,
-        kind: "wrong-id",
-        messages,
-        remedy: { kind: "copy-msg-id" },
-      };
+      return { ...common, kind: "wrong-id", messages };
     }
     const isReply = body.in_reply_to === msg_id && body.type === `${type}_ok`;
     const isMisaddressed = src === node
       ? dest === node || isSetUpClient(dest)
       : src === client && dest === node;
     if (isReply && isMisaddressed) {
-      return {
-        ...common,
-        kind: "wrong-address",
-        messages,
-        remedy: { kind: "swap-addresses" },
-      };
+      return { ...common, kind: "wrong-address", messages };
     }
   }
   const { text } =
@@ -74,40 +69,25 @@ export function wrongReply(
 }
 
 /** Finds a correct reply that came after its client had timed out. */
-export function lateReply(
-  request: TracedMessage,
-  { table }: Subject,
-): ProgramCause | undefined {
+function lateReply(request: TracedMessage, table: MessageTable): Found {
   const reply = table.at(request.reply);
   if (!reply?.arrivals || reply.body.type !== `${request.body.type}_ok`) {
     return undefined;
   }
   const { src: node, sentMs } = reply;
-  const isPaused = table.faults.some((fault) =>
-    fault.node === node && fault.fromMs < sentMs &&
-    fault.untilMs > request.sentMs
-  );
-  if (isPaused) return undefined;
+  if (table.disturbs(node, request.sentMs, sentMs)) return undefined;
   const isFlushed = table.pipeEvents.some((event) =>
     event.e === "eof" && event.node === node && event.t <= sentMs &&
     sentMs < event.t + FLUSH_MS
   );
   const ms = sentMs - request.sentMs;
   const kind = isFlushed ? "buffered" : "slow";
-  return {
-    kind,
-    node,
-    atMs: request.sentMs,
-    messages: [request, reply],
-    ms,
-    remedy: isFlushed ? { kind: "answer-at-once" } : undefined,
-  };
+  return { kind, node, atMs: request.sentMs, messages: [request, reply], ms };
 }
 
 /** Finds a duplicate id that was rounded. Ids of different nodes may have been equal before that. */
-export function roundedId(
-  { operations: [first, other], history }: Subject,
-): ProgramCause | undefined {
+export function roundedId({ problem, operations, history }: Subject): Found {
+  const [first, other] = problem.kind === "duplicate" ? operations : [];
   if (!first || !isRounded(first.result, history)) return undefined;
   const { node, invokedAt: atMs } = first;
   const remedy = node === other?.node
@@ -117,7 +97,7 @@ export function roundedId(
 }
 
 /** Finds different requests with the same `msg_id`. A retry may keep its id, and a restarted node may count from the start. */
-export function reusedId(table: MessageTable): ProgramCause | undefined {
+export function reusedId({ table }: Subject): Found {
   const earlier = new Linker<TracedMessage>();
   for (const message of table.internal) {
     if (!table.isRequest(message)) continue;
@@ -137,20 +117,16 @@ export function reusedId(table: MessageTable): ProgramCause | undefined {
         : Object.values(dataOf(one.body)).every((part) => contains(body, part)))
     );
     if (isPassedOn) return undefined;
-    return {
-      kind: "reused-id",
-      node,
-      atMs,
-      messages: [before, message],
-      remedy: { kind: "new-msg-id" },
-    };
+    return { kind: "reused-id", node, atMs, messages: [before, message] };
   }
   return undefined;
 }
 
 /** Finds a final read for which a node only read from seq-kv, and got another node's value. */
-export function unsyncedRead(subject: Subject): ProgramCause | undefined {
-  if (!subject.table.ids.has("seq-kv")) return undefined;
+export function unsyncedRead(subject: Subject): Found {
+  if (subject.problem.kind || !subject.table.ids.has("seq-kv")) {
+    return undefined;
+  }
   const stores = new Stores(subject);
   for (const entry of subject.history) {
     if (entry.f !== "read" || !entry.final || entry.status !== "ok") continue;
@@ -165,19 +141,13 @@ export function unsyncedRead(subject: Subject): ProgramCause | undefined {
     if (!found) continue;
     const { node, invokedAt: atMs } = entry;
     const messages = [found.request, found.reply];
-    return {
-      kind: "unsynced-read",
-      node,
-      atMs,
-      messages,
-      remedy: { kind: "sync" },
-    };
+    return { kind: "unsynced-read", node, atMs, messages };
   }
   return undefined;
 }
 
 /** Finds a crash that complains about the type of a message that has none. */
-export function missingType({ table }: Subject): ProgramCause | undefined {
+export function missingType({ table }: Subject): Found {
   const { node, text = "" } = table.pipeEvents.find(({ e }) => e === "exit") ??
     {};
   // An error that quotes a message with a type is about another message.
@@ -188,6 +158,6 @@ export function missingType({ table }: Subject): ProgramCause | undefined {
       one.dest === node && isInternal(one) && one.arrivals > 0
     );
   if (!last || "type" in (last.body as object)) return undefined;
-  const evidence = { node: last.dest, atMs: last.sentMs, messages: [last] };
-  return { kind: "no-type", ...evidence, remedy: { kind: "add-type" } };
+  const { dest, sentMs: atMs } = last;
+  return { kind: "no-type", node: dest, atMs, messages: [last] };
 }

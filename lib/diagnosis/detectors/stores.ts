@@ -2,6 +2,7 @@
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
+import { isSentDuring } from "../messages/links.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
 import { contains, isCollection } from "../messages/relevance.ts";
 import { nameIn, type Subject, valuesOf } from "../messages/subject.ts";
@@ -357,12 +358,9 @@ function storedIn(accesses: readonly Access[]): number {
   return totalOf(accesses.filter(({ isStored }) => isStored));
 }
 
-export function isDuring(
-  { request, reply }: Access,
-  { node, invokedAt, completedAt }: HistoryEntry,
-): boolean {
-  return request.src === node && invokedAt <= request.sentMs &&
-    reply.sentMs <= completedAt;
+export function isDuring(access: Access, entry: HistoryEntry): boolean {
+  return isSentDuring(access.request, entry) &&
+    access.reply.sentMs <= entry.completedAt;
 }
 
 function isSame(a: unknown, b: unknown): boolean {

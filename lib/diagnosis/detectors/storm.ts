@@ -1,5 +1,6 @@
 /** Finds messages that nodes repeat without need. */
 import { groupBy } from "../../util/group_by.ts";
+import { isReply } from "../messages/linker.ts";
 import {
   isClient,
   isInternal,
@@ -102,7 +103,7 @@ export function circleEndingIn(
   table: MessageTable,
   contentOf: (message: TracedMessage) => string = (one) => table.contentOf(one),
 ): PlainCause | undefined {
-  if (!isInternal(last) || table.isReply(last)) return undefined;
+  if (!isInternal(last) || isReply(last)) return undefined;
   const chain = [last];
   for (;;) {
     const before = table.at(chain[0]!.after);

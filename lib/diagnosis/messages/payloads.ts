@@ -2,9 +2,10 @@
 import { canonical } from "../../util/canonical.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { type Cell, type Field, isNumber } from "./fields.ts";
+import type { Links } from "./links.ts";
 import { isClient, linkOf, type TracedMessage } from "./message.ts";
 import { dataOf } from "./relevance.ts";
-import type { MessageTable } from "./table.ts";
+import type { SetValues } from "./set_values.ts";
 
 /** A limit on hops, or a set of names, has at most this many different values. */
 const MAX_STATES = 64;
@@ -13,10 +14,11 @@ const TIMESTAMP = /^\d{4}-\d\d-\d\d[T ]\d|^[12]\d{9}(\d{3})*(\.\d+)?$/;
 
 /** The parts of a message that are no bookkeeping, by their paths. */
 export type Payload = Record<string, unknown>;
+type Payloads = Map<TracedMessage, Payload>;
 
 /** Returns the payloads of the internal messages that have one. */
-export function payloadsOf(table: MessageTable): Map<TracedMessage, Payload> {
-  const { fields, found, isClear } = table.values;
+export function payloadsOf(table: Links, values: SetValues): Payloads {
+  const { fields, found, isClear } = values;
   const valueFields = new Set(isClear ? found.map(({ field }) => field) : []);
   const payloads = new Map<TracedMessage, Payload>();
   const keep = ({ path, cells }: Field) => {
@@ -55,8 +57,8 @@ export function payloadsOf(table: MessageTable): Map<TracedMessage, Payload> {
 /** Whether a field beside a set's values may decide where they go next: a count of hops, or names, such as the visited nodes. */
 function maySteer(
   field: Field,
-  { ids, facts }: MessageTable,
-  values: ReadonlyMap<TracedMessage, Payload>,
+  { ids, facts }: Links,
+  values: Payloads,
 ): boolean {
   const states = [...partsOf(field.cells)];
   if (states.length > MAX_STATES || linksOf(field).every(isFixed)) return false;

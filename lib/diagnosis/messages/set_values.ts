@@ -5,6 +5,7 @@
 import { canonical } from "../../util/canonical.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { type Cell, type Field, fieldsOf, isNumber } from "./fields.ts";
+import type { Links } from "./links.ts";
 import {
   byArrival,
   isBetweenNodes,
@@ -13,7 +14,6 @@ import {
   type TracedMessage,
 } from "./message.ts";
 import { contains, isCollection } from "./relevance.ts";
-import type { MessageTable } from "./table.ts";
 
 /** A field whose numbers are all values. Its cells have their ranks: 0 for the first value that was added. */
 interface Candidate {
@@ -37,7 +37,7 @@ export class SetValues {
   /** Whether the found fields explain what the reads returned. They don't if nodes send ranges, or compress. */
   readonly isClear: boolean;
   readonly firsts: Firsts;
-  readonly #table: MessageTable;
+  readonly #table: Links;
   /** The clients' requests that add a value. */
   readonly #requests: Cell<number>[] = [];
   /** An object, because a number and its text are the same key there. */
@@ -45,7 +45,7 @@ export class SetValues {
   readonly #carriers = new Map<number | undefined, Set<TracedMessage>>();
   #hasCollections = false;
 
-  constructor(table: MessageTable) {
+  constructor(table: Links) {
     this.#table = table;
     this.#readRequests();
     this.fields = fieldsOf(

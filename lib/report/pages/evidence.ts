@@ -2,13 +2,14 @@
 import { crashOf } from "../../diagnosis/analysis/node_error.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import { endsOf } from "../../diagnosis/marks.ts";
+import { isReply } from "../../diagnosis/messages/linker.ts";
 import {
   isBetweenNodes,
   isClient,
   labelOf,
   type TracedMessage,
 } from "../../diagnosis/messages/message.ts";
-import { MessageTable } from "../../diagnosis/messages/table.ts";
+import type { MessageTable } from "../../diagnosis/messages/table.ts";
 import { MAX_WORD } from "../../diagnosis/words/phrases.ts";
 import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -38,7 +39,7 @@ export function arrowsOf(
       ...{ m, src, dest, atMs: sentMs, isLost: !!lost && arrivals === 0 },
       type: plainText(labelOf(body)).slice(0, MAX_WORD),
       fields: plainText(briefFields(body, values)),
-      isReply: table.isReply(message),
+      isReply: isReply(message),
       remark: remarks.filter(Boolean).join(", ") || undefined,
       isBlamed: label !== undefined,
     };

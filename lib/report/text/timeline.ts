@@ -2,6 +2,7 @@
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { type Silence, silencesOf } from "../../diagnosis/analysis/silences.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import { isSentDuring } from "../../diagnosis/messages/links.ts";
 import type { TracedMessage } from "../../diagnosis/messages/message.ts";
 import { entriesOf } from "../../diagnosis/messages/subject.ts";
 import {
@@ -221,18 +222,16 @@ function rejectionStep({ atUs, nodes, line }: Fault): Step[] {
 function trafficSteps(result: TestResult, diagnosis: Diagnosis): Step[] {
   const table = tableOf(result);
   const suspects = entriesOf(result.history, diagnosis.operations);
+  const ended = suspects.filter(({ completedAt }) => completedAt < Infinity);
   const evidence = new Set(
     diagnosis.marks.filter(({ role }) => role !== "context").map(({ m }) =>
       table.at(m)!.request ?? m
     ),
   );
-  const weightOf = ({ m, src, sentMs, lost, body, reply }: TracedMessage) => {
+  const weightOf = (message: TracedMessage) => {
+    const { m, lost, body, reply } = message;
     if (evidence.has(m)) return EVIDENCE;
-    const isDuring = suspects.some(({ node, invokedAt, completedAt }) =>
-      node === src && invokedAt <= sentMs && sentMs <= completedAt &&
-      completedAt < Infinity
-    );
-    if (isDuring) return RELATED;
+    if (ended.some((entry) => isSentDuring(message, entry))) return RELATED;
     const { type } = table.at(reply)?.body ?? body;
     return lost || type === "error" ? UNUSUAL : PLAIN;
   };
