@@ -212,7 +212,8 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     does:
       "all that Gyre prints about faulty nodes in Python, Go and JavaScript",
     stage: "systems",
-    full: tests("gallery/programs.system"),
+    full: tests("gallery/*.system"),
+    short: tests("gallery/programs.system"),
   },
   "exercise": {
     does:

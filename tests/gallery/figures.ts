@@ -58,12 +58,6 @@ export function wrongFigures(run: StoredRun): string[] {
             ).length),
     ],
     [
-      /# of #\. Select one/,
-      (part, whole) =>
-        +part === diagnosis.marks.length && +whole === messages.length,
-    ],
-    [/It contains \d+ of # messages/, (whole) => +whole === messages.length],
-    [
       /# messages "(\w+)", # %/,
       (count, type, share) =>
         +count <= ofType(type).length &&
@@ -78,11 +72,17 @@ export function wrongFigures(run: StoredRun): string[] {
             .length,
     ],
     [
-      /of # acknowledged messages?/,
-      (count) =>
-        +count ===
-          history.filter(({ f, status }) => f === "add" && status === "ok")
-            .length,
+      /(n\d+) is missing # of # acknowledged/,
+      (node, part, whole) => {
+        const adds = history.filter(({ f, status }) =>
+          f === "add" && status === "ok"
+        );
+        const read = history.findLast((one) =>
+          one.node === node && one.f === "read" && one.status === "ok"
+        )!.result as unknown[];
+        return +whole === adds.length &&
+          +part <= adds.filter(({ value }) => !read.includes(value)).length;
+      },
     ],
     [
       /all nodes in # ms.*\s+It spent # ms .* in nodes for # ms/,

@@ -7,6 +7,7 @@ import { test, variable } from "../support/permissions.ts";
 import { assertProperties, assertRepaired, play } from "./check_entry.ts";
 import { entriesIn, withSeed } from "./entry.ts";
 import { startGyre } from "./gyre.ts";
+import { hasMatched } from "./stored_run.ts";
 import { assertBugNamed, assertExpected } from "./transcript.ts";
 
 test("gallery", async (t) => {
@@ -34,8 +35,12 @@ test("gallery", async (t) => {
     });
   }
   await t.step({
-    name: "each kind of cause and each workload has an entry",
+    name: "each kind of cause, workload and checked sentence has an entry",
     ignore: variable("GYRE_ENTRY") !== undefined,
-    fn: () => assertEquals([...missing], []),
+    fn: () =>
+      assertEquals([
+        ...missing,
+        ...[...hasMatched.keys()].filter((one) => !hasMatched.get(one)),
+      ], []),
   });
 });

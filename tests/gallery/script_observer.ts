@@ -89,10 +89,12 @@ function countingSession(): Session {
 
 /** Returns the calls in the node's files. */
 function currentCalls(): RawReport["stacks"][number] {
-  const { prepareStackTrace } = Error;
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  // A varying number of the event loop's calls come before the asynchronous ones.
+  Error.stackTraceLimit = Infinity;
   Error.prepareStackTrace = (_, calls) => calls;
   const calls = new Error().stack as unknown as NodeJS.CallSite[];
-  Error.prepareStackTrace = prepareStackTrace;
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   return calls.filter((call) => call.getFileName()?.endsWith(".cjs")).map((
     call,
   ) => [

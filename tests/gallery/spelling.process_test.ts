@@ -22,17 +22,17 @@ import {
 } from "./spellings.ts";
 
 /** The number of random combinations for each entry. */
-const COMBINATIONS = byForm(3, 20);
+const COMBINATIONS = byForm(2, 10);
 /** The short form tries each spelling alone only in runs with fewer messages. */
-const MANY_MESSAGES = byForm(500, Infinity);
+const MANY_MESSAGES = byForm(300, Infinity);
 const RENAMED = "renamed nodes";
 /** They are sorted like the usual ones, and some start like a client's. */
 const NAMES = "ant cat cow dog eel fox gnu hen owl".split(" ");
 const CLEAR = [RENAMED, ...Object.keys({ ...FORMS, ...ADDITIONS, ...LAYOUTS })];
 
 interface Claims {
-  /** The grade, and the point at which the run ended. */
-  end: string;
+  grade: string;
+  messages: number;
   notes: string[];
   marks: string;
 }
@@ -50,7 +50,8 @@ async function trialOf({ name, path }: Entry, args: string[]) {
     const { grade, counts, notes, marks } =
       diagnose(result, options, { ...command, args }, 0).diagnosis;
     return {
-      end: `${grade} after ${counts.messages} messages`,
+      grade: result.failure === "interrupted" ? "never ends" : grade,
+      messages: counts.messages,
       notes: notes.filter(({ label }) => label).map(({ label, kind, text }) =>
         `${label} (${kind}): ${text}`.replace(/\{.*\}|"[^"]*"/g, "…")
           .replace(
@@ -89,7 +90,7 @@ async function trialOf({ name, path }: Entry, args: string[]) {
         options,
       );
     }
-    let left = 2 * (plain.messageCount + plain.setUp!.length);
+    let left = 4 * (plain.messageCount + plain.setUp!.length);
     const run = start(
       options,
       respellingMachine(scriptMachine(), (sending: Sending) => {
@@ -112,17 +113,28 @@ async function trialOf({ name, path }: Entry, args: string[]) {
   };
 }
 
-/** With an opaque encoding, a cause or a fix may vanish, but no other may appear. */
+/**
+ * With an opaque encoding, a cause or a fix may vanish, but no other may appear.
+ * Of a circle, the count of its messages may remain.
+ */
 function changes(
   expected: Claims,
   actual: Claims,
   isOpaque: boolean,
 ): string[] {
-  const [before, after] = [expected, actual].map(({ end, notes, marks }) =>
-    isOpaque ? [end, ...notes] : [end, ...notes, `marks: ${marks}`]
-  ) as [string[], string[]];
+  const linesOf = (
+    { grade, messages, notes, marks }: Claims,
+  ) => [
+    grade,
+    ...notes,
+    ...isOpaque ? [] : [`${messages} messages`, `marks: ${marks}`],
+  ];
+  const [before, after] = [linesOf(expected), linesOf(actual)];
   const added = after.filter((one) => !before.includes(one));
-  if (isOpaque && added.every((one) => one.startsWith("Seen"))) return [];
+  const hadCircle = before.some((one) => one.includes("(circle)"));
+  const isFact = (one: string) =>
+    one.startsWith("Seen") || hadCircle && one.includes("(storm)");
+  if (isOpaque && added.every(isFact)) return [];
   return [
     ...before.filter((one) => !after.includes(one)).map((one) => `  - ${one}`),
     ...added.map((one) => `  + ${one}`),

@@ -66,6 +66,9 @@ export function hasClient({ src, dest }: StoredMessage): boolean {
   return /^c\d+$/.test(src) || /^c\d+$/.test(dest);
 }
 
+/** Whether each pattern has matched so far. One that never does has missed a change of wording. */
+export const hasMatched = new Map<string, boolean>();
+
 /** Returns the sentences that match a pattern and are false. In the pattern, `#` captures a number. */
 export function falseClaims(
   text: string,
@@ -73,10 +76,15 @@ export function falseClaims(
   isTrue: (...parts: string[]) => boolean,
 ): string[] {
   const source = pattern.source.replaceAll("#", "\\b(\\d+(?:\\.\\d+)?)");
-  return [
+  const claims = [
     ...text.replace(/(?<=\d),(?=\d{3}\b)/g, "").matchAll(RegExp(source, "gi")),
-  ]
-    .filter(([, ...parts]) => !isTrue(...parts)).map(([claim]) => claim);
+  ];
+  if (!hasMatched.get(pattern.source)) {
+    hasMatched.set(pattern.source, claims.length > 0);
+  }
+  return claims.filter(([, ...parts]) => !isTrue(...parts)).map(([claim]) =>
+    claim
+  );
 }
 
 /** Whether a printed number is a value after rounding. */

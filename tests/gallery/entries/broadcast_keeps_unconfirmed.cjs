@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// $ gyre test 3c --node-count 2 --time-limit 2.4 --nemesis-interval 2
+// $ gyre test 3c --node-count 2 --time-limit 6 --rate 5
 const node = require("./node.cjs");
 
 const seen = new Set();

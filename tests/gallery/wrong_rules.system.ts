@@ -1,0 +1,136 @@
+/** Plants wrong rules in a copy of Gyre, one at a time. Each must break a property, and not just change an expected file. */
+import { assert, assertStringIncludes } from "@std/assert";
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { outcome } from "../support/outcome.ts";
+import { temporaryFolder } from "../support/permissions.ts";
+import { root } from "../support/root.ts";
+
+/** The test of each property, and a part of its failures. */
+const PROPERTIES = {
+  spelling: ["spelling", ".cjs with "],
+  figures: ["gallery", "Wrong figure: "],
+  evidence: ["gallery", "False evidence: "],
+} as const;
+
+interface WrongRule {
+  breaks: keyof typeof PROPERTIES;
+  entry: string;
+  /** A path in `lib/`. */
+  file: string;
+  change: [from: string, to: string];
+}
+
+const RULES: Record<string, WrongRule> = {
+  "each message with an in_reply_to is a reply": {
+    breaks: "spelling",
+    entry: "counter_overwrites",
+    file: "diagnosis/messages/linker.ts",
+    change: ["Boolean(body.in_reply_to)", "body.in_reply_to != null"],
+  },
+  "each id that starts with c is a client's": {
+    breaks: "spelling",
+    entry: "broadcast_gives_up",
+    file: "diagnosis/messages/message.ts",
+    change: [" && /^c\\d+$/.test(id)", ""],
+  },
+  "copies differ only in their ids": {
+    breaks: "spelling",
+    entry: "flood_forwards_copies",
+    file: "diagnosis/messages/table.ts",
+    change: ["type, this.payloadOf(message)]", "type, dataOf(message.body)]"],
+  },
+  "a value may be in any field": {
+    breaks: "spelling",
+    entry: "broadcast_gives_up",
+    file: "diagnosis/detectors/missing_value.ts",
+    change: [
+      "= carriersOf(value, table)",
+      "= table.internal.filter(({ body: { msg_id, in_reply_to, ...data } }) => JSON.stringify(data).split(/\\W/).includes(`${value}`))",
+    ],
+  },
+  "messages are recorded after a flood has ended the run": {
+    breaks: "figures",
+    entry: "flood_never_remembers",
+    file: "runner/run.ts",
+    change: ["if (this.#isFlooded) return;", ""],
+  },
+  "all missing values were acknowledged": {
+    breaks: "figures",
+    entry: "broadcast_keeps_unconfirmed",
+    file: "diagnosis/words/problem_words.ts",
+    change: ["acknowledged.has(canonical(value))", "true"],
+  },
+  "a value's waits overlap": {
+    breaks: "figures",
+    entry: "broadcast_slow_batches",
+    file: "diagnosis/messages/spread.ts",
+    change: ["sentMs - gotMs(src)", "sentMs - Math.min(...nodes.map(gotMs))"],
+  },
+  "a node got a value from its last sender": {
+    breaks: "evidence",
+    entry: "broadcast_ignores_gossip",
+    file: "diagnosis/detectors/missing_value.ts",
+    change: ["arrived.find(", "arrived.findLast("],
+  },
+  "a node's later calls belong to an operation": {
+    breaks: "evidence",
+    entry: "counter_returns_error_20",
+    file: "diagnosis/messages/table.ts",
+    change: [
+      "if (one.m < first || one.m > last) return false;",
+      "return one.src === entry.node && one.m > last;",
+    ],
+  },
+  "a malformed reply is also listed as a failed request": {
+    breaks: "evidence",
+    entry: "echo_wrong_field",
+    file: "diagnosis/words/problem_words.ts",
+    change: ["type === faults[0]?.type", "false"],
+  },
+  "each language gets the advice of all": {
+    breaks: "evidence",
+    entry: "ids_rounded",
+    file: "diagnosis/notes.ts",
+    change: ["runtimeAt(bin)?.advice?.[pitfall]", "allAdvice(pitfall)[0]"],
+  },
+};
+
+const copy = temporaryFolder();
+for (
+  const path of [
+    "deno.json",
+    "lib",
+    "playground",
+    "scripts",
+    "tests/gallery",
+    "tests/support",
+    "vendor",
+  ]
+) {
+  cpSync(new URL(path, root), join(copy, path), { recursive: true });
+}
+
+for (const [name, { breaks, entry, file, change }] of Object.entries(RULES)) {
+  Deno.test(`the property "${breaks}" fails if ${name}`, async () => {
+    const [test, failure] = PROPERTIES[breaks];
+    const path = join(copy, "lib", file);
+    const source = Deno.readTextFileSync(path);
+    assert(source.includes(change[0]), `${file} no longer has: ${change[0]}`);
+    Deno.writeTextFileSync(path, source.replace(...change));
+    const { stdout, stderr } = await outcome(
+      [
+        Deno.execPath(),
+        "test",
+        "-A",
+        "--no-check",
+        `tests/gallery/${test}.process_test.ts`,
+      ],
+      {
+        cwd: copy,
+        env: { GYRE_ENTRY: entry, GYRE_SEED: "1", GYRE_FORM: "short" },
+      },
+    ).finally(() => Deno.writeTextFileSync(path, source));
+    assertStringIncludes(stdout + stderr, failure);
+  });
+}
