@@ -1,4 +1,7 @@
 /** Turns the problems that a checker found into findings. */
+import { canonical } from "../util/canonical.ts";
+import { bigintOf } from "../util/exact_json.ts";
+import { groupBy } from "../util/group_by.ts";
 import type { Facts, FindingKind } from "./facts.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
@@ -24,6 +27,24 @@ export function problem(
     operations: [...new Set(entries.map(({ index }) => index))],
     ...facts,
   };
+}
+
+/** Returns the successful operations whose results have the right shape, and a problem for each of the others. */
+export function byShape(
+  history: readonly HistoryEntry[],
+  hasShape: (entry: HistoryEntry) => boolean,
+  nameOf: (entry: HistoryEntry) => string,
+): { ok: HistoryEntry[]; malformed: Problem[] } {
+  const groups = groupBy(
+    history.filter((one) => one.status === "ok"),
+    hasShape,
+  );
+  const malformed = (groups.get(false) ?? []).map((entry) => {
+    const { result } = entry;
+    const text = `${nameOf(entry)} was answered by ${canonical(result)}`;
+    return problem("malformed-result", [entry], text, { values: [result] });
+  });
+  return { ok: groups.get(true) ?? [], malformed };
 }
 
 /** Returns a finding for each of the first problems, or one with the text `passed` if there are none. */
@@ -60,7 +81,6 @@ export function valuesOf(...texts: readonly string[]): unknown[] {
 /** Returns the value of one canonical text. */
 export function valueOf(text: string): unknown {
   const number = Number(text);
-  const isRounded = /^-?\d+$/.test(text) && !Number.isSafeInteger(number);
-  if (isRounded) return BigInt(text);
-  return String(number) === text ? number : JSON.parse(text);
+  return bigintOf(text) ??
+    (String(number) === text ? number : JSON.parse(text));
 }

@@ -1,7 +1,8 @@
 /** The checker for logs. */
 import { canonical } from "../util/canonical.ts";
-import { groupBy } from "../util/group_by.ts";
+import { addToGroup, groupBy } from "../util/group_by.ts";
 import {
+  byShape,
   finding,
   type Problem,
   problem,
@@ -9,6 +10,7 @@ import {
   valuesOf,
 } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
+import { processOf } from "./incarnations.ts";
 
 /** The message at an offset, and the operation that returned it. */
 interface Seen {
@@ -16,6 +18,9 @@ interface Seen {
   entry: HistoryEntry;
 }
 type StartOf = (offsets: { requested: number; first: number }) => number;
+/** The sends of each message. Interventions may send one more than once. */
+type Sends = ReadonlyMap<string, readonly HistoryEntry[]>;
+type Logs = ReadonlyMap<string, ReadonlyMap<number, Seen>>;
 type Offsets = Record<string, number>;
 type Messages = Record<string, [offset: number, msg: unknown][]>;
 
@@ -58,40 +63,25 @@ export function checkLogsFrom(
   history: readonly HistoryEntry[],
   startOf: StartOf,
 ): Finding[] {
-  const problems: Record<string, Problem[]> = {
-    "shape": [],
-    "unrequested": [],
-    "offsets": [],
-    "duplicates": [],
-    "unsent": [],
-    "order": [],
-    "skipped": [],
-    "lost": [],
-    "committed": [],
-  };
-  const ok = history.filter((entry) => {
-    if (entry.status !== "ok") return false;
-    const isAnswer = hasShape(entry);
-    if (!isAnswer) {
-      problems["shape"]!.push(
-        problem(
-          "malformed-result",
-          [entry],
-          `${operation(entry)} was answered by ${canonical(entry.result)}`,
-          { values: [entry.result] },
-        ),
-      );
-    }
-    return isAnswer;
-  });
-  checkRequested(ok, problems["unrequested"]!);
+  const { ok, malformed } = byShape(history, hasShape, operation);
   const polls = ok.filter(({ f }) => f === "poll");
-  const logs = logsOf(history, ok, problems);
-  checkSent(polls, history, problems["unsent"]!);
-  checkOrder(ok, problems["order"]!);
-  checkSkipped(polls, logs, startOf, problems["skipped"]!);
-  const isDecided = checkLost(history, ok, problems["lost"]!);
-  checkCommitted(ok, history, problems["committed"]!);
+  const sends = groupBy(
+    history.filter(({ f }) => f === "send"),
+    ({ key, value }) => messageId(key, value),
+  );
+  const { logs, offsets, duplicates } = logsOf(sends, ok);
+  const { lost, isDecided } = checkLost(history, ok);
+  const problems = {
+    shape: malformed,
+    unrequested: [...checkRequested(ok)],
+    offsets,
+    duplicates,
+    unsent: [...checkSent(polls, sends)],
+    order: [...checkOrder(ok)],
+    skipped: [...checkSkipped(polls, logs, startOf)],
+    lost,
+    committed: [...checkCommitted(ok, history)],
+  };
   return Object.entries(problems).flatMap(([check, found]) =>
     check === "lost" && found.length === 0 && !isDecided
       ? undecided(
@@ -110,9 +100,7 @@ export function checkLogsFrom(
  * @param history A history for {@linkcode checkLogs}.
  */
 export function pollsBehind(history: readonly HistoryEntry[]): number[] {
-  const ok = history.filter((entry) =>
-    entry.status === "ok" && hasShape(entry)
-  );
+  const { ok } = byShape(history, hasShape, operation);
   const sends = groupBy(
     ok.filter(({ f }) => f === "send"),
     ({ key }) => key as string,
@@ -167,10 +155,7 @@ function requestedKeys({ f, value }: HistoryEntry): string[] {
   return f === "poll" ? Object.keys(value as Offsets) : value as string[];
 }
 
-function checkRequested(
-  ok: readonly HistoryEntry[],
-  problems: Problem[],
-): void {
+function* checkRequested(ok: readonly HistoryEntry[]): Generator<Problem> {
   for (const entry of ok) {
     const { f, index, node, request, result } = entry;
     if (f !== "poll" && f !== "committed") continue;
@@ -180,13 +165,11 @@ function checkRequested(
     if (key === undefined) continue;
     const type = request?.type ?? f;
     const keys = requested.map((key) => `"${key}"`).join(", ") || "none";
-    problems.push(
-      problem(
-        "malformed-result",
-        [entry],
-        `${node}'s reply to operation ${index}, ${type}, has key "${key}", but the requested keys are: ${keys}`,
-        { keys: [key] },
-      ),
+    yield problem(
+      "malformed-result",
+      [entry],
+      `${node}'s reply to operation ${index}, ${type}, has key "${key}", but the requested keys are: ${keys}`,
+      { keys: [key] },
     );
   }
 }
@@ -205,20 +188,15 @@ function messageId(key: unknown, message: unknown): string {
   return `${canonical(message)} ${key}`;
 }
 
-/** Returns the known messages of each log, by offset. */
+/** Returns the known messages of each log by offset, and the conflicts between them. */
 function logsOf(
-  history: readonly HistoryEntry[],
+  sends: Sends,
   ok: readonly HistoryEntry[],
-  problems: Record<string, Problem[]>,
-): Map<string, Map<number, Seen>> {
+): { logs: Logs; offsets: Problem[]; duplicates: Problem[] } {
+  const offsets: Problem[] = [];
+  const duplicates: Problem[] = [];
   const logs = new Map<string, Map<number, Seen>>();
   const places = new Map<string, Map<number, HistoryEntry>>();
-  const sends = new Map<string, number>();
-  for (const { f, status, key, value } of history) {
-    if (f !== "send" || status === "fail") continue;
-    const message = messageId(key, value);
-    sends.set(message, (sends.get(message) ?? 0) + 1);
-  }
   const see = (
     key: string,
     offset: number,
@@ -231,7 +209,7 @@ function logsOf(
     const seen = log.get(offset);
     if (seen === undefined) log.set(offset, { value, entry });
     else if (seen.value !== value) {
-      problems["offsets"]!.push(
+      offsets.push(
         problem(
           "disagreement",
           [entry, seen.entry],
@@ -248,8 +226,9 @@ function logsOf(
     if (known.has(offset)) return;
     const [[other, before] = []] = known;
     known.set(offset, entry);
-    if (before === undefined || known.size <= (sends.get(message) ?? 0)) return;
-    problems["duplicates"]!.push(
+    const possible = sends.get(message)?.filter((one) => one.status !== "fail");
+    if (before === undefined || known.size <= (possible?.length ?? 0)) return;
+    duplicates.push(
       problem(
         "duplicate",
         [entry, before],
@@ -267,19 +246,13 @@ function logsOf(
       for (const [offset, msg] of pairs) see(key, offset, msg, entry);
     }
   }
-  return logs;
+  return { logs, offsets, duplicates };
 }
 
-function checkSent(
+function* checkSent(
   polls: readonly HistoryEntry[],
-  history: readonly HistoryEntry[],
-  problems: Problem[],
-): void {
-  // Interventions may send a message more than once.
-  const sends = groupBy(
-    history.filter(({ f }) => f === "send"),
-    ({ key, value }) => messageId(key, value),
-  );
+  sends: Sends,
+): Generator<Problem> {
   for (const poll of polls) {
     for (const [key, pairs] of Object.entries(messagesOf(poll))) {
       for (const [, msg] of pairs) {
@@ -290,22 +263,18 @@ function checkSent(
         const what = `${operation(poll)} has ${canonical(msg)} of key "${key}"`;
         if (sent.length === 0) {
           const when = before.length === 0 ? "" : " before";
-          problems.push(
-            problem(
-              "unsent-value",
-              [poll],
-              `${what}, which nobody sent${when}`,
-              { keys: [key], values: [msg] },
-            ),
+          yield problem(
+            "unsent-value",
+            [poll],
+            `${what}, which nobody sent${when}`,
+            { keys: [key], values: [msg] },
           );
         } else if (sent.every(({ status }) => status === "fail")) {
-          problems.push(
-            problem(
-              "unsent-value",
-              [poll, sent[0]!],
-              `${what}, which operation ${sent[0]!.index} failed to send`,
-              { keys: [key], values: [msg] },
-            ),
+          yield problem(
+            "unsent-value",
+            [poll, sent[0]!],
+            `${what}, which operation ${sent[0]!.index} failed to send`,
+            { keys: [key], values: [msg] },
           );
         }
       }
@@ -313,91 +282,68 @@ function checkSent(
   }
 }
 
-function checkOrder(ok: readonly HistoryEntry[], problems: Problem[]): void {
+function* checkOrder(ok: readonly HistoryEntry[]): Generator<Problem> {
   for (const entry of ok) {
     if (entry.f !== "poll") continue;
     for (const [key, pairs] of Object.entries(messagesOf(entry))) {
       let least = (entry.value as Offsets)[key] ?? 0;
       for (const [offset] of pairs) {
         if (offset < least) {
-          problems.push(
-            problem(
-              "wrong-order",
-              [entry],
-              `${
-                operation(entry)
-              } has offset ${offset} of key "${key}" where it is to be ${least} or more`,
-              { keys: [key], values: [offset] },
-            ),
+          yield problem(
+            "wrong-order",
+            [entry],
+            `${
+              operation(entry)
+            } has offset ${offset} of key "${key}" where it is to be ${least} or more`,
+            { keys: [key], values: [offset] },
           );
         }
         least = offsetAfter(offset) as number;
       }
     }
   }
-  const sends = ok.filter(({ f }) => f === "send");
-  eachWithEarlier(sends, ({ key }) => canonical(key), (send, before) => {
-    if ((send.result as number) > (before.result as number)) return false;
-    problems.push(
-      problem(
-        "wrong-order",
-        [send, before],
-        `${
-          operation(send)
-        } got offset ${send.result} of key "${send.key}", after operation ${before.index} had got ${before.result} there`,
-        { keys: [send.key], values: [send.result, before.result] },
-      ),
-    );
-    return true;
-  });
-}
-
-/**
- * Calls a function with each operation and the earlier ones that the same process
- * had answered before, until it returns `true`.
- */
-function eachWithEarlier(
-  entries: readonly HistoryEntry[],
-  keyOf: (entry: HistoryEntry) => string,
-  found: (entry: HistoryEntry, before: HistoryEntry) => boolean,
-): void {
   const earlier = new Map<string, HistoryEntry[]>();
-  for (const entry of entries) {
-    if (entry.incarnation === undefined) continue;
-    const place = `${entry.node} ${entry.incarnation} ${keyOf(entry)}`;
-    const list = earlier.get(place) ?? [];
-    earlier.set(place, list);
-    list.find((before) =>
-      before.completedAt < entry.invokedAt && found(entry, before)
+  for (const send of ok) {
+    if (send.f !== "send" || send.incarnation === undefined) continue;
+    const place = `${processOf(send)} ${canonical(send.key)}`;
+    const before = earlier.get(place)?.find(({ completedAt, result }) =>
+      completedAt < send.invokedAt &&
+      (result as number) >= (send.result as number)
     );
-    list.push(entry);
+    addToGroup(earlier, place, send);
+    if (before === undefined) continue;
+    yield problem(
+      "wrong-order",
+      [send, before],
+      `${
+        operation(send)
+      } got offset ${send.result} of key "${send.key}", after operation ${before.index} had got ${before.result} there`,
+      { keys: [send.key], values: [send.result, before.result] },
+    );
   }
 }
 
-function checkSkipped(
+function* checkSkipped(
   polls: readonly HistoryEntry[],
-  logs: ReadonlyMap<string, ReadonlyMap<number, Seen>>,
+  logs: Logs,
   startOf: StartOf,
-  problems: Problem[],
-): void {
+): Generator<Problem> {
   for (const poll of polls) {
     for (const [key, pairs] of Object.entries(messagesOf(poll))) {
       const requested = (poll.value as Offsets)[key];
       if (requested === undefined || pairs.length === 0) continue;
       const from = startOf({ requested, first: pairs[0]![0] });
-      const to = pairs.at(-1)?.[0] ?? -1;
+      const to = pairs.at(-1)![0];
       const has = new Set(pairs.map(([offset]) => offset));
       for (const [offset, { value, entry }] of logs.get(key) ?? []) {
         if (offset < from || offset > to || has.has(offset)) continue;
-        problems.push(
-          problem(
-            "missing-values",
-            [poll, entry],
-            `${
-              operation(poll)
-            } skips message ${value} of key "${key}", to which operation ${entry.index} gave offset ${offset}`,
-            { keys: [key], values: valuesOf(value) },
-          ),
+        yield problem(
+          "missing-values",
+          [poll, entry],
+          `${
+            operation(poll)
+          } skips message ${value} of key "${key}", to which operation ${entry.index} gave offset ${offset}`,
+          { keys: [key], values: valuesOf(value) },
         );
         break;
       }
@@ -408,13 +354,13 @@ function checkSkipped(
 /**
  * Checks the final polls of each node.
  *
- * @returns Whether at least one log with confirmed messages was polled to its end, or there is none.
+ * @returns `isDecided` is whether at least one log with confirmed messages was polled to its end, or there is none.
  */
 function checkLost(
   history: readonly HistoryEntry[],
   ok: readonly HistoryEntry[],
-  problems: Problem[],
-): boolean {
+): { lost: Problem[]; isDecided: boolean } {
+  const lost: Problem[] = [];
   const sends = groupBy(
     ok.filter(({ f, probe }) => f === "send" && !probe),
     ({ key }) => key as string,
@@ -423,14 +369,12 @@ function checkLost(
   const answered = new Set(ok);
   let isDecided = sends.size === 0;
   for (const [node, ofNode] of groupBy(polls, ({ node }) => node)) {
-    const byKey = groupBy(
-      ofNode.flatMap((poll) =>
-        Object.keys(poll.value as Offsets).map((key) => ({ key, poll }))
-      ),
-      ({ key }) => key,
-    );
+    const byKey = new Map<string, HistoryEntry[]>();
+    for (const poll of ofNode) {
+      for (const key of requestedKeys(poll)) addToGroup(byKey, key, poll);
+    }
     for (const [key, confirmed] of sends) {
-      const ofKey = (byKey.get(key) ?? []).map(({ poll }) => poll);
+      const ofKey = byKey.get(key) ?? [];
       const last = ofKey.at(-1);
       if (last === undefined || !answered.has(last)) continue;
       const messages = messagesOf(last);
@@ -447,7 +391,7 @@ function checkLost(
       for (const send of confirmed) {
         const { value, result, index } = send;
         if ((result as number) < from || polled.has(result as number)) continue;
-        problems.push(
+        lost.push(
           problem(
             "missing-values",
             [last, send],
@@ -460,14 +404,13 @@ function checkLost(
       }
     }
   }
-  return isDecided;
+  return { lost, isDecided };
 }
 
-function checkCommitted(
+function* checkCommitted(
   ok: readonly HistoryEntry[],
   history: readonly HistoryEntry[],
-  problems: Problem[],
-): void {
+): Generator<Problem> {
   /** The time of the first commit, by key and offset. */
   const committedAt = new Map<string, number>();
   for (const { f, status, value, invokedAt } of history) {
@@ -483,73 +426,60 @@ function checkCommitted(
       if (offset <= 0) continue; // no offset is known
       const tried = committedAt.get(`${offset} ${key}`) ?? Infinity;
       if (tried <= entry.completedAt) continue;
-      problems.push(
-        problem(
-          "unsent-value",
-          [entry],
-          `${
-            operation(entry)
-          } says ${offset} of key "${key}", which nobody committed`,
-          { keys: [key], values: [offset] },
-        ),
+      yield problem(
+        "unsent-value",
+        [entry],
+        `${
+          operation(entry)
+        } says ${offset} of key "${key}", which nobody committed`,
+        { keys: [key], values: [offset] },
       );
     }
   }
-  checkFinallyCommitted(ok, problems);
-  checkCommittedBefore(ok, problems);
+  yield* checkFinallyCommitted(ok);
+  yield* checkCommittedBefore(ok);
 }
 
 /** Checks that a process never reports a lower offset than it has confirmed or reported before. */
-function checkCommittedBefore(
+function* checkCommittedBefore(
   ok: readonly HistoryEntry[],
-  problems: Problem[],
-): void {
+): Generator<Problem> {
   /** The offsets so far, by process and key. */
   const before = new Map<string, { offset: number; entry: HistoryEntry }[]>();
   for (const entry of ok) {
-    const { f, node, incarnation, invokedAt } = entry;
+    const { f, incarnation, invokedAt } = entry;
     if (f !== "commit" && f !== "committed" || incarnation === undefined) {
       continue;
     }
     const said = (f === "commit" ? entry.value : entry.result) as Offsets;
-    const place = (key: string) => `${node} ${incarnation} ${key}`;
+    const place = (key: string) => `${processOf(entry)} ${key}`;
     for (const key of f === "committed" ? entry.value as string[] : []) {
       const last = said[key];
       const higher = before.get(place(key))?.find((earlier) =>
         earlier.entry.completedAt < invokedAt && earlier.offset > (last ?? -1)
       );
       if (higher === undefined) continue;
-      problems.push(
-        problem(
-          "stale-read",
-          [entry, higher.entry],
-          `${operation(entry)} says ${
-            last ?? "nothing"
-          } of key "${key}", after operation ${higher.entry.index} had it at ${higher.offset}`,
-          { keys: [key], values: [last ?? null, higher.offset] },
-        ),
+      yield problem(
+        "stale-read",
+        [entry, higher.entry],
+        `${operation(entry)} says ${
+          last ?? "nothing"
+        } of key "${key}", after operation ${higher.entry.index} had it at ${higher.offset}`,
+        { keys: [key], values: [last ?? null, higher.offset] },
       );
       break;
     }
     for (const [key, offset] of Object.entries(said)) {
-      const list = before.get(place(key));
-      if (list) list.push({ offset, entry });
-      else before.set(place(key), [{ offset, entry }]);
+      addToGroup(before, place(key), { offset, entry });
     }
   }
 }
 
 /** Checks that all nodes know all committed offsets at the end. */
-function checkFinallyCommitted(
+function* checkFinallyCommitted(
   ok: readonly HistoryEntry[],
-  problems: Problem[],
-): void {
+): Generator<Problem> {
   const least = new Map<string, { offset: number; entry: HistoryEntry }>();
-  const raise = (key: string, offset: number, entry: HistoryEntry) => {
-    if (offset > (least.get(key)?.offset ?? -1)) {
-      least.set(key, { offset, entry });
-    }
-  };
   const finals = ok.filter(({ f, final }) => f === "committed" && final);
   for (const entry of ok) {
     if (entry.f !== "commit" && !(entry.f === "committed" && entry.final)) {
@@ -557,7 +487,9 @@ function checkFinallyCommitted(
     }
     const said = entry.f === "commit" ? entry.value : entry.result;
     for (const [key, offset] of Object.entries(said as Offsets)) {
-      raise(key, offset, entry);
+      if (offset > (least.get(key)?.offset ?? -1)) {
+        least.set(key, { offset, entry });
+      }
     }
   }
   for (const final of finals) {
@@ -565,17 +497,15 @@ function checkFinallyCommitted(
       const { offset, entry } = least.get(key) ?? {};
       const said = (final.result as Offsets)[key];
       if (offset === undefined || (said ?? -1) >= offset) continue;
-      problems.push(
-        problem(
-          "stale-read",
-          [final, entry!],
-          `${final.node}'s committed offset of key "${key}" is ${
-            said ?? "missing"
-          } at the end, but ${entry!.node} confirmed ${offset} in operation ${
-            entry!.index
-          }`,
-          { keys: [key], values: [said ?? null, offset] },
-        ),
+      yield problem(
+        "stale-read",
+        [final, entry!],
+        `${final.node}'s committed offset of key "${key}" is ${
+          said ?? "missing"
+        } at the end, but ${entry!.node} confirmed ${offset} in operation ${
+          entry!.index
+        }`,
+        { keys: [key], values: [said ?? null, offset] },
       );
     }
   }

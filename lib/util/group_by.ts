@@ -4,11 +4,17 @@ export function groupBy<T, Key = string>(
   keyOf: (item: T) => Key,
 ): Map<Key, T[]> {
   const groups = new Map<Key, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group) group.push(item);
-    else groups.set(key, [item]);
-  }
+  for (const item of items) addToGroup(groups, keyOf(item), item);
   return groups;
+}
+
+/** Appends an item to the group of a key, which it creates if necessary. */
+export function addToGroup<T, Key>(
+  groups: Map<Key, T[]>,
+  key: Key,
+  item: T,
+): void {
+  const group = groups.get(key);
+  if (group) group.push(item);
+  else groups.set(key, [item]);
 }
