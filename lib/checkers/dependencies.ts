@@ -53,10 +53,6 @@ export interface CycleFound {
 export class Dependencies {
   /** The dependencies that follow from data. */
   readonly #all: Dependency[] = [];
-  /** Transactions that are ordered by real time. */
-  #inTime: readonly HistoryEntry[] = [];
-  /** Transactions that are ordered by their process. */
-  #byProcess: readonly HistoryEntry[] = [];
 
   /**
    * Adds a dependency. Ignores dependencies of a transaction on itself.
@@ -75,35 +71,27 @@ export class Dependencies {
   }
 
   /**
-   * Adds the order of each process, or the order in real time, if a prohibited
-   * cycle may need it.
+   * Finds the most severe prohibited cycle in each strongly connected component. It uses
+   * the order of each process, or the order in real time, if such a cycle may need it.
    *
-   * @param transactions The transactions that have or may have happened.
+   * @param possible The transactions that have or may have happened.
    */
-  addOrders(
-    transactions: readonly HistoryEntry[],
+  cycles(
+    possible: readonly HistoryEntry[],
     prohibited: ReadonlySet<Anomaly>,
-  ): void {
-    if (prohibited.has("G0-realtime")) this.#inTime = transactions;
-    if (prohibited.has("G0-process")) {
-      this.#byProcess = transactions.filter(({ status }) => status === "ok");
-    }
-  }
-
-  /** Finds the most severe prohibited cycle in each strongly connected component. */
-  cycles(prohibited: ReadonlySet<Anomaly>): CycleFound[] {
-    const components = this.#components();
+  ): CycleFound[] {
+    const inTime = prohibited.has("G0-realtime") ? possible : [];
+    const byProcess = prohibited.has("G0-process")
+      ? possible.filter(({ status }) => status === "ok")
+      : [];
+    const components = this.#components(inTime, byProcess);
     const component = new Map(
       components.flatMap((entries, i) => entries.map((entry) => [entry, i])),
     );
     /** Returns the members of each component. A transaction between two members is a member, too. */
     const members = (entries: readonly HistoryEntry[]) => {
-      const inside: HistoryEntry[][] = components.map(() => []);
-      for (const entry of entries) {
-        const i = component.get(entry);
-        if (i !== undefined) inside[i]!.push(entry);
-      }
-      return inside;
+      const groups = groupBy(entries, (entry) => component.get(entry));
+      return components.map((_, i) => groups.get(i) ?? []);
     };
     const inside: Dependency[][] = components.map(() => []);
     for (const one of this.#all) {
@@ -111,8 +99,8 @@ export class Dependencies {
       if (i !== undefined && i === component.get(one.to)) inside[i]!.push(one);
     }
     const orders = [
-      ["realtime", members(this.#inTime).map(realTimeOrder)],
-      ["process", members(this.#byProcess).map(processOrder)],
+      ["realtime", members(inTime).map(realTimeOrder)],
+      ["process", members(byProcess).map(processOrder)],
     ] as const;
     return inside.flatMap((all, i) => {
       for (const [kind, ordered] of orders) {
@@ -125,7 +113,10 @@ export class Dependencies {
   }
 
   /** Returns the sets of transactions that all come before each other. */
-  #components(): HistoryEntry[][] {
+  #components(
+    inTime: readonly HistoryEntry[],
+    byProcess: readonly HistoryEntry[],
+  ): HistoryEntry[][] {
     const numbers = new Map<HistoryEntry, number>();
     const edges = new EdgeList();
     const numberOf = (entry: HistoryEntry) => {
@@ -136,12 +127,12 @@ export class Dependencies {
     for (const { from, to } of this.#all) {
       edges.add(numberOf(from), numberOf(to));
     }
-    for (const [from, to] of processOrder(this.#byProcess)) {
+    for (const [from, to] of processOrder(byProcess)) {
       edges.add(numberOf(from), numberOf(to));
     }
-    this.#inTime.forEach(numberOf);
+    inTime.forEach(numberOf);
     const entries = [...numbers.keys()];
-    const count = addMoments(edges, this.#inTime, numberOf, entries.length);
+    const count = addMoments(edges, inTime, numberOf, entries.length);
     return edges.components(count).map((component) =>
       component.filter((number) => number < entries.length)
         .map((number) => entries[number]!)
@@ -201,16 +192,12 @@ function processOrder(
 ): [before: HistoryEntry, after: HistoryEntry][] {
   const order: [HistoryEntry, HistoryEntry][] = [];
   const last = new Map<string, HistoryEntry>();
-  for (const one of [...entries].sort(byInvocation)) {
+  for (const one of entries.toSorted((a, b) => a.invokedAt - b.invokedAt)) {
     const before = last.get(one.process);
     if (before) order.push([before, one]);
     last.set(one.process, one);
   }
   return order;
-}
-
-function byInvocation(a: HistoryEntry, b: HistoryEntry): number {
-  return a.invokedAt - b.invokedAt;
 }
 
 /**

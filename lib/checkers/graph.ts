@@ -75,12 +75,10 @@ export class Graph<V, L> {
     const vertices = [...this.#edges.keys()];
     const numbers = new Map(vertices.map((vertex, i) => [vertex, i]));
     const edges = new EdgeList();
-    for (const [from, next] of this.#edges) {
-      for (const to of next.keys()) {
-        const number = numbers.get(to);
-        // A vertex without outgoing edges is on no cycle.
-        if (number !== undefined) edges.add(numbers.get(from)!, number);
-      }
+    for (const [from, to] of this.edges()) {
+      const number = numbers.get(to);
+      // A vertex without outgoing edges is on no cycle.
+      if (number !== undefined) edges.add(numbers.get(from)!, number);
     }
     return edges.components(vertices.length)
       .map((component) => component.map((number) => vertices[number]!));

@@ -1,15 +1,29 @@
 /** The checker for transactions over lists. */
-import type { ListAppendOperation } from "../node/protocols.ts";
 import { canonical } from "../util/canonical.ts";
-import { finding, type Problem, problem, valuesOf } from "./finding.ts";
+import { addToGroup } from "../util/group_by.ts";
 import {
   type Anomaly,
   type ConsistencyModel,
   prohibitedBy,
 } from "./consistency.ts";
 import { Dependencies } from "./dependencies.ts";
+import type { FindingKind } from "./facts.ts";
+import {
+  finding,
+  type Problem,
+  problem,
+  valueOf,
+  valuesOf,
+} from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
-import { lostUpdates, type Problems, transactionsOf } from "./txn.ts";
+import {
+  lostUpdates,
+  type Problems,
+  transactionsOf,
+  type TxnOperation,
+  type Write,
+  writesOf,
+} from "./txn.ts";
 
 /** Options of {@linkcode checkListAppend}. */
 export interface ListAppendOptions {
@@ -35,21 +49,12 @@ export interface ListAppendOptions {
   likeElle?: boolean;
 }
 
-/** An append to a list. */
-interface Append {
-  element: string;
-  /** Its transaction. */
-  by: HistoryEntry;
-  /** Whether it is the transaction's last append to that list. */
-  isLast: boolean;
-}
-
 /** The appends and reads of a list. Elements are JSON. */
 interface List {
   /** The list's key, as JSON. */
   name: string;
   /** The appends by element, in the order of the requests. */
-  appends: Map<string, Append>;
+  appends: Map<string, Write>;
   /** The reads, with their transactions. */
   reads: { by: HistoryEntry; elements: string[] }[];
 }
@@ -115,19 +120,15 @@ export function checkListAppend(
     const order = orderOf(list, likeElle, problems["incompatible-order"] ?? []);
     if (order !== undefined) addDependencies(list, order, dependencies);
   }
-  const perhaps = all.filter(({ status }) => status === "info");
-  dependencies.addOrders([...done, ...perhaps], prohibited);
-  for (const { check, cycle } of dependencies.cycles(prohibited)) {
+
+  const possible = [...done, ...all.filter(({ status }) => status === "info")];
+  for (const { check, cycle } of dependencies.cycles(possible, prohibited)) {
     problems[check]!.push(cycle);
   }
   const findings = Object.entries(problems).flatMap(([check, found]) =>
     finding(check, found, `${done.length} transactions`)
   );
   return [...findings, ...unchecked];
-}
-
-function operationsOf(txn: unknown): ListAppendOperation[] {
-  return txn as ListAppendOperation[];
 }
 
 function isList(value: unknown): boolean {
@@ -154,30 +155,20 @@ function listsOf(
   done: readonly HistoryEntry[],
 ): Iterable<List> {
   const lists = new Map<string, List>();
-  const listOf = (key: unknown) => {
-    const name = canonical(key);
+  const listOf = (name: string) => {
     let list = lists.get(name);
     if (list === undefined) {
       lists.set(name, list = { name, appends: new Map(), reads: [] });
     }
     return list;
   };
-  for (const by of history) {
-    const last = new Map<List, Append>();
-    for (const [f, key, value] of operationsOf(by.value)) {
-      if (f === "r") continue;
-      const list = listOf(key);
-      const before = last.get(list);
-      if (before) before.isLast = false;
-      const append = { element: canonical(value), by, isLast: true };
-      last.set(list, append);
-      list.appends.set(append.element, append);
-    }
+  for (const append of history.flatMap(writesOf)) {
+    listOf(append.name).appends.set(append.value, append);
   }
   for (const by of done) {
-    for (const [f, key, value] of operationsOf(by.result)) {
+    for (const [f, key, value] of by.result as TxnOperation[]) {
       if (f !== "r") continue;
-      listOf(key).reads.push({ by, elements: elementsOf(value) });
+      listOf(canonical(key)).reads.push({ by, elements: elementsOf(value) });
     }
   }
   return lists.values();
@@ -202,7 +193,7 @@ function checkInternal(
   likeElle: boolean,
   problems: Problems,
 ): void {
-  const operations = operationsOf(entry.result);
+  const operations = entry.result as TxnOperation[];
   const lists = new Map<string, Known>();
   for (const [i, [f, key, value]] of operations.entries()) {
     const name = canonical(key);
@@ -225,31 +216,30 @@ function checkInternal(
       isNull: value === null,
     });
     const what = `${whatOf(entry, read)} of key ${name}`;
+    const report = (
+      check: string,
+      kind: FindingKind,
+      text: string,
+      wrong: unknown,
+    ) =>
+      problems[check]?.push(
+        problem(kind, [entry], `${what}, ${text}`, {
+          keys: [key],
+          values: [wrong],
+        }),
+      );
     if (!prohibited.has("non-repeatable-read")) {
       const missing = own.find((element) => !read.includes(element));
       if (missing !== undefined) {
-        problems["internal"]?.push(
-          problem(
-            "missing-values",
-            [entry],
-            `${what}, to which it had appended ${missing} itself`,
-            { keys: [key], values: valuesOf(missing) },
-          ),
-        );
+        const text = `to which it had appended ${missing} itself`;
+        report("internal", "missing-values", text, valueOf(missing));
       }
     } else if (!(likeElle && isNull)) { // Elle forgets a read of null.
       const expected = textOf(elements);
       const end = isAll ? read : read.slice(read.length - elements.length);
       if (textOf(end) !== expected) {
         const list = isAll ? expected : `a list that ends with ${expected}`;
-        problems["internal"]?.push(
-          problem(
-            "wrong-value",
-            [entry],
-            `${what}, where it had ${list} itself`,
-            { keys: [key], values: [value] },
-          ),
-        );
+        report("internal", "wrong-value", `where it had ${list} itself`, value);
       }
     }
     const later = operations.slice(i).find(([f, key, value]) =>
@@ -257,16 +247,10 @@ function checkInternal(
       read.includes(canonical(value))
     );
     if (later !== undefined && prohibited.has("G1c")) {
-      problems[likeElle ? "G1c" : "internal"]!.push(
-        problem(
-          "unsent-value",
-          [entry],
-          `${what}, of which it appended ${
-            canonical(later[2])
-          } only after that`,
-          { keys: [key], values: [later[2]] },
-        ),
-      );
+      const text = `of which it appended ${
+        canonical(later[2])
+      } only after that`;
+      report(likeElle ? "G1c" : "internal", "unsent-value", text, later[2]);
     }
   }
 }
@@ -278,48 +262,37 @@ function checkRead(
   problems: Problems,
 ): void {
   const what = `${whatOf(by, elements)} of key ${name}`;
+  const wrong = (
+    kind: FindingKind,
+    element: string,
+    text: string,
+    ...others: HistoryEntry[]
+  ) =>
+    problem(kind, [by, ...others], `${what}, ${text}`, {
+      keys: valuesOf(name),
+      values: valuesOf(element),
+    });
   const seen = new Set<string>();
   for (const element of elements) {
     if (seen.has(element)) {
-      problems["duplicates"]!.push(
-        problem("duplicate", [by], `${what}, with ${element} more than once`, {
-          keys: valuesOf(name),
-          values: valuesOf(element),
-        }),
-      );
+      const text = `with ${element} more than once`;
+      problems["duplicates"]!.push(wrong("duplicate", element, text));
     }
     seen.add(element);
     const append = appends.get(element);
     if (append === undefined) {
-      problems["unwritten"]!.push(
-        problem(
-          "unsent-value",
-          [by],
-          `${what}, of which nobody appended ${element}`,
-          { keys: valuesOf(name), values: valuesOf(element) },
-        ),
-      );
+      const text = `of which nobody appended ${element}`;
+      problems["unwritten"]!.push(wrong("unsent-value", element, text));
     } else if (append.by.status === "fail") {
-      problems["G1a"]?.push(
-        problem(
-          "dirty-read",
-          [by, append.by],
-          `${what}, of which operation ${append.by.index} appended ${element}, and that failed`,
-          { keys: valuesOf(name), values: valuesOf(element) },
-        ),
-      );
+      const text =
+        `of which operation ${append.by.index} appended ${element}, and that failed`;
+      problems["G1a"]?.push(wrong("dirty-read", element, text, append.by));
     }
   }
   const last = appends.get(elements.at(-1) ?? "");
   if (last !== undefined && last.by !== by && !last.isLast) {
-    problems["G1b"]?.push(
-      problem(
-        "dirty-read",
-        [by, last.by],
-        `${what}, to which operation ${last.by.index} appended more at once`,
-        { keys: valuesOf(name), values: valuesOf(last.element) },
-      ),
-    );
+    const text = `to which operation ${last.by.index} appended more at once`;
+    problems["G1b"]?.push(wrong("dirty-read", last.value, text, last.by));
   }
 }
 
@@ -329,10 +302,7 @@ function orderOf(
   likeElle: boolean,
   problems: Problem[],
 ): string[] | undefined {
-  let longest = {
-    by: undefined as HistoryEntry | undefined,
-    elements: [] as string[],
-  };
+  let longest: { by?: HistoryEntry; elements: string[] } = { elements: [] };
   for (const read of reads) {
     if (read.elements.length > longest.elements.length) longest = read;
   }
@@ -358,7 +328,7 @@ function orderOf(
   const places = new Map(order.map((element, i) => [element, i]));
   const last = new Map<HistoryEntry, string>();
   let isOrdered = others.length === 0 && places.size === order.length;
-  for (const { element, by } of likeElle ? [] : appends.values()) {
+  for (const { value: element, by } of likeElle ? [] : appends.values()) {
     const before = last.get(by);
     if (!places.has(element)) continue;
     last.set(by, element);
@@ -389,9 +359,7 @@ function addDependencies(
   const readers = new Map<string | undefined, HistoryEntry[]>();
   for (const { by, elements } of reads) {
     const last = elements.at(-1);
-    const known = readers.get(last);
-    if (known) known.push(by);
-    else readers.set(last, [by]);
+    addToGroup(readers, last, by);
     const writer = appendOf(last);
     if (writer !== undefined) {
       const label = `appended ${last} to key ${name}, read by`;

@@ -1,8 +1,8 @@
 /** Links the reads of transactions to the transactions that wrote their values. */
 import { canonical } from "../util/canonical.ts";
+import { addToGroup } from "../util/group_by.ts";
 import type { HistoryEntry } from "./history.ts";
-
-type Step = readonly [f: string, key: unknown, value: unknown];
+import { type TxnOperation, writesByVersion } from "./txn.ts";
 
 /** A read of a key that its own transaction had not written before. */
 export interface TransactionRead {
@@ -18,32 +18,24 @@ export function transactionReads(
   history: readonly HistoryEntry[],
 ): TransactionRead[] {
   const transactions = history.filter(({ f }) => f === "txn");
-  const writesOf = ({ value }: HistoryEntry) =>
-    (value as Step[]).filter(([f]) => f !== "r");
-  const writerOf = new Map(
-    transactions.flatMap((entry) =>
-      writesOf(entry).map(([, key, value]) => [canonical([key, value]), entry])
-    ),
-  );
+  const writes = writesByVersion(transactions);
   /** By key: the successful transactions so far that wrote it. */
   const earlier = new Map<unknown, HistoryEntry[]>();
   const reads: TransactionRead[] = [];
   for (const reader of transactions) {
     if (reader.status !== "ok") continue;
     const written = new Set<unknown>();
-    for (const [f, key, value] of (reader.result ?? []) as Step[]) {
+    for (const [f, key, value] of (reader.result ?? []) as TxnOperation[]) {
       if (f !== "r") written.add(key);
       if (written.has(key)) continue;
       const writers = [value].flat()
-        .flatMap((one) => writerOf.get(canonical([key, one])) ?? [])
+        .flatMap((one) => writes.get(canonical([key, one]))?.by ?? [])
         .filter((writer) => writer !== reader);
       const latest = earlier.get(key)
         ?.findLast(({ completedAt }) => completedAt < reader.invokedAt);
       reads.push({ reader, writers, latest });
     }
-    for (const key of written) {
-      if (!earlier.get(key)?.push(reader)) earlier.set(key, [reader]);
-    }
+    for (const key of written) addToGroup(earlier, key, reader);
   }
   return reads;
 }

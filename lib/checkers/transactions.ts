@@ -1,23 +1,26 @@
 /** The checker for transactions over registers. */
-import type { RwRegisterOperation } from "../node/protocols.ts";
 import { canonical } from "../util/canonical.ts";
-import type { FindingKind } from "./facts.ts";
-import {
-  finding,
-  type Problem,
-  problem,
-  undecided,
-  valuesOf,
-} from "./finding.ts";
+import { groupBy } from "../util/group_by.ts";
 import {
   type Anomaly,
   type ConsistencyModel,
   prohibitedBy,
 } from "./consistency.ts";
 import { Dependencies, realTimeOrder } from "./dependencies.ts";
+import type { FindingKind } from "./facts.ts";
+import { finding, type Problem, problem, valuesOf } from "./finding.ts";
 import { Graph } from "./graph.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
-import { lostUpdates, type Problems, transactionsOf } from "./txn.ts";
+import { processOf } from "./incarnations.ts";
+import { noFinalRead } from "./reads.ts";
+import {
+  lostUpdates,
+  type Problems,
+  transactionsOf,
+  type TxnOperation,
+  type Write,
+  writesByVersion,
+} from "./txn.ts";
 
 /** Options of {@linkcode checkTransactions}. */
 export interface TransactionsOptions {
@@ -50,18 +53,13 @@ type Versions = Graph<string, undefined>;
 type Writers = ReadonlyMap<string, HistoryEntry>;
 
 /** The transactions that read each {@linkcode version}. */
-type Readers = ReadonlyMap<string, readonly HistoryEntry[]>;
-
-/** A written value. */
-interface Written {
-  /** Its transaction. */
-  by: HistoryEntry;
-  /** Whether it is the transaction's last write to that key. */
-  isLast: boolean;
-}
+type Readers = ReadonlyMap<string, readonly Access[]>;
 
 /** A transaction's use of one key. */
 interface Access {
+  entry: HistoryEntry;
+  /** The key as canonical JSON. */
+  name: string;
   /** The value that it read before its first write. */
   read?: unknown;
   /** The last value that it wrote. */
@@ -132,39 +130,43 @@ export function checkTransactions(
     (value) => value !== undefined,
     problems,
   );
-  const readers = readersOf(done);
-  const context = { written: writtenBy(all), readers, prohibited, likeElle };
+  const accesses = done.flatMap(accessesOf);
+  const readers = readersOf(accesses);
+  const written = writesByVersion(all);
+  const context = { written, readers, prohibited, likeElle };
   for (const entry of done) checkReads(entry, context, problems);
   problems["lost-update"]?.push(...lostUpdates(done));
 
-  const finals = finalReads(done, problems["agreement"] ?? []);
-  const versions = versionOrders(done, finals);
-  if (comparesNodes) addSessions(done, versions, problems["monotonic"]!);
+  const finals = finalReads(accesses, problems["agreement"] ?? []);
+  const versions = versionOrders(accesses, finals);
+  if (comparesNodes) addSessions(accesses, versions, problems["monotonic"]!);
   const possible = [...done, ...all.filter(({ status }) => status === "info")];
   const usesTime = prohibited.has("G2-item-realtime") && !likeElle;
   // Elle ignores writes with an unknown outcome, but their readers show when they happened.
-  const writers = writersOf(usesTime ? possible : done);
+  const counted = usesTime ? possible.flatMap(accessesOf) : accesses;
+  const writers = writersOf(counted);
   const dependencies = new Dependencies();
   addWrites("ww", writers, versions, dependencies);
-  if (prohibited.has("G1c")) addReads(done, writers, dependencies);
+  if (prohibited.has("G1c")) addReads(accesses, writers, dependencies);
   if (prohibited.has("G-single-item")) {
     addOverwrittenReads(readers, writers, versions, dependencies);
   }
   if (usesTime) {
-    const inTime = versionsInTime(possible);
+    const inTime = versionsInTime(counted);
     addWrites("realtime", writers, inTime, dependencies);
     addOverwrittenReads(readers, writers, inTime, dependencies);
   }
-  dependencies.addOrders(possible, prohibited);
-  for (const { check, cycle } of dependencies.cycles(prohibited)) {
+  for (const { check, cycle } of dependencies.cycles(possible, prohibited)) {
     problems[check]!.push(cycle);
   }
-  if (comparesNodes) checkOwnWrites(done, versions, problems["own-writes"]!);
+  if (comparesNodes) {
+    problems["own-writes"] = [...checkOwnWrites(accesses, versions)];
+  }
 
   const asksFinally = done.some(({ final }) => final);
   const findings = Object.entries(problems).flatMap(([check, found]) =>
     check === "agreement" && !asksFinally
-      ? undecided(check, "no final read succeeded", "no-final-read")
+      ? noFinalRead(check)
       : finding(check, found, `${done.length} transactions`)
   );
   return [...findings, ...unchecked];
@@ -176,64 +178,34 @@ const UNUSED_ANOMALIES: readonly Anomaly[] = [
   "non-repeatable-read",
 ];
 
-function operationsOf(txn: unknown): RwRegisterOperation[] {
-  return txn as RwRegisterOperation[];
-}
-
 /** Returns a name for a value of a key. */
 function version(key: unknown, value: unknown): string {
   return canonical([key, value]);
 }
 
-/** Returns the writes by key and value. */
-function writtenBy(history: readonly HistoryEntry[]): Map<string, Written> {
-  const written = new Map<string, Written>();
-  for (const entry of history) {
-    const last = new Map<string, Written>();
-    for (const [f, key, value] of operationsOf(entry.value)) {
-      if (f !== "w") continue;
-      const before = last.get(canonical(key));
-      if (before) before.isLast = false;
-      const write = { by: entry, isLast: true };
-      last.set(canonical(key), write);
-      written.set(version(key, value), write);
-    }
-  }
-  return written;
-}
-
 /** Returns the transaction of each value that is its last write to a key. */
-function writersOf(entries: readonly HistoryEntry[]): Writers {
+function writersOf(accesses: readonly Access[]): Writers {
   const writers = new Map<string, HistoryEntry>();
-  for (const entry of entries) {
-    for (const [name, { written }] of accesses(entry)) {
-      if (written === undefined) continue;
-      writers.set(`[${name},${canonical(written)}]`, entry);
-    }
+  for (const { entry, name, written } of accesses) {
+    if (written === undefined) continue;
+    writers.set(`[${name},${canonical(written)}]`, entry);
   }
   return writers;
 }
 
 /** Returns the transactions whose first operation on a key read each value. */
-function readersOf(done: readonly HistoryEntry[]): Readers {
-  const readers = new Map<string, HistoryEntry[]>();
-  for (const entry of done) {
-    for (const [name, { read }] of accesses(entry)) {
-      if (read === undefined) continue;
-      const key = `[${name},${canonical(read)}]`;
-      const known = readers.get(key);
-      if (known) known.push(entry);
-      else readers.set(key, [entry]);
-    }
-  }
-  return readers;
+function readersOf(accesses: readonly Access[]): Readers {
+  return groupBy(
+    accesses.filter(({ read }) => read !== undefined),
+    ({ name, read }) => `[${name},${canonical(read)}]`,
+  );
 }
 
 /** Checks that a transaction read only values that it may read. */
 function checkReads(
   entry: HistoryEntry,
   { written, readers, prohibited, likeElle }: {
-    written: ReadonlyMap<string, Written>;
+    written: ReadonlyMap<string, Write>;
     readers: Readers;
     prohibited: ReadonlySet<Anomaly>;
     likeElle: boolean | undefined;
@@ -241,7 +213,7 @@ function checkReads(
   problems: Problems,
 ): void {
   const known = new Map<string, { value: unknown; isOwn: boolean }>();
-  for (const [f, key, value] of operationsOf(entry.result)) {
+  for (const [f, key, value] of entry.result as TxnOperation[]) {
     const name = canonical(key);
     const expected = known.get(name);
     known.set(name, { value, isOwn: f === "w" || expected?.isOwn === true });
@@ -297,46 +269,45 @@ function checkReads(
 }
 
 /** Returns the first read and the last write of each key. A transaction without a result has only writes. */
-function accesses(
-  { status, value: asked, result }: HistoryEntry,
-): Map<string, Access> {
-  const isDone = status === "ok";
+function accessesOf(entry: HistoryEntry): Access[] {
+  const isDone = entry.status === "ok";
+  const operations = (isDone ? entry.result : entry.value) as TxnOperation[];
   const accesses = new Map<string, Access>();
-  for (const [f, key, value] of operationsOf(isDone ? result : asked)) {
+  for (const [f, key, value] of operations) {
     if (f === "r" && !isDone) continue;
     const name = canonical(key);
-    const access = accesses.get(name);
-    if (f === "w") accesses.set(name, { ...access, written: value });
-    else if (access === undefined) accesses.set(name, { read: value });
+    const access = accesses.get(name) ?? { entry, name };
+    if (f === "w") access.written = value;
+    else if (!accesses.has(name)) access.read = value;
+    accesses.set(name, access);
   }
-  return accesses;
+  return [...accesses.values()];
 }
 
 /** Returns the final value of each key, if all final reads agree on it. */
 function finalReads(
-  done: readonly HistoryEntry[],
+  accesses: readonly Access[],
   problems: Problem[],
 ): Map<string, unknown> {
   const values = new Map<string, { value: unknown; entry: HistoryEntry }>();
   const differs = new Set<string>();
-  for (const entry of done.filter(({ final }) => final)) {
-    for (const [name, { read }] of accesses(entry)) {
-      const first = values.get(name);
-      if (first === undefined) {
-        values.set(name, { value: read, entry });
-      } else if (canonical(first.value) !== canonical(read)) {
-        differs.add(name);
-        problems.push(
-          problem(
-            "disagreement",
-            [entry, first.entry],
-            `of key ${name}, ${first.entry.node} finally reads ${
-              canonical(first.value)
-            }, but ${entry.node} ${canonical(read)}`,
-            { keys: valuesOf(name), values: [read, first.value] },
-          ),
-        );
-      }
+  for (const { entry, name, read } of accesses) {
+    if (!entry.final) continue;
+    const first = values.get(name);
+    if (first === undefined) {
+      values.set(name, { value: read, entry });
+    } else if (canonical(first.value) !== canonical(read)) {
+      differs.add(name);
+      problems.push(
+        problem(
+          "disagreement",
+          [entry, first.entry],
+          `of key ${name}, ${first.entry.node} finally reads ${
+            canonical(first.value)
+          }, but ${entry.node} ${canonical(read)}`,
+          { keys: valuesOf(name), values: [read, first.value] },
+        ),
+      );
     }
   }
   return new Map(
@@ -347,48 +318,42 @@ function finalReads(
 
 /** Returns the known order of each key's values. */
 function versionOrders(
-  done: readonly HistoryEntry[],
+  accesses: readonly Access[],
   finals: ReadonlyMap<string, unknown>,
 ): Map<string, Versions> {
   const orders = new Map<string, Versions>();
-  const order = (name: string) => {
-    let graph = orders.get(name);
-    if (graph === undefined) orders.set(name, graph = new Graph());
-    return graph;
-  };
-  for (const entry of done) {
-    for (const [name, { read, written: value }] of accesses(entry)) {
-      if (value === undefined) continue;
-      const graph = order(name);
-      const to = canonical(value);
-      graph.add("null", to, undefined);
-      if (read !== undefined) graph.add(canonical(read), to, undefined);
-      const last = canonical(finals.get(name));
-      if (last !== "null" && last !== to) graph.add(to, last, undefined);
-    }
+  for (const { name, read, written: value } of accesses) {
+    if (value === undefined) continue;
+    const graph: Versions = orders.get(name) ?? new Graph();
+    orders.set(name, graph);
+    const to = canonical(value);
+    graph.add("null", to, undefined);
+    if (read !== undefined) graph.add(canonical(read), to, undefined);
+    const last = canonical(finals.get(name));
+    if (last !== "null" && last !== to) graph.add(to, last, undefined);
   }
   return orders;
 }
 
+/** Groups accesses by their process and key, if the process is known. */
+function sessionsOf(accesses: readonly Access[]): Map<string, Access[]> {
+  const known = accesses.filter(({ entry }) => entry.incarnation !== undefined);
+  return groupBy(known, ({ entry, name }) => `${processOf(entry)} ${name}`);
+}
+
 /** Adds the order in which each incarnation of a node had a key's values, unless it returned to an earlier one. */
 function addSessions(
-  done: readonly HistoryEntry[],
+  accesses: readonly Access[],
   versions: ReadonlyMap<string, Versions>,
   problems: Problem[],
 ): void {
-  const sessions = new Map<string, { name: string; seen: Seen[] }>();
-  for (const entry of done) {
-    if (entry.incarnation === undefined) continue;
-    for (const [name, { read, written }] of accesses(entry)) {
-      const key = `${entry.node} ${entry.incarnation} ${name}`;
-      const session = sessions.get(key) ?? { name, seen: [] };
-      sessions.set(key, session);
+  for (const session of sessionsOf(accesses).values()) {
+    const { name } = session[0]!;
+    const seen = session.map(({ entry, read, written }): Seen => {
       const first = canonical(read === undefined ? written : read);
       const last = written === undefined ? first : canonical(written);
-      session.seen.push({ entry, first, last });
-    }
-  }
-  for (const { name, seen } of sessions.values()) {
+      return { entry, first, last };
+    });
     const order = versions.get(name);
     const changes: [from: string, to: string][] = [];
     let goesBack = false;
@@ -425,24 +390,15 @@ function isBefore(one: Seen, { invokedAt }: HistoryEntry): boolean {
  * Returns the order of each key's values in real time, assuming that each
  * transaction happened between its request and its reply.
  */
-function versionsInTime(
-  possible: readonly HistoryEntry[],
-): Map<string, Versions> {
-  const users = new Map<string, HistoryEntry[]>();
-  for (const entry of possible) {
-    for (const name of accesses(entry).keys()) {
-      const known = users.get(name);
-      if (known) known.push(entry);
-      else users.set(name, [entry]);
-    }
-  }
+function versionsInTime(possible: readonly Access[]): Map<string, Versions> {
   const orders = new Map<string, Versions>();
-  for (const [name, entries] of users) {
+  for (const [name, accesses] of groupBy(possible, ({ name }) => name)) {
+    const byEntry = new Map(accesses.map((one) => [one.entry, one]));
     const graph: Versions = new Graph();
     orders.set(name, graph);
-    for (const [before, after] of realTimeOrder(entries)) {
-      const left = accesses(before).get(name)!;
-      const found = accesses(after).get(name)!;
+    for (const [before, after] of realTimeOrder([...byEntry.keys()])) {
+      const left = byEntry.get(before)!;
+      const found = byEntry.get(after)!;
       const from = canonical(left.written ?? left.read);
       for (const value of [found.read, found.written]) {
         const to = canonical(value);
@@ -476,18 +432,16 @@ function addWrites(
 
 /** Adds a dependency for each value that another transaction has read. */
 function addReads(
-  done: readonly HistoryEntry[],
+  accesses: readonly Access[],
   writers: Writers,
   dependencies: Dependencies,
 ): void {
-  for (const entry of done) {
-    for (const [name, { read }] of accesses(entry)) {
-      if (read === undefined) continue;
-      const writer = writers.get(`[${name},${canonical(read)}]`);
-      if (writer === undefined) continue;
-      const label = `wrote ${canonical(read)} to key ${name}, read by`;
-      dependencies.add("wr", writer, entry, label, name);
-    }
+  for (const { entry, name, read } of accesses) {
+    if (read === undefined) continue;
+    const writer = writers.get(`[${name},${canonical(read)}]`);
+    if (writer === undefined) continue;
+    const label = `wrote ${canonical(read)} to key ${name}, read by`;
+    dependencies.add("wr", writer, entry, label, name);
   }
 }
 
@@ -504,48 +458,33 @@ function addOverwrittenReads(
       if (writer === undefined) continue;
       const label = `read ${from} from key ${name}, overwritten with ${to} by`;
       for (const reader of readers.get(`[${name},${from}]`) ?? []) {
-        dependencies.add("rw", reader, writer, label, name);
+        dependencies.add("rw", reader.entry, writer, label, name);
       }
     }
   }
 }
 
 /** Checks that no node reads a value older than one that it has confirmed. */
-function checkOwnWrites(
-  done: readonly HistoryEntry[],
+function* checkOwnWrites(
+  accesses: readonly Access[],
   versions: ReadonlyMap<string, Versions>,
-  problems: Problem[],
-): void {
-  const writes = new Map<string, { value: unknown; entry: HistoryEntry }[]>();
-  const place = ({ node, incarnation }: HistoryEntry, name: string) =>
-    `${node} ${incarnation} ${name}`;
-  const sessions = done.filter(({ incarnation }) => incarnation !== undefined);
-  for (const entry of sessions) {
-    for (const [name, { written: value }] of accesses(entry)) {
-      if (value === undefined) continue;
-      const key = place(entry, name);
-      const known = writes.get(key);
-      if (known) known.push({ value, entry });
-      else writes.set(key, [{ value, entry }]);
-    }
-  }
-  for (const entry of sessions) {
-    for (const [name, { read }] of accesses(entry)) {
-      if (read === undefined) continue;
-      for (const own of writes.get(place(entry, name)) ?? []) {
-        if (own.entry.completedAt >= entry.invokedAt) continue;
-        const [is, was] = [canonical(read), canonical(own.value)];
-        if (is === was || !versions.get(name)!.reaches(is, was)) continue;
-        problems.push(
-          problem(
-            "stale-read",
-            [entry, own.entry],
-            `operation ${entry.index} read ${is} of key ${name}, after ${entry.node} had confirmed the later ${was} in operation ${own.entry.index}`,
-            { keys: valuesOf(name), values: [read, own.value] },
-          ),
-        );
-        break;
-      }
+): Generator<Problem> {
+  const writes = sessionsOf(
+    accesses.filter((one) => one.written !== undefined),
+  );
+  for (const { entry, name, read } of accesses) {
+    if (read === undefined) continue;
+    for (const own of writes.get(`${processOf(entry)} ${name}`) ?? []) {
+      if (own.entry.completedAt >= entry.invokedAt) continue;
+      const [is, was] = [canonical(read), canonical(own.written)];
+      if (is === was || !versions.get(name)!.reaches(is, was)) continue;
+      yield problem(
+        "stale-read",
+        [entry, own.entry],
+        `operation ${entry.index} read ${is} of key ${name}, after ${entry.node} had confirmed the later ${was} in operation ${own.entry.index}`,
+        { keys: valuesOf(name), values: [read, own.written] },
+      );
+      break;
     }
   }
 }

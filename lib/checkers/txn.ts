@@ -1,10 +1,10 @@
 /** The common part of the checkers for transactions over registers and lists. */
 import { canonical } from "../util/canonical.ts";
-import { type Problem, problem, valuesOf } from "./finding.ts";
+import { byShape, type Problem, problem, valuesOf } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /** An operation of a transaction; the value of a requested read is `null`. */
-type TxnOperation = readonly [f: string, key: unknown, value: unknown];
+export type TxnOperation = readonly [f: string, key: unknown, value: unknown];
 
 /** Problems by check. */
 export type Problems = Record<string, Problem[]>;
@@ -34,23 +34,12 @@ export function transactionsOf(
   isRead: (value: unknown) => boolean,
   problems: Problems,
 ): Transactions {
-  const done = history.filter((entry) => {
-    if (entry.status !== "ok") return false;
-    const isAnswer = hasShape(entry, isRead);
-    if (!isAnswer) {
-      problems["shape"]!.push(
-        problem(
-          "malformed-result",
-          [entry],
-          `operation ${entry.index}: ${
-            canonical(entry.value)
-          } was answered by ${canonical(entry.result)}`,
-          { values: [entry.result] },
-        ),
-      );
-    }
-    return isAnswer;
-  });
+  const { ok: done, malformed } = byShape(
+    history,
+    (entry) => hasShape(entry, isRead),
+    ({ index, value }) => `operation ${index}: ${canonical(value)}`,
+  );
+  problems["shape"] = malformed;
   const repeated = repeatedWrites(history);
   if (repeated.size === 0) return { all: history, done, unchecked: [] };
   const isChecked = ([, key]: TxnOperation) => !repeated.has(canonical(key));
@@ -87,6 +76,36 @@ function hasShape(
           ? isRead(told[2])
           : canonical(told[2]) === canonical(written));
     });
+}
+
+/** A write or an append. Its key and value are canonical JSON. */
+export interface Write {
+  name: string;
+  value: string;
+  /** Its transaction. */
+  by: HistoryEntry;
+  /** Whether it is the transaction's last write to that key. */
+  isLast: boolean;
+}
+
+/** Returns the writes that a transaction requested, in order. */
+export function writesOf(by: HistoryEntry): Write[] {
+  const writes = (by.value as TxnOperation[]).filter(([f]) => f !== "r");
+  const names = writes.map(([, key]) => canonical(key));
+  return names.map((name, i) => ({
+    name,
+    value: canonical(writes[i]![2]),
+    by,
+    isLast: names.lastIndexOf(name) === i,
+  }));
+}
+
+/** Returns all writes, by the canonical JSON of `[key, value]`. */
+export function writesByVersion(
+  history: readonly HistoryEntry[],
+): Map<string, Write> {
+  const writes = history.flatMap(writesOf);
+  return new Map(writes.map((one) => [`[${one.name},${one.value}]`, one]));
 }
 
 /** Returns the keys to which a value was written more than once. */
@@ -145,13 +164,11 @@ export function lostUpdates(done: readonly HistoryEntry[]): Problem[] {
       const read = reads.get(name);
       const isEmpty = Array.isArray(read) && read.length === 0;
       const before = canonical(isEmpty ? null : read);
-      const known = updates.get(`[${name},${before}]`);
-      if (known) known.entries.push(entry);
-      else {updates.set(`[${name},${before}]`, {
-          name,
-          value: before,
-          entries: [entry],
-        });}
+      const version = `[${name},${before}]`;
+      const update = updates.get(version) ??
+        { name, value: before, entries: [] };
+      updates.set(version, update);
+      update.entries.push(entry);
     }
   }
   return [...updates.values()].filter(({ entries }) => entries.length > 1).map((
