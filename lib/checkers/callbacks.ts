@@ -1,5 +1,6 @@
 /** The checker for the exercise of the callback reaper: a node's counts must agree with its outstanding RPCs. */
 import { ErrorCode } from "../util/errors.ts";
+import { groupBy } from "../util/group_by.ts";
 import { plural } from "../util/plural.ts";
 import { finding, type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
@@ -53,13 +54,12 @@ export function checkCallbacks(
   history: readonly HistoryEntry[],
   seen: ReadonlyMap<unknown, SeenRpc>,
 ): Finding[] {
-  const nodes = [...new Set(history.map(({ node }) => node))];
-  const problems = nodes.flatMap((node) => {
-    const own = history.filter((entry) => entry.node === node);
-    return failedRequest(own) ??
+  const byNode = groupBy(history, ({ node }) => node);
+  const problems = [...byNode.values()].flatMap((own) =>
+    failedRequest(own) ??
       wrongRpc(own.filter(({ f }) => f === "fire"), seen) ??
-      wrongCount(own, rpcsOf(own, seen)) ?? [];
-  });
+      wrongCount(own, rpcsOf(own, seen)) ?? []
+  );
   return finding("callbacks", problems, `${seen.size} RPCs`);
 }
 

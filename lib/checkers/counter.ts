@@ -1,6 +1,7 @@
 /** The checker for counters. */
 import { groupBy } from "../util/group_by.ts";
 import { plural } from "../util/plural.ts";
+import type { FindingKind } from "./facts.ts";
 import { finding, type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import { confirmedByProcess, Incarnations, processOf } from "./incarnations.ts";
@@ -54,41 +55,33 @@ export function checkCounter(
       problems.push(malformedRead(read, name, "an integer"));
       continue;
     }
+    /** Reports this read, with the values that its result contradicts. */
+    const report = (
+      kind: FindingKind,
+      fact: string,
+      expected: unknown[],
+      ...others: HistoryEntry[]
+    ) => {
+      const text = `${name} returned ${result}, but ${fact}`;
+      const values = [result, ...expected];
+      problems.push(problem(kind, [read, ...others], text, { values }));
+    };
     const last = onlyGrows ? readBefore(read) : undefined;
     if (last !== undefined && (result as number) < (last.result as number)) {
-      problems.push(
-        problem(
-          "stale-read",
-          [read, last],
-          `${name} returned ${result}, but ${read.node} had returned ${last.result} in operation ${last.index}`,
-          { values: [result, last.result] },
-        ),
-      );
+      const fact =
+        `${read.node} had returned ${last.result} in operation ${last.index}`;
+      report("stale-read", fact, [last.result], last);
       continue;
     }
     if (final && sums !== undefined) {
-      if (sums.has(result as number) && result as number >= minimum) continue;
-      if (sums.has(result as number)) {
-        problems.push(
-          problem(
-            "stale-read",
-            [read],
-            `${name} returned ${result}, but ${minimum} was returned before`,
-            { values: [result, minimum] },
-          ),
-        );
-        continue;
+      if (!sums.has(result as number)) {
+        const fact = `the sum of all additions is ${
+          sumsOf(sums, result as number)
+        }${sums.size > 1 ? reason : ""}`;
+        report("wrong-sum", fact, rangeOf(sums));
+      } else if (!(result as number >= minimum)) {
+        report("stale-read", `${minimum} was returned before`, [minimum]);
       }
-      problems.push(
-        problem(
-          "wrong-sum",
-          [read],
-          `${name} returned ${result}, but the sum of all additions is ${
-            sumsOf(sums, result as number)
-          }${sums.size > 1 ? reason : ""}`,
-          { values: [result, ...rangeOf(sums)] },
-        ),
-      );
       continue;
     }
     const possible = sent.until(completedAt);
@@ -97,16 +90,10 @@ export function checkCounter(
     const most = possible.up + own.down;
     if (result as number >= least && result as number <= most) continue;
     const isRefused = refused.some(({ invokedAt }) => invokedAt < completedAt);
-    problems.push(
-      problem(
-        "wrong-sum",
-        [read],
-        `${name} returned ${result}, but the sum was between ${least} and ${most} at that time${
-          isRefused ? ", without the additions that were refused" : ""
-        }`,
-        { values: [result, least, most] },
-      ),
-    );
+    const fact = `the sum was between ${least} and ${most} at that time${
+      isRefused ? ", without the additions that were refused" : ""
+    }`;
+    report("wrong-sum", fact, [least, most]);
   }
   if (problems.length > 0) return finding("counter", problems, "");
   if (sums === undefined) {

@@ -156,10 +156,8 @@ function search<State>(
   order: Order,
   maxSteps: number,
 ): LinearizabilityResult {
-  const first = momentsOf(history);
-  const head: Moment = { ...first.sentinel };
-  if (head.next) head.next.previous = head;
-  const linearized = new Uint32Array(Math.ceil(first.count / 32));
+  const head = momentsOf(history);
+  const linearized = new Uint32Array(Math.ceil(history.length / 32));
   const seen = new Set<string>();
   const path: Choice<State>[] = [];
   let choice = choiceAt(head, model.initial, model, order);
@@ -231,10 +229,8 @@ function choiceAt<State>(
   return { state, first, candidates, tried: 0 };
 }
 
-/** Returns the operations' starts and ends, ordered by time, with starts before ends at the same time. */
-function momentsOf(
-  history: readonly HistoryEntry[],
-): { sentinel: Moment; count: number } {
+/** Returns the head of a list of the operations' starts and ends, ordered by time, with starts before ends at the same time. */
+function momentsOf(history: readonly HistoryEntry[]): Moment {
   const moments: Moment[] = [];
   history.forEach((entry, number) => {
     const common = { entry, number, previous: undefined, next: undefined };
@@ -247,12 +243,12 @@ function momentsOf(
       ? Number(a.end === undefined) - Number(b.end === undefined)
       : a.time - b.time
   );
+  const head = { time: -1, next: moments[0] } as Moment;
   moments.forEach((moment, i) => {
-    moment.previous = moments[i - 1];
+    moment.previous = moments[i - 1] ?? head;
     moment.next = moments[i + 1];
   });
-  const sentinel = { time: -1, next: moments[0] } as Moment;
-  return { sentinel, count: history.length };
+  return head;
 }
 
 function flip(bits: Uint32Array, number: number): void {
@@ -369,10 +365,19 @@ export function checkRegisters(
       model,
       maxSteps,
     );
-    const text = describe(outcome, key, entries.length, steps, stuckAt);
-    if (outcome === "pass") return { check, outcome, text };
+    const all = `${entries.length} operations`;
+    if (outcome === "pass") {
+      return { check, outcome, text: `key ${key}: ${all} in ${steps} steps` };
+    }
     const facts = { keys: [entries[0]!.key] };
-    if (outcome === "unknown") return { ...undecided(check, text), ...facts };
+    if (outcome === "unknown") {
+      const text =
+        `key ${key}: nothing found in ${steps} steps, the limit 'maxSteps'`;
+      return { ...undecided(check, text), ...facts };
+    }
+    const text = `key ${key}: no order explains its ${all}; none got past ${
+      describe(stuckAt!)
+    }`;
     const conflict = conflictOf(stuckAt!, entries);
     const values = conflict.map((one) =>
       one === stuckAt ? requiredBy(one) : leftBy(one)
@@ -427,23 +432,10 @@ function conflictOf(
 }
 
 function describe(
-  outcome: Finding["outcome"],
-  key: string,
-  count: number,
-  steps: number,
-  stuckAt: HistoryEntry | undefined,
+  { index, f, value, result, status, error }: HistoryEntry,
 ): string {
-  switch (outcome) {
-    case "pass":
-      return `key ${key}: ${count} operations in ${steps} steps`;
-    case "unknown":
-      return `key ${key}: nothing found in ${steps} steps, the limit 'maxSteps'`;
-    case "fail": {
-      const { index, f, value, result, status, error } = stuckAt!;
-      const what = f === "read" && status === "ok" ? result : value;
-      return `key ${key}: no order explains its ${count} operations; none got past operation ${index}, ${f}${
-        what === undefined ? "" : ` ${canonical(what)}`
-      }${status === "fail" ? `, refused with ${error}` : ""}`;
-    }
-  }
+  const what = f === "read" && status === "ok" ? result : value;
+  return `operation ${index}, ${f}${
+    what === undefined ? "" : ` ${canonical(what)}`
+  }${status === "fail" ? `, refused with ${error}` : ""}`;
 }

@@ -46,8 +46,9 @@ export function checkSet(
     times.set(element, 1 + (times.get(element) ?? 0));
     if (status === "ok") added.add(element);
   }
-  if (options.inMemory) removeLost(added, adds, history);
-  const ownOf = confirmedAdds(adds, options);
+  if (options.inMemory) removeLost(added, history);
+  // With `ownWrites`, a read must include what its process has confirmed before.
+  const confirmed = confirmedByProcess(options.ownWrites ? adds : []);
   const readBefore = previousReads(history, options);
   const problems: Problem[] = [];
   const shown = new ShownElementsByNode();
@@ -114,7 +115,9 @@ export function checkSet(
       );
       continue;
     }
-    const own = ownOf(read).find(({ value }) => !set.has(canonical(value)));
+    const own = confirmed.get(processOf(read))?.find((add) =>
+      add.completedAt < read.invokedAt && !set.has(canonical(add.value))
+    );
     if (own !== undefined) {
       problems.push(
         problem(
@@ -150,21 +153,6 @@ export function checkSet(
   if (finals.length === 0) return noFinalRead("set");
   const text = `every final read has all ${added.size} confirmed elements`;
   return finding("set", options.inMemory ? differences(finals) : [], text);
-}
-
-/**
- * Returns a function that lists the additions a read must include with
- * `ownWrites`: those that the same process confirmed before.
- */
-function confirmedAdds(
-  adds: readonly HistoryEntry[],
-  options: ReadOptions,
-): (read: HistoryEntry) => HistoryEntry[] {
-  const { ownWrites = false } = options;
-  const byProcess = confirmedByProcess(ownWrites ? adds : []);
-  return (read: HistoryEntry): HistoryEntry[] =>
-    (byProcess.get(processOf(read)) ?? [])
-      .filter(({ completedAt }) => completedAt < read.invokedAt);
 }
 
 /** Finds an element that occurs more often than clients have sent it. */
@@ -207,7 +195,6 @@ function difference(a: unknown, b: unknown): string | undefined {
 /** Removes the elements that no surviving process is known to have received. */
 function removeLost(
   added: Set<string>,
-  adds: readonly HistoryEntry[],
   history: readonly HistoryEntry[],
 ): void {
   const incarnations = new Incarnations(history);
@@ -220,8 +207,7 @@ function removeLost(
       for (const element of shown.next(entry).added) known.add(element);
     }
   }
-  for (const { value } of adds) {
-    const element = canonical(value);
+  for (const element of added) {
     if (!known.has(element)) added.delete(element);
   }
 }
