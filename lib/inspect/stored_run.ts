@@ -20,7 +20,8 @@ import {
 import { isLeaks, readResults, storedRuns } from "../report/store/store.ts";
 import { plainText } from "../report/text/event_words.ts";
 import { UsageError } from "../util/command_line.ts";
-import { isPlain, parseExact } from "../util/exact_json.ts";
+import { isPlain, tryParseExact } from "../util/exact_json.ts";
+import { orElse } from "../util/or_else.ts";
 import { didYouMean } from "../util/suggest.ts";
 
 const STORE = "store";
@@ -88,7 +89,7 @@ export async function openRun(name: string = latestRun()): Promise<OpenRun> {
     realpathSync(file).startsWith(realpathSync(STORE) + sep);
   for await (const [first] of linesOf(file)) {
     if (first === undefined) continue;
-    const header = parsed(first) as RunHeader | undefined;
+    const header = tryParseExact(first) as RunHeader | undefined;
     if (header?.e !== "run") break;
     if (header.format !== FORMAT) {
       throw new UnreadableRun(`${file} is from a later version: update Gyre`);
@@ -258,21 +259,10 @@ function isWhole(event: StoredEvent): boolean {
  */
 function allParsed(lines: readonly string[]): unknown[] {
   const text = `[${lines.join()}]`;
-  const all = isPlain(text) && parsed(text, JSON.parse);
+  const all = isPlain(text) && orElse(() => JSON.parse(text), undefined);
   return Array.isArray(all) && all.length === lines.length
     ? all
-    : lines.map((line) => parsed(line));
-}
-
-function parsed(
-  text: string,
-  parse: (text: string) => unknown = parseExact,
-): unknown {
-  try {
-    return parse(text);
-  } catch {
-    return undefined;
-  }
+    : lines.map(tryParseExact);
 }
 
 function damaged(file: string, line: number): UnreadableRun {

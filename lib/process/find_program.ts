@@ -2,6 +2,7 @@
 import { lstatSync, statSync } from "node:fs";
 import { delimiter, extname, join } from "node:path";
 import process from "node:process";
+import { orElse } from "../util/or_else.ts";
 import { system } from "./system/system.ts";
 
 /**
@@ -42,9 +43,6 @@ function isFile(path: string): boolean {
 
 /** A program from the Microsoft Store is a special link, which can be started but not followed. */
 function isAlias(path: string): boolean {
-  try {
-    return system.extensions.length > 0 && !lstatSync(path).isDirectory();
-  } catch {
-    return false;
-  }
+  return system.extensions.length > 0 &&
+    orElse(() => !lstatSync(path).isDirectory(), false);
 }

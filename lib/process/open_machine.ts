@@ -1,5 +1,6 @@
 /** Chooses the way to run a program. */
 import { tmpdir } from "node:os";
+import { orElse } from "../util/or_else.ts";
 import type { Guests } from "./guest.ts";
 import { LineProcess } from "./line_process.ts";
 import type { LockExperiment } from "./lock_experiment.ts";
@@ -64,12 +65,8 @@ async function guestsFor(
 
 /** @param holdMs Returns the time for which a process's new input is held back. */
 export function realMachine(holdMs?: () => number): Machine {
-  let folder: string | undefined;
-  try {
-    folder = createRunFolder();
-  } catch {
-    // Most programs need no files, so they still get their chance.
-  }
+  // Most programs need no files, so they get their chance even without a folder.
+  const folder = orElse(createRunFolder, undefined);
   const { cwd, env } = folder ? placeIn(folder) : { cwd: tmpdir(), env: {} };
   return {
     time: new RealTime(),

@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { wasmExample } from "../runtimes/runtimes.ts";
+import { orElse } from "../util/or_else.ts";
 import { quoted } from "../util/shell.ts";
 import { problemWithFormat } from "./executable_format.ts";
 import { findProgram, hasProgramName } from "./find_program.ts";
@@ -72,12 +73,8 @@ export function firstLine(path: string): string {
 }
 
 function startOf(path: string): Buffer {
-  let file: number;
-  try {
-    file = openSync(path, "r");
-  } catch {
-    return Buffer.from("#!"); // it may be executable, but not readable
-  }
+  const file = orElse(() => openSync(path, "r"), undefined);
+  if (file === undefined) return Buffer.from("#!"); // it may be executable, but not readable
   const bytes = Buffer.alloc(MAX_FIRST_LINE);
   const length = readSync(file, bytes, 0, bytes.length, 0);
   closeSync(file);

@@ -10,6 +10,7 @@ import {
   runtimeOf,
   RUNTIMES,
 } from "../runtimes/runtimes.ts";
+import { orElse } from "../util/or_else.ts";
 import { threadsIfBusy } from "./busy_threads.ts";
 import { findProgram } from "./find_program.ts";
 import type { ProcessTree } from "./system/interface.ts";
@@ -78,11 +79,7 @@ export function runtimeAt(path: string): Runtime | undefined {
 
 /** macOS gives only the name of a program that was started through the PATH. */
 function fileOf(path: string): ProgramFile {
-  return programFile(path, () => {
-    try {
-      return readFileSync(isAbsolute(path) ? path : findProgram(path) ?? "");
-    } catch {
-      return Buffer.of();
-    }
-  });
+  const read = () =>
+    readFileSync(isAbsolute(path) ? path : findProgram(path) ?? "");
+  return programFile(path, () => orElse(read, Buffer.of()));
 }

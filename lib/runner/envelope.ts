@@ -1,6 +1,6 @@
 /** Reads a line of a node's output as Maelstrom does. */
 import type { Message } from "../rpc/message.ts";
-import { firstObject, parseExact } from "../util/exact_json.ts";
+import { firstObject, tryParseExact } from "../util/exact_json.ts";
 
 /** The message in a line, and the text after it, which Maelstrom ignores. Or the reason why it rejects the line. */
 export type ParsedLine = { message: Message; rest: string } | {
@@ -13,11 +13,11 @@ const ONLY_MESSAGES = "only messages may go to stdout; print logs to stderr";
 
 /** Parses and checks a line. */
 export function parseLine(line: string): ParsedLine {
-  const whole = parse(line);
+  const whole = tryParseExact(line);
   const text = whole === undefined ? firstObject(line) ?? "" : line;
-  const value = whole ?? parse(text);
+  const value = whole ?? tryParseExact(text);
   if (value === undefined) return { problem: notJson(line) };
-  if (typeof value === "string" && isObject(parse(value))) {
+  if (typeof value === "string" && isObject(tryParseExact(value))) {
     return { problem: "an object that is encoded as JSON twice" };
   }
   if (!isObject(value)) {
@@ -28,14 +28,6 @@ export function parseLine(line: string): ParsedLine {
   if (!isObject(value["body"])) value["body"] = {};
   const rest = line.slice(text.length).trim();
   return { message: value as unknown as Message, rest };
-}
-
-function parse(text: string): unknown {
-  try {
-    return parseExact(text);
-  } catch {
-    return undefined;
-  }
 }
 
 function problemWith(message: Record<string, unknown>): string | undefined {

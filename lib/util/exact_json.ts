@@ -1,4 +1,5 @@
 /** JSON with numbers as Maelstrom reads them: integers keep all digits, and `1.0` is not `1`. */
+import { orElse } from "./or_else.ts";
 import { NUMBER_MARK, unmark, WholeFloat } from "./whole_float.ts";
 
 /** Numbers that `JSON.parse` may change have one of these. As one pattern, they are slower. */
@@ -52,6 +53,11 @@ export function parseExact(
         ? exact(value.slice(NUMBER_MARK.length)) ?? value
         : value,
   );
+}
+
+/** Like {@linkcode parseExact}, but returns `undefined` if the text is not JSON. */
+export function tryParseExact(text: string): unknown {
+  return orElse(() => parseExact(text), undefined);
 }
 
 /** Formats a value that {@linkcode parseExact} may have returned. */

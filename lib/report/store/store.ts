@@ -21,14 +21,15 @@ import {
 } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import type { HistoryEntry } from "../../checkers/history.ts";
+import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
+import type { Summary } from "../../diagnosis/analysis/summary.ts";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
 import { isWindows } from "../../process/system/system.ts";
 import { isComplete } from "../../runner/load.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
+import { orElse } from "../../util/or_else.ts";
 import { jepsenLog } from "../terminal/maelstrom_lines.ts";
 import { resultsEdn } from "./results_edn.ts";
-import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
-import type { Summary } from "../../diagnosis/analysis/summary.ts";
 
 /** Maximum length of a node's log in the report, in bytes. */
 const MAX_LOG = 100_000;
@@ -144,11 +145,8 @@ export function createStoreFolder(store: string): void {
 }
 
 function leadsTo(path: string, directory: string): boolean {
-  try {
-    return realpathSync(path) === realpathSync(directory);
-  } catch {
-    return false; // the link is missing
-  }
+  // The link may be missing.
+  return orElse(() => realpathSync(path) === realpathSync(directory), false);
 }
 
 /**
@@ -246,12 +244,8 @@ export function storedRuns(store: string): StoredRun[] {
 
 /** Lists folders, without links such as `latest`. */
 function foldersIn(directory: string): string[] {
-  try {
-    return readdirSync(directory, { withFileTypes: true })
-      .filter((entry) => entry.isDirectory()).map(({ name }) => name);
-  } catch {
-    return []; // it doesn't exist, or can't be read
-  }
+  return orElse(() => readdirSync(directory, { withFileTypes: true }), [])
+    .filter((entry) => entry.isDirectory()).map(({ name }) => name);
 }
 
 /** Reads a run's `results.json`; `undefined` if it is missing or damaged. */

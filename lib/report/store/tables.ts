@@ -1,6 +1,7 @@
 /** Stores a table of challenges with the details of all its rows, for `gyre show`. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { orElse } from "../../util/or_else.ts";
 import { createStoreFolder } from "./store.ts";
 
 const FOLDER = join("store", "tables");
@@ -22,9 +23,6 @@ export function saveTable(lines: readonly string[]): string | undefined {
 
 /** Returns the text of a stored table, or `undefined` for any other path. */
 export function readTable(path = ""): string | undefined {
-  try {
-    return NAME.test(path) ? readFileSync(path, "utf8").trimEnd() : undefined;
-  } catch {
-    return undefined;
-  }
+  if (!NAME.test(path)) return undefined;
+  return orElse(() => readFileSync(path, "utf8").trimEnd(), undefined);
 }

@@ -2,6 +2,7 @@
  * The folder of the programs that Gyre builds. A program's path is part of its runs, so it
  * depends only on the program's contents. A file named after a process id marks it as in use.
  */
+import { orElse } from "../../util/or_else.ts";
 import { createHash } from "node:crypto";
 import {
   existsSync,
@@ -94,11 +95,8 @@ function removeFrom(
 
 /** Whether a name is the id of a process that runs. */
 function isRunning(name: string): boolean {
-  try {
-    return /^\d+$/.test(name) && process.kill(Number(name), 0);
-  } catch {
-    return false;
-  }
+  return /^\d+$/.test(name) &&
+    orElse(() => process.kill(Number(name), 0), false);
 }
 
 function hashOf(data: string | Uint8Array): string {

@@ -1,4 +1,5 @@
 /** Looks around in the user's project. Missing and unreadable files count as empty. */
+import { orElse } from "../../util/or_else.ts";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
@@ -44,12 +45,4 @@ export function filesIn(
 
 export function changedMs(path: string): number {
   return orElse(() => statSync(path).mtimeMs, 0);
-}
-
-function orElse<T>(read: () => T, fallback: T): T {
-  try {
-    return read();
-  } catch {
-    return fallback;
-  }
 }

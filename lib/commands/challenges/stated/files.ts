@@ -2,6 +2,7 @@
 import { lstatSync, realpathSync } from "node:fs";
 import { basename, isAbsolute, join, relative, sep } from "node:path";
 import { pathsIn, textOf } from "../../../runtimes/shared/folders.ts";
+import { orElse } from "../../../util/or_else.ts";
 
 const SKIPPED =
   /^(\..*|node_modules|vendor|venv|target|dist|store|demo|gyre|old|archived?)$/;
@@ -61,9 +62,5 @@ export function isInside(folder: string, path: string): boolean {
 }
 
 function statsOf(path: string) {
-  try {
-    return lstatSync(path);
-  } catch {
-    return undefined;
-  }
+  return orElse(() => lstatSync(path), undefined);
 }
