@@ -226,8 +226,9 @@ function logsOf(
     if (known.has(offset)) return;
     const [[other, before] = []] = known;
     known.set(offset, entry);
+    if (before === undefined) return;
     const possible = sends.get(message)?.filter((one) => one.status !== "fail");
-    if (before === undefined || known.size <= (possible?.length ?? 0)) return;
+    if (known.size <= (possible?.length ?? 0)) return;
     duplicates.push(
       problem(
         "duplicate",

@@ -1,5 +1,6 @@
 /** Additions and reads in the histories of sets and counters. */
 import { canonical } from "../util/canonical.ts";
+import { addToGroup } from "../util/group_by.ts";
 import { type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import { processOf } from "./incarnations.ts";
@@ -69,21 +70,16 @@ export function previousReads(
   history: readonly HistoryEntry[],
   options: ReadOptions,
 ): (read: HistoryEntry) => HistoryEntry | undefined {
-  const { ownWrites = false } = options;
   const incarnations = new Map<string, HistoryEntry[]>();
   const before = new Map<HistoryEntry, HistoryEntry | undefined>();
   for (const read of history) {
     const { f, status, incarnation, invokedAt } = read;
-    if (!ownWrites || f !== "read" || status !== "ok") continue;
+    if (!options.ownWrites || f !== "read" || status !== "ok") continue;
     if (incarnation === undefined) continue;
     const key = processOf(read);
-    const reads = incarnations.get(key) ?? [];
-    incarnations.set(key, reads);
-    before.set(
-      read,
-      reads.findLast(({ completedAt }) => completedAt < invokedAt),
-    );
-    reads.push(read);
+    const earlier = incarnations.get(key);
+    before.set(read, earlier?.findLast((one) => one.completedAt < invokedAt));
+    addToGroup(incarnations, key, read);
   }
   return (read) => before.get(read);
 }

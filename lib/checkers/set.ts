@@ -1,6 +1,7 @@
 /** The checker for sets. */
 import { canonical } from "../util/canonical.ts";
 import { plural } from "../util/plural.ts";
+import type { FindingKind } from "./facts.ts";
 import {
   finding,
   MAX_LISTED,
@@ -60,19 +61,22 @@ export function checkSet(
       problems.push(malformedRead(read, name, "a list"));
       continue;
     }
+    const report = (
+      kind: FindingKind,
+      fact: string,
+      values: unknown[],
+      ...others: HistoryEntry[]
+    ) => {
+      const text = `${name} ${fact}`;
+      problems.push(problem(kind, [read, ...others], text, { values }));
+    };
     const { elements: set, added: fresh, removed, previous } = shown.next(read);
     const repeated = result.length > set.size
       ? repeatedElement(result.map(canonical), times)
       : undefined;
     if (repeated !== undefined) {
-      problems.push(
-        problem(
-          "duplicate",
-          [read],
-          `${name} contains ${repeated} more than once`,
-          { values: valuesOf(repeated) },
-        ),
-      );
+      const fact = `contains ${repeated} more than once`;
+      report("duplicate", fact, valuesOf(repeated));
     }
     const isUnsent = (element: string) =>
       !(triedAt.get(element)! <= completedAt);
@@ -89,46 +93,28 @@ export function checkSet(
           : refusal === undefined
           ? "which no client sent"
           : `which ${refusal.node} had refused with error ${refusal.error}`;
-        problems.push(
-          problem(
-            "unsent-value",
-            [read],
-            `${name} contains ${element}, ${why}`,
-            { values: valuesOf(element) },
-          ),
-        );
+        const fact = `contains ${element}, ${why}`;
+        report("unsent-value", fact, valuesOf(element));
       }
     } else soundAt.set(node, completedAt);
     const lost = final ? [...added].filter((one) => !set.has(one)) : [];
     if (lost.length > 0) {
-      problems.push(
-        problem(
-          "missing-values",
-          [read],
-          `${name} is missing ${lost.length} of ${
-            plural(added.size, "element")
-          }: ${lost.slice(0, MAX_LISTED).join(", ")}${
-            lost.length > MAX_LISTED ? ", …" : ""
-          }`,
-          { values: lost.map(valueOf) },
-        ),
-      );
+      const fact = `is missing ${lost.length} of ${
+        plural(added.size, "element")
+      }: ${lost.slice(0, MAX_LISTED).join(", ")}${
+        lost.length > MAX_LISTED ? ", …" : ""
+      }`;
+      report("missing-values", fact, lost.map(valueOf));
       continue;
     }
     const own = confirmed.get(processOf(read))?.find((add) =>
       add.completedAt < read.invokedAt && !set.has(canonical(add.value))
     );
     if (own !== undefined) {
-      problems.push(
-        problem(
-          "stale-read",
-          [read, own],
-          `${name} is missing ${
-            canonical(own.value)
-          }, which ${node} had confirmed in operation ${own.index}`,
-          { values: [own.value] },
-        ),
-      );
+      const fact = `is missing ${
+        canonical(own.value)
+      }, which ${node} had confirmed in operation ${own.index}`;
+      report("stale-read", fact, [own.value], own);
       continue;
     }
     const before = readBefore(read);
@@ -136,16 +122,11 @@ export function checkSet(
     const had = before && Array.isArray(before.result) ? before.result : [];
     const gone = had.map(canonical).find((one) => !set.has(one));
     if (gone !== undefined) {
-      problems.push(
-        problem(
-          "stale-read",
-          [read, before!],
-          `${name} is missing ${gone}, which ${node} had returned in operation ${
-            before!.index
-          }`,
-          { values: valuesOf(gone) },
-        ),
-      );
+      const fact =
+        `is missing ${gone}, which ${node} had returned in operation ${
+          before!.index
+        }`;
+      report("stale-read", fact, valuesOf(gone), before!);
     }
   }
   if (problems.length > 0) return finding("set", problems, "");

@@ -35,6 +35,8 @@ const BARS: Record<string, readonly [colour: string, text: string]> = {
 
 /** The distance of a lost message's cross from its receiver, in px. */
 const LOST_BEFORE = 14;
+const CROSS =
+  `<path d="M-3.5 -3.5L3.5 3.5M3.5 -3.5L-3.5 3.5" stroke="${FAILED}" stroke-width="2"/>`;
 /** The reasons for a loss which mean that the receiver wasn't running. */
 const ABSENT: ReadonlySet<string | undefined> = new Set([
   "down",
@@ -150,7 +152,7 @@ export class Drawing {
       ],
       [
         has(({ end }) => end === "lost"),
-        `<g transform="translate(11 -4)">${cross(FAILED)}</g>`,
+        `<g transform="translate(11 -4)">${CROSS}</g>`,
         "lost",
       ],
       ...Object.entries(BARS).map((
@@ -284,7 +286,7 @@ export class Drawing {
   }
 
   #drawArrow(arrow: Arrow): string {
-    const { event, fromY, toY, end, why, text, colour, isReply } = arrow;
+    const { event, fromY, toY, end, why, colour, isReply } = arrow;
     const { src, dest, body, t, m } = event;
     const from = this.#layout.lanes.get(src!)!;
     const to = this.#layout.lanes.get(dest!)!;
@@ -305,7 +307,7 @@ export class Drawing {
       )
     }</title>`;
     if (from === to) {
-      return this.#drawLoop(from, fromY, toY, `${style} data-m="${m}"`, title);
+      return this.#drawLoop(arrow, from, `${style} data-m="${m}"`, title);
     }
     // A lost message ends shortly before its receiver, unless that wasn't running.
     const part = end === "recv" || ABSENT.has(why)
@@ -316,21 +318,18 @@ export class Drawing {
     const x = from + (to - from) * part;
     const y = end === "open" ? fromY + 8 : fromY + (toY - fromY) * part;
     const mark = end === "lost"
-      ? `<g transform="translate(${round(x)} ${round(y)})">${cross(FAILED)}</g>`
+      ? `<g transform="translate(${round(x)} ${round(y)})">${CROSS}</g>`
       : "";
     return `<g data-m="${m}">${title}<line x1="${from}" y1="${
       round(fromY)
     }" x2="${round(x)}" y2="${round(y)}" ${style}/>${mark}${
-      this.#layout.isLabelled
-        ? label(from, fromY, to, toY, text, colour, this.#labels)
-        : ""
+      this.#layout.isLabelled ? label(arrow, from, to, this.#labels) : ""
     }</g>`;
   }
 
   #drawLoop(
+    { fromY, toY }: Arrow,
     x: number,
-    fromY: number,
-    toY: number,
     style: string,
     title: string,
   ): string {
@@ -343,12 +342,9 @@ export class Drawing {
 
 /** Draws a label near the start of its arrow, or further on if another label is there. */
 function label(
+  { fromY, toY, text, colour }: Arrow,
   from: number,
-  fromY: number,
   to: number,
-  toY: number,
-  text: string,
-  colour: string,
   others: Label[],
 ): string {
   const right = to > from;
@@ -381,10 +377,6 @@ function overlaps(a: Label, b: Label): boolean {
   const left = ({ x, width, right }: Label) => right ? x : x - width;
   return Math.abs(a.y - b.y) < LABEL_PX &&
     left(a) < left(b) + b.width && left(b) < left(a) + a.width;
-}
-
-function cross(colour: string): string {
-  return `<path d="M-3.5 -3.5L3.5 3.5M3.5 -3.5L-3.5 3.5" stroke="${colour}" stroke-width="2"/>`;
 }
 
 function round(value: number): number {

@@ -57,6 +57,17 @@ function showing(create: (node: AnyNode) => GossipedSet): SetUp {
   };
 }
 
+function counting(workload: Workload, lowest?: number): Scenario {
+  return {
+    setUp: (node, { show }) => {
+      const value = counter(node, lowest);
+      show(() => `counter ${value()}`);
+    },
+    workload: inMemory(workload, checkCounter),
+    faults: WITHOUT_DUPLICATION,
+  };
+}
+
 function replicated(name: string, workload: Workload): Scenario {
   return {
     setUp: replica(name),
@@ -108,22 +119,8 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     workload: inMemory(broadcastWorkload, checkSet),
     faults: FAULT_KINDS,
   },
-  "g-counter": {
-    setUp: (node, { show }) => {
-      const value = counter(node, 0);
-      show(() => `counter ${value()}`);
-    },
-    workload: inMemory(gCounterWorkload, checkCounter),
-    faults: WITHOUT_DUPLICATION,
-  },
-  "pn-counter": {
-    setUp: (node, { show }) => {
-      const value = counter(node);
-      show(() => `counter ${value()}`);
-    },
-    workload: inMemory(pnCounterWorkload, checkCounter),
-    faults: WITHOUT_DUPLICATION,
-  },
+  "g-counter": counting(gCounterWorkload, 0),
+  "pn-counter": counting(pnCounterWorkload),
   "txn-rw-register": {
     setUp: txnRwRegister,
     workload: txnRwRegisterWorkload,
