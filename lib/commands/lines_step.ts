@@ -7,8 +7,7 @@ import {
 import type { Machine } from "../process/machine.ts";
 import { type EndedTest, saveLines } from "../report/store/save.ts";
 import { progressText } from "../report/terminal/progress.ts";
-import { isWorthAdding } from "../report/text/added_lines.ts";
-import { placeLines } from "../report/text/place_lines.ts";
+import { isWorthAdding, placeLines } from "../report/text/place_lines.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { TestRun } from "../runner/run.ts";

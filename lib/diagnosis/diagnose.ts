@@ -18,7 +18,7 @@ import { cautionsOf, hint, hintsOf, replicationHints } from "./hints.ts";
 import { marksOf, MAX_OPERATIONS, slowestMarks } from "./marks.ts";
 import { failureNotes } from "./notes.ts";
 import { hasLines, type Symptoms, symptomsOf } from "./symptoms.ts";
-import { missedCases, shownText } from "./words/gap_words.ts";
+import { missedCases, shortfallText, shownText } from "./words/gap_words.ts";
 import type { Note } from "./words/note.ts";
 import { problemLines } from "./words/problem_words.ts";
 
@@ -27,6 +27,8 @@ export interface Diagnosis extends Clues {
   grade: TestResult["outcome"];
   /** The first problem, or else what the run has shown. It has no full stop. */
   headline: string;
+  /** The claim that a valid run supports, even if it misses a limit. */
+  shown: string | undefined;
   /** The further lines about the problems. */
   problems: readonly string[];
   /** The first of the notes that proves a cause, and the first that gives a fix. */
@@ -81,10 +83,12 @@ export function diagnose(
     : failureNotes(run, options.bin);
   // The simulator has workloads that programs don't have.
   const workload = WORKLOADS[options.workload]?.create(options);
-  const claim = () =>
-    workload?.summary(result.history) ?? "no check has failed";
+  const claim = isValid && workload?.summary(result.history);
+  const shown = isValid
+    ? shownText(summary.gap, claim || "no check has failed")
+    : undefined;
   const [headline = "", ...problems] = isValid
-    ? [shownText(summary.gap, claim())]
+    ? [summary.passed ? shown! : shortfallText(summary)]
     : problemLines(result);
   const [cause, fix] = ["Cause", "Fix"].map((wanted) => {
     const note = notes.find(({ label }) => label === wanted);
@@ -98,6 +102,7 @@ export function diagnose(
       : [],
     diagnosis: {
       ...{ grade: gradeOf(summary), headline, problems, cause, fix, notes },
+      shown,
       nodeError: summary.passed ? undefined : nodeErrorOf(result),
       unchecked: isValid
         ? missedCases(result).concat(workload?.unchecked ?? [])

@@ -83,13 +83,10 @@ export class Filter {
     const { ends = [] } = this.#conditions;
     // These steps also track open requests, so they must run for every event.
     const hasOwnKey = this.#hasKey(event);
+    const isWanted = (one: StoredMessage) =>
+      this.#key && hasOwnKey || this.#unanswered.has(one.op!);
     const request = event.e === "send"
-      ? this.#linker.add(
-        event,
-        this.#key && hasOwnKey || this.#unanswered.has(event.op!)
-          ? event
-          : undefined,
-      )
+      ? this.#linker.add(event, isWanted(event) ? event : undefined)
       : undefined;
     const isPart = this.#isOfOperation(event, request);
     const hasKey = hasOwnKey || request !== undefined && this.#hasKey(request);
@@ -101,10 +98,7 @@ export class Filter {
    * Whether an event belongs to a selected operation: its request, its reply,
    * or anything that happened at its node in between.
    */
-  #isOfOperation(
-    event: StoredEvent,
-    answered: StoredMessage | undefined,
-  ): boolean {
+  #isOfOperation(event: StoredEvent, answered?: StoredMessage): boolean {
     if (!this.#conditions.operations?.length) return true;
     if (event.e === "send" && this.#unanswered.has(event.op!)) {
       this.#requests.add(event);

@@ -225,6 +225,7 @@ Deno.test("a table fits the terminal, with the details of one failure and the li
         grade,
         summary: `${grade}\n${"x".repeat(200)}`,
         lines: [...lines, grade],
+        unchecked: lines[1],
       },
     }
   ));

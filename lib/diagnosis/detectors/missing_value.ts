@@ -10,6 +10,7 @@ import {
   linkOf,
   type TracedMessage,
 } from "../messages/message.ts";
+import { contains } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { Remedy, ValueCause } from "./cause.ts";
@@ -56,7 +57,7 @@ export function missingValue(subject: Subject): ValueCause | undefined {
   if (isTruncated) return undefined;
   const all = carriersOf(value, table);
   const toNode = all.filter(({ dest }) => dest === node);
-  const arrived = firstArrival(toNode, read, table);
+  const arrived = firstArrival(all, read, table);
   if (arrived) {
     const crash = table.crashOf(node, arrived.arrivedMs, readMs);
     const kind = crash ? "value-forgotten" : "value-ignored";
@@ -98,6 +99,12 @@ export function missingValue(subject: Subject): ValueCause | undefined {
     lastMs > readMs - SPREADING_MS && lastMs > add.invokedAt + SPREADING_MS;
   // An ordinary read counts only if no final one succeeded. It may well be too early for the value.
   if (isSpreading && !read.final) return undefined;
+  // A node can't pass on a value that it has dropped.
+  const dropped = subject.history.find((one) =>
+    one.final && one.node !== add.node && Array.isArray(one.result) &&
+    !contains(one.result, value) && firstArrival(all, one, table)
+  );
+  if (dropped) return missingValue({ ...subject, operations: [dropped] });
   if (!isSpreading && mayHide(add, node, table)) return undefined;
   return {
     ...common,
@@ -219,7 +226,9 @@ function firstArrival(
   { node, invokedAt }: HistoryEntry,
   table: MessageTable,
 ): TracedMessage | undefined {
-  const arrived = messages.filter(({ arrivedMs }) => arrivedMs <= invokedAt)
+  const arrived = messages.filter(({ dest, arrivedMs }) =>
+    dest === node && arrivedMs <= invokedAt
+  )
     .sort(byArrival);
   const last = arrived.at(-1);
   return arrived.find(({ arrivedMs }) =>

@@ -249,7 +249,7 @@ export class Stores {
 
   /** Whether a change stored an earlier value plus the amount of an addition in progress. */
   #adds({ value = 0 }: Access, change: Access): boolean {
-    const amount = Number(change.value) - Number(value);
+    const amount = amountOf(change.value) - amountOf(value);
     return this.#subject.history.some((add) =>
       add.f === "add" && add.value === amount && isDuring(change, add)
     );
@@ -307,7 +307,7 @@ export class Stores {
     for (const access of failed.slice(0, MAX_CONFLICTS)) {
       const { from, to } = access.request.body;
       const operations = adds.filter((add) =>
-        isDuring(access, add) && add.value === Number(to) - Number(from)
+        isDuring(access, add) && add.value === amountOf(to) - amountOf(from)
       );
       const isIgnored = (add: HistoryEntry) =>
         add.status === "ok" &&

@@ -24,16 +24,10 @@ const SEARCHED = 20_000;
 /** The number of times that a node passes on the same message in a circle. */
 const ROUNDS = 4;
 
-/** Finds a circle among some messages between nodes. */
-export type CircleFinder = (
-  messages: readonly TracedMessage[],
-  table: MessageTable,
-) => PlainCause | undefined;
-
 /** Returns a circle or the most repeated message, if there are too many messages. */
 export function storm(
   { problem, history, table }: Subject,
-  findCircle: CircleFinder = firstCircle,
+  findCircle: typeof firstCircle = firstCircle,
 ): PlainCause | undefined {
   const sent = table.internal;
   const isError = ({ body }: TracedMessage) => body.type === "error";
@@ -85,6 +79,7 @@ export function storm(
   };
 }
 
+/** Finds a circle among some messages of a simulation. */
 function firstCircle(
   messages: readonly TracedMessage[],
   table: MessageTable,

@@ -43,6 +43,8 @@ export interface TracedMessage {
   request?: number;
 }
 
+type Ends = Pick<TracedMessage, "src" | "dest">;
+
 /** Clients' ids are c0, c1, …, as in Maelstrom. No node may have such an id. */
 export function isClient(id: string): boolean {
   return id[0] === "c" && /^c\d+$/.test(id);
@@ -54,14 +56,12 @@ export function isStore(id: string): boolean {
 }
 
 /** Whether a message is between nodes, or between a node and a service. */
-export function isInternal(
-  { src, dest }: { src: string; dest: string },
-): boolean {
+export function isInternal({ src, dest }: Ends): boolean {
   return !isClient(src) && !isClient(dest);
 }
 
 /** Whether a message is between two nodes. */
-export function isBetweenNodes(ends: { src: string; dest: string }): boolean {
+export function isBetweenNodes(ends: Ends): boolean {
   return isInternal(ends) && !SERVICES.has(ends.src) &&
     !SERVICES.has(ends.dest);
 }
@@ -77,7 +77,7 @@ export function clientOf({ process }: HistoryEntry): string {
 }
 
 /** Returns a key for a message's sender and receiver. */
-export function linkOf({ src, dest }: { src: string; dest: string }): string {
+export function linkOf({ src, dest }: Ends): string {
   return `${src} ${dest}`;
 }
 

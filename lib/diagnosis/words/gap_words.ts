@@ -1,7 +1,9 @@
 /** Says what a valid test has shown, and what it hasn't. */
+import type { Limits } from "../../maelstrom/challenges.ts";
 import type { Gap } from "../../maelstrom/gaps.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../util/listed.ts";
+import type { Summary } from "../analysis/summary.ts";
 
 const MISSING: Readonly<Record<Exclude<Gap["kind"], "no-final-read">, string>> =
   {
@@ -11,6 +13,13 @@ const MISSING: Readonly<Record<Exclude<Gap["kind"], "no-final-read">, string>> =
     "one-id": "there is only one id",
     "no-rules": "Elle has no rules for this consistency model",
   };
+
+/** The name of each figure. */
+export const FIGURE_NAMES: Readonly<Record<keyof Limits, string>> = {
+  messagesPerOperation: "messages per operation",
+  medianLatencyMs: "median latency",
+  maximumLatencyMs: "maximum latency",
+};
 
 /** Describes a gap in a few words. */
 export function gapText(gap: Gap): string {
@@ -49,4 +58,14 @@ export function missedCases({ findings }: TestResult): string[] {
   return cases.length > 0
     ? [`${listed(cases)}, as this run had too few requests`]
     : [];
+}
+
+/** Says why a valid run has not passed. */
+export function shortfallText({ undecided, limits }: Summary): string {
+  if (undecided) return "the run is valid, but the limits can't be judged";
+  const misses = limits.filter(({ met, doubtful }) => !met && !doubtful)
+    .map(({ figure }) => FIGURE_NAMES[figure]);
+  return misses.length > 0
+    ? `the run is valid, but misses the limit on ${listed(misses)}`
+    : "the run is valid, but --strict allows no hints";
 }

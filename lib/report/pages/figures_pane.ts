@@ -1,12 +1,13 @@
 /** The figures of a valid test, beside the limits of its challenge. */
-import type { Limits } from "../../maelstrom/challenges.ts";
-import { thousands } from "../../util/thousands.ts";
 import { limitedFigures } from "../../diagnosis/analysis/figures.ts";
 import type {
   CheckedLimit,
   Summary,
 } from "../../diagnosis/analysis/summary.ts";
-import { FIGURE_NAMES, figureText, missText } from "../text/limits_table.ts";
+import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
+import type { Limits } from "../../maelstrom/challenges.ts";
+import { thousands } from "../../util/thousands.ts";
+import { figureText, missText } from "../text/limits_table.ts";
 import { differenceLines, figureLines } from "../text/traffic_lines.ts";
 import { pane } from "./first_screen.ts";
 import { type Html, markup } from "./html.ts";

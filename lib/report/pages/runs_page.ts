@@ -1,7 +1,8 @@
 /** The pages of `gyre serve`: the list of stored runs, and the files of one. */
-import type { Limits } from "../../maelstrom/challenges.ts";
 import { limitedFigures } from "../../diagnosis/analysis/figures.ts";
 import { shadeOf } from "../../diagnosis/analysis/summary.ts";
+import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
+import type { Limits } from "../../maelstrom/challenges.ts";
 import {
   isLeaks,
   LEAK_GRADES,
@@ -10,7 +11,7 @@ import {
   type StoredResults,
   type StoredRun,
 } from "../store/store.ts";
-import { FIGURE_NAMES, figureText } from "../text/limits_table.ts";
+import { figureText } from "../text/limits_table.ts";
 import { briefVerdict } from "../text/verdict.ts";
 import { type Content, Html, markup } from "./html.ts";
 import { LOGO, page } from "./page.ts";

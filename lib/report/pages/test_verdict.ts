@@ -6,7 +6,6 @@ import { WORKLOADS } from "../../maelstrom/workloads.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../util/listed.ts";
-import { FIGURE_NAMES } from "../text/limits_table.ts";
 import {
   briefVerdict,
   capitalized,
@@ -30,7 +29,7 @@ export function verdictOf(
   const crash = crashOf(result);
   const text = crash && verdict === "failed"
     ? `${crash.node} crashed: it ${crash.how}`
-    : headlineOf(summary);
+    : summary.diagnosis.headline;
   const sentence = `${capitalized(text, options.nodeIds)}.`;
   const rest = [
     ...caveatsOf(options),
@@ -57,17 +56,6 @@ function wordOf(summary: Summary): string {
   return summary.passed && !summary.gap
     ? briefVerdict(summary)
     : gradeText(summary);
-}
-
-function headlineOf(summary: Diagnosed): string {
-  const { verdict, passed, undecided, limits, diagnosis } = summary;
-  if (passed || verdict !== "valid") return diagnosis.headline;
-  if (undecided) return "the run is valid, but the limits can't be judged";
-  const misses = limits.filter(({ met, doubtful }) => !met && !doubtful)
-    .map(({ figure }) => FIGURE_NAMES[figure]);
-  return misses.length > 0
-    ? `the run is valid, but misses the limit on ${listed(misses)}`
-    : "the run is valid, but --strict allows no hints";
 }
 
 function caveatsOf({ staleBuild, substitute }: TestOptions): string[] {

@@ -1,22 +1,16 @@
 /** The table of a challenge's limits. */
-import type { Limits } from "../../maelstrom/challenges.ts";
 import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
+import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
+import type { Limits } from "../../maelstrom/challenges.ts";
+import { alignColumns } from "../../util/columns.ts";
+import { thousands } from "../../util/thousands.ts";
 import {
   differenceLines,
   FIGURE_LAYOUT,
   figureLines,
   lackLines,
 } from "./traffic_lines.ts";
-import { alignColumns } from "../../util/columns.ts";
-import { thousands } from "../../util/thousands.ts";
-
-/** The name of each figure. */
-export const FIGURE_NAMES: Readonly<Record<keyof Limits, string>> = {
-  messagesPerOperation: "messages per operation",
-  medianLatencyMs: "median latency",
-  maximumLatencyMs: "maximum latency",
-};
 
 /** Formats a figure with its unit, such as "1,097 ms". */
 export function figureText(

@@ -6,6 +6,7 @@ import type {
   SourceLines,
 } from "../../diagnosis/analysis/source_lines.ts";
 import { shown } from "../../diagnosis/words/phrases.ts";
+import type { TestResult } from "../../runner/result.ts";
 import { RUNTIMES } from "../../runtimes/runtimes.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
 import type { Place } from "../../runtimes/shared/place.ts";
@@ -222,4 +223,13 @@ function lackText(lack: Lack): string {
     case "no-report":
       return "Gyre could not observe this program in a repeat";
   }
+}
+
+/** After the lines of a data race, it would be wrong to say that there are no lines. */
+export function isWorthAdding(
+  lines: SourceLines,
+  { races = [] }: TestResult,
+): boolean {
+  return shownItems(lines).length + lines.neverRan.length > 0 ||
+    !races.some(({ accesses }) => accesses.some(({ frame }) => frame?.line));
 }

@@ -39,7 +39,7 @@ export function verdictLines(
 ): string[] {
   const { limits, figures, gap, traffic, challenge, diagnosis } = summary;
   const cost = costOf(summary);
-  const headline = headlineOf(summary, diagnosis.headline, nodeIds);
+  const headline = headlineOf(summary, nodeIds);
   const notes = noteLines(diagnosis.notes);
   const end = challengeNotes(summary);
   if (summary.verdict !== "valid") {
@@ -100,12 +100,9 @@ export function briefVerdict(summary: Summary): string {
   return `failed: ${limits.every(({ met }) => met) ? count : "over a limit"}`;
 }
 
-/** Puts the verdict before a text that starts in lower case. */
-function headlineOf(
-  summary: Summary,
-  text: string,
-  nodeIds: readonly string[],
-): string {
+/** Puts the challenge and the verdict before the headline. */
+function headlineOf(summary: Diagnosed, nodeIds: readonly string[]): string {
+  const text = summary.diagnosis.shown ?? summary.diagnosis.headline;
   const { challenge, verdict, passed, stuck } = summary;
   const sentence = capitalized(text, nodeIds);
   const name = challenge
