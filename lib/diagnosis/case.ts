@@ -59,9 +59,12 @@ function causesOf(result: TestResult, subject: Subject): AnyCause[] {
   const hasRatio = !isShort || outcome === "unknown";
   return causes.flatMap((cause) => {
     if (cause.kind === "storm" && !hasRatio) return [];
-    if (!isUnrelated(cause, subject)) return cause;
-    const remedy = cause.kind === "storm" ? undefined : cause.remedy;
-    return { ...cause, remedy, isUnrelated: true };
+    const isUnrelated = concernsOthers(cause, subject);
+    // Without its values, a storm can't be told from a circle.
+    const isFact = isUnrelated ||
+      cause.kind === "storm" && subject.table.values.areHidden;
+    const remedy = isFact && cause.kind === "storm" ? undefined : cause.remedy;
+    return { ...cause, remedy, isUnrelated, isFact };
   });
 }
 
@@ -105,7 +108,8 @@ function overdueCauses(result: TestResult, whole: Subject): AnyCause[] {
 }
 
 /** Whether a cause is about repeated messages that have no key or value of the failed operations. */
-function isUnrelated({ kind, messages }: AnyCause, subject: Subject): boolean {
+function concernsOthers(cause: AnyCause, subject: Subject): boolean {
+  const { kind, messages } = cause;
   const { operations, table } = subject;
   if (!(kind in FLOOD_RULES) || operations.length === 0) return false;
   // A circle delays all replies. A storm can delay one, but doesn't show why it is wrong.

@@ -50,7 +50,7 @@ export function failureNotes(run: Case, bin: string): Note[] {
 
 /** Returns the statement of a cause, and its fix. */
 export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
-  const { kind, isUnrelated, remedy } = cause;
+  const { kind, isFact, remedy } = cause;
   const { label, words } = ALL_RULES[kind];
   // A short run has a whole timeline in place of the evidence.
   const evidence = result && !result.isShort ? evidenceLines(cause) : [];
@@ -59,7 +59,7 @@ export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
   if (label === "Hint") return [hintOf(cause)];
   const text = `${textOf(words(cause), timeOf)}.`;
   return [
-    { label: isUnrelated ? "Seen" : label, kind, text, evidence },
+    { label: isFact ? "Seen" : label, kind, text, evidence },
     ...fixNotes(remedy, result?.causes !== undefined),
   ];
 }

@@ -25,6 +25,8 @@ import {
 const COMBINATIONS = byForm(2, 10);
 /** The short form tries each spelling alone only in runs with fewer messages. */
 const MANY_MESSAGES = byForm(300, Infinity);
+/** Even a flood whose values are hidden ends within this many messages. */
+const MAX_FLOOD = 70_000;
 const RENAMED = "renamed nodes";
 /** They are sorted like the usual ones, and some start like a client's. */
 const NAMES = "ant cat cow dog eel fox gnu hen owl".split(" ");
@@ -90,7 +92,7 @@ async function trialOf({ name, path }: Entry, args: string[]) {
         options,
       );
     }
-    let left = 4 * (plain.messageCount + plain.setUp!.length);
+    let left = MAX_FLOOD;
     const run = start(
       options,
       respellingMachine(scriptMachine(), (sending: Sending) => {
@@ -126,14 +128,14 @@ function changes(
     { grade, messages, notes, marks }: Claims,
   ) => [
     grade,
-    ...notes,
+    ...notes.flatMap((text) => text.split(/ (?=Fix: )/)),
     ...isOpaque ? [] : [`${messages} messages`, `marks: ${marks}`],
   ];
   const [before, after] = [linesOf(expected), linesOf(actual)];
   const added = after.filter((one) => !before.includes(one));
   const hadCircle = before.some((one) => one.includes("(circle)"));
   const isFact = (one: string) =>
-    one.startsWith("Seen") || hadCircle && one.includes("(storm)");
+    one.startsWith("Seen") || hadCircle && one.startsWith("Hint (storm)");
   if (isOpaque && added.every(isFact)) return [];
   return [
     ...before.filter((one) => !after.includes(one)).map((one) => `  - ${one}`),

@@ -101,6 +101,8 @@ export const FORMS: Spellings = {
     return adding(() => Object.fromEntries(zeros));
   },
   "values in lists": () => eachNumber((value) => [value]),
+  "values as text": () => eachNumber(String),
+  "values as keys": () => eachNumber((value) => ({ [value]: true })),
   "values in objects": () => eachNumber((value) => ({ value })),
   "values with a version": () => eachNumber((item) => ({ item, version: 1 })),
 };
@@ -129,6 +131,33 @@ export const ADDITIONS: Spellings = {
       return { hops };
     });
   },
+  "constant zero": () => adding(() => ({ term: 0 })),
+  "constant list": () => adding(() => ({ protocols: [1, 2] })),
+  "number of the sender": () =>
+    adding(({ src }) => ({ shard: src.charCodeAt(1) % 8 })),
+  "random number": ({ random }) =>
+    adding(() => ({ nonce: random.int(2 ** 30) })),
+  "id with the sender": () => {
+    const next = counter(1);
+    return adding(({ src }) => ({ id: `${src}-${next(src)}` }));
+  },
+  "Lamport clock": () => {
+    const clocks: Record<string, number> = {};
+    return adding(({ src, dest }) => {
+      const clock = clocks[src] = (clocks[src] ?? 0) + 1;
+      clocks[dest] = Math.max(clock, clocks[dest] ?? 0);
+      return { clock };
+    });
+  },
+  "vector clock": () => {
+    const clock: Record<string, number> = {};
+    return adding(({ src }) => {
+      clock[src] = (clock[src] ?? 0) + 1;
+      return { vector: { ...clock } };
+    });
+  },
+  "time since the start": () =>
+    adding(({ sentUs }) => ({ uptime: sentUs / 1e6 })),
   "time in ms": () =>
     adding(({ sentUs }) => ({ ts: EPOCH_MS + Math.floor(sentUs / 1000) })),
   "time in seconds": () =>

@@ -2,7 +2,7 @@
 import type { Mark } from "../analysis/pointers.ts";
 import type { PlainCause } from "../detectors/cause.ts";
 import { storm } from "../detectors/storm.ts";
-import { labelOf, type TracedMessage } from "../messages/message.ts";
+import { labelOf, linkOf, type TracedMessage } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import { errorText, typeText } from "../words/phrases.ts";
 import { mark, MAX_EVIDENCE, type Rule, type Rules } from "./rule.ts";
@@ -56,19 +56,17 @@ function copyMarks(
   more: number,
   { table, history }: Subject,
 ): Mark[] {
-  const content = table.contentOf(round[0]!);
-  const isCopy = (one: TracedMessage) => table.contentOf(one) === content;
+  const keyOf = (one: TracedMessage) => linkOf(one) + table.contentOf(one);
   const copies = [...round];
   const next = round.at(-1)!.m + 1;
   for (const one of table.messages.slice(next, next + SEARCHED)) {
-    const { src, dest } = round[copies.length % round.length]!;
-    if (one.src === src && one.dest === dest && isCopy(one)) copies.push(one);
+    if (keyOf(one) === keyOf(copies.at(-round.length)!)) copies.push(one);
   }
   const start = history.find(({ f, value, invokedAt }) =>
     f === "add" && invokedAt <= round[0]!.sentMs &&
     table.carries(round[0]!, value)
   );
-  return copies.slice(1, round.length + more).filter(isCopy)
+  return copies.slice(1, round.length + more)
     .flatMap((copy) => mark(copy, "evidence", { label: "the same again" }))
     .concat(mark(start && table.requestOf(start), "context"));
 }

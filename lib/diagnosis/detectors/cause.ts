@@ -135,6 +135,8 @@ export interface ProgramCause extends Evidence {
 /** A cause in a run of either engine. It `isUnrelated` if its messages don't concern the failed operations. */
 export type AnyCause = (Cause | ProgramCause | KeptCallback) & {
   isUnrelated?: boolean;
+  /** Whether this run lacks the proof that it is the cause. */
+  isFact?: boolean;
 };
 
 /** The messages are the RPC, and its reply if that came before the count. The operation is the count. */

@@ -75,12 +75,13 @@ function stepsOf(
       } else {
         for (const key in part) {
           if (path.length === 0 && ENVELOPE.includes(key)) continue;
+          const inner = part[key as keyof object];
+          // A number for each node, as in a vector clock, is a field of its own.
+          const isItem = isNumber(key) || isData(key) && !isNumber(inner);
           const isEntry = !steps.has(`.${key}`) &&
-            (steps.size > MAX_KEYS || isNumber(key) || isData(key));
+            (isItem || steps.size > MAX_KEYS);
           if (isEntry) put("keys", message, [key]);
-          put(isEntry ? "values" : `.${key}`, message, [
-            part[key as keyof object],
-          ]);
+          put(isEntry ? "values" : `.${key}`, message, [inner]);
         }
       }
     }

@@ -79,6 +79,11 @@ export class SetValues {
     );
   }
 
+  /** Whether clients have added values, and no field has them. */
+  get areHidden(): boolean {
+    return this.#requests.length > 0 && this.found.length === 0;
+  }
+
   /** Returns the position of a value among the added ones. */
   rankOf(value: unknown): number | undefined {
     if (!isCollection(value)) return this.#ranks[value as string];
@@ -229,7 +234,8 @@ export class SetValues {
       (this.#requests[rank]?.message.m ?? Infinity) < last.m;
     return wasAdded(2 * one.reach - 1) ||
       wasAdded(one.reach) && countsMessages(one) ||
-      listOf(one) === "" && isBetweenNodes(last) &&
+      one.cells.every(({ parts }) => parts.length === 1) &&
+        isBetweenNodes(last) &&
         this.#table.acknowledges(last);
   }
 }
