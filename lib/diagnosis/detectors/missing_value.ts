@@ -188,7 +188,7 @@ function remedyForDelay(
   return undefined;
 }
 
-/** Whether a message to a node may have a value in another form: within a text, or in any data if no values were found. */
+/** Whether a value may have another form: within a text to a node, or in any data if no values were found. */
 function mayHide(
   add: HistoryEntry,
   node: string,
@@ -196,16 +196,15 @@ function mayHide(
 ): boolean {
   const isPlain = table.values.found.length > 0;
   return table.internal.some((one) => {
-    const { src, dest, body, sentMs } = one;
-    if (dest !== node || sentMs < add.invokedAt || body.type === "error") {
-      return false;
-    }
+    const { dest, body, sentMs } = one;
+    if (sentMs < add.invokedAt || body.type === "error") return false;
     const parts = Object.values(table.payloadOf(one)).flat();
-    if (!isPlain && !isStore(src)) return parts.length > 0;
-    return parts.some((part) =>
-      (!isPlain || !isNumber(part)) &&
-      canonical(part).split(/[^\w.-]+/).includes(`${add.value}`)
-    );
+    if (!isPlain && isBetweenNodes(one)) return parts.length > 0;
+    return dest === node &&
+      parts.some((part) =>
+        (!isPlain || !isNumber(part)) &&
+        canonical(part).split(/[^\w.-]+/).includes(`${add.value}`)
+      );
   });
 }
 
