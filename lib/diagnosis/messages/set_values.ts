@@ -79,9 +79,10 @@ export class SetValues {
     );
   }
 
-  /** Whether clients have added values, and no field has them. */
+  /** Whether clients have added values that the found fields don't account for. */
   get areHidden(): boolean {
-    return this.#requests.length > 0 && this.found.length === 0;
+    return !this.isClear ||
+      this.#requests.length > 0 && this.found.length === 0;
   }
 
   /** Returns the position of a value among the added ones. */
@@ -234,7 +235,7 @@ export class SetValues {
       (this.#requests[rank]?.message.m ?? Infinity) < last.m;
     return wasAdded(2 * one.reach - 1) ||
       wasAdded(one.reach) && countsMessages(one) ||
-      one.cells.every(({ parts }) => parts.length === 1) &&
+      isSingle(one) &&
         isBetweenNodes(last) &&
         this.#table.acknowledges(last);
   }
@@ -270,6 +271,10 @@ function listOf({ field: { path } }: Candidate): string {
   return path.slice(0, end).join("").replace(/keys$/, "values");
 }
 
+function isSingle({ cells }: Candidate): boolean {
+  return cells.every(({ parts }) => parts.length === 1);
+}
+
 /** Whether a field numbers the messages of each link or sender, from 0 or 1. */
 function countsMessages({ cells }: Candidate): boolean {
   const start = cells[0]!.parts[0]!;
@@ -297,7 +302,8 @@ function isOutdone(one: Candidate, other: Candidate): boolean {
   if (listOf(one) === listOf(other) || listOf(other) === "") {
     return lags(one, other);
   }
-  return listOf(one) === "" && !lags(other, one);
+  if (listOf(one) === "") return !lags(other, one);
+  return isSingle(one) && lags(one, other);
 }
 
 /** Two different numbers side by side may be the ends of a range. */
