@@ -60,6 +60,9 @@ export class Links {
     const asked = this.internal.filter((one) =>
       isBetweenNodes(one) && !isReply(one) && !hasReplyType(one.body)
     );
+    if (asked.every(({ body }) => body.type === asked[0]!.body.type)) {
+      return new Set();
+    }
     const links = groupBy(asked.sort(byArrival), linkOf);
     return this.#typesWhere((all) => areAnswers(all, links));
   });

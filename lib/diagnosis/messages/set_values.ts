@@ -215,17 +215,23 @@ export class SetValues {
   }
 
   #explainsReads(firsts: Firsts): boolean {
-    return this.#table.history.every((entry) => {
-      const { f, node, result } = entry;
-      const reply = f === "read" && Array.isArray(result) &&
-        this.#table.replyTo(entry);
-      const known = firsts.get(node) ?? [];
-      return !reply || result.every((value) => {
-        const rank = this.rankOf(value);
-        return rank === undefined ||
-          (known[rank]?.arrivedMs ?? Infinity) <= reply.sentMs;
-      });
-    });
+    const reads = this.#table.history.filter(({ f, result }) =>
+      f === "read" && Array.isArray(result)
+    );
+    for (const [node, entries] of groupBy(reads, ({ node }) => node)) {
+      // A run has a million such lookups.
+      const sinceMs = Float64Array.from(
+        this.#requests,
+        (_, rank) => firsts.get(node)?.[rank]?.arrivedMs ?? Infinity,
+      );
+      for (const entry of entries) {
+        const { sentMs = Infinity } = this.#table.replyTo(entry) ?? {};
+        for (const value of entry.result as unknown[]) {
+          if (sinceMs[this.rankOf(value)!]! > sentMs) return false;
+        }
+      }
+    }
+    return true;
   }
 
   /** Whether a field looks like bookkeeping: it stays in the older half of the values, counts and lags, or is an acknowledgement's single number. */
