@@ -139,6 +139,6 @@ function cluesOf(run: Case, summary: Summary): Clues {
     stacksOf: (result.outcome === "valid" ? unanswered : firstStuck(result))
       ?.node,
     ...{ blame, filter, symptoms },
-    needsLines: !!symptoms && !hasLines(result, symptoms),
+    needsLines: !!symptoms && !hasLines(run, symptoms),
   };
 }

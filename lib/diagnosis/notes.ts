@@ -92,7 +92,7 @@ function adviceNotes(run: Case): Note[] {
   const [fix] = allAdvice("fixFor").flatMap((find) => find(error ?? "") ?? []);
   return fix
     ? [{ label: "Fix", kind: "known-error", text: `${fix}.` }]
-    : fixNotes(remedyOf(result, run));
+    : fixNotes(remedyOf(run));
 }
 
 function raceNotes({ result, problem }: Case): Note[] {

@@ -1,8 +1,6 @@
 /** Decides which lines a failure needs, and whether a repeat has failed in the same way. */
 import type { FindingKind } from "../checkers/facts.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
-import type { TestResult } from "../runner/result.ts";
-import { tableOf } from "../runner/trace.ts";
 import { exitOf } from "./analysis/node_error.ts";
 import { natureOf, problemsOf, silentNode } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
@@ -52,7 +50,7 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
   const isCutShort = outcome === "unknown" && problemsOf(result).length === 0;
   if (
     outcome !== "valid" && code === "frequent" ||
-    isCutShort && tableOf(result).perRequest >= STORM_PER_REQUEST
+    isCutShort && run.table.perRequest >= STORM_PER_REQUEST
   ) {
     return { key: "flood", isFlood: true };
   }
@@ -60,9 +58,7 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
   if (isCutShort && looping) return { key: "silence", silent: looping };
   const silent = summary.stuck?.nodes[0] ?? silentNode(result);
   // Other causes mean that the node did reply, but in the wrong way.
-  if (
-    silent && code === "stuck"
-  ) {
+  if (silent && code === "stuck") {
     return { key: "silence", silent: looping ?? silent, isOmission: !looping };
   }
   if (!problem.check || problem.kind === "unchecked") return undefined;
@@ -78,7 +74,10 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
 }
 
 /** Whether a verdict already has the lines of a crash, a race, a deadlock or a loop. */
-export function hasLines(result: TestResult, { silent }: Symptoms): boolean {
+export function hasLines(
+  { result, problem }: Case,
+  { silent }: Symptoms,
+): boolean {
   const { threadSwitch, threadError, looping, stacks = [] } = result;
   const isShown = stacks.some(({ node, waits, threads, running = threads }) =>
     node === silent &&
@@ -86,7 +85,7 @@ export function hasLines(result: TestResult, { silent }: Symptoms): boolean {
   );
   return isShown || threadSwitch?.place !== undefined ||
     silent !== undefined && silent === threadError?.node ||
-    problemsOf(result)[0]?.kind === "data-race" ||
+    problem.kind === "data-race" ||
     // Gyre itself ends a node that loops.
     exitOf(result) !== undefined && looping === undefined;
 }

@@ -1,9 +1,12 @@
 /** Extracts one node's inputs and outputs from a stored run, for a replay. */
 import type { Blame } from "../diagnosis/analysis/pointers.ts";
-import { isReply, Linker } from "../diagnosis/messages/linker.ts";
+import {
+  type Envelope,
+  isReply,
+  Linker,
+} from "../diagnosis/messages/linker.ts";
 import { isClient } from "../diagnosis/messages/message.ts";
 import type { StoredMessage } from "../report/store/messages_file.ts";
-import type { Envelope } from "../report/text/event_words.ts";
 import { canonical } from "../util/canonical.ts";
 import { eachEvent, type OpenRun } from "./stored_run.ts";
 

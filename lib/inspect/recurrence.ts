@@ -1,8 +1,8 @@
 /** Decides whether a replay has reproduced the failure of the stored run. */
 import type { Symptom } from "../diagnosis/analysis/pointers.ts";
+import type { Envelope } from "../diagnosis/messages/linker.ts";
 import { isClient } from "../diagnosis/messages/message.ts";
 import { contains } from "../diagnosis/messages/relevance.ts";
-import type { Envelope } from "../report/text/event_words.ts";
 import { LogErrors } from "../runner/log_errors.ts";
 import type { TracedBody } from "../sim/trace/event.ts";
 import {

@@ -8,10 +8,9 @@ import type { MessageTable } from "../messages/table.ts";
 import { exitOf } from "./node_error.ts";
 
 export function remedyOf(
-  result: TestResult,
-  subject: Subject,
+  run: Subject & { result: TestResult },
 ): Remedy | undefined {
-  const { history, table, operations: [first] } = subject;
+  const { result, history, table, operations: [first] } = run;
   const { node, text = "" } = exitOf(result) ?? {};
   if (/key ?does ?not ?exist/i.test(text)) return forMissingKey(table, node!);
   if (waitedForPeer(result, table)) return { kind: "reply-first" };

@@ -34,7 +34,7 @@ export interface FrequentLine {
   stack: Stack;
   type: string;
   count: number;
-  /** Its share of the messages that the nodes sent to each other and to services. */
+  /** Its share of the messages between nodes, and with services. */
   share: number;
 }
 

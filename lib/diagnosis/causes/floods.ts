@@ -9,6 +9,8 @@ import { mark, MAX_EVIDENCE, type Rule, type Rules } from "./rule.ts";
 
 /** The number of later messages that are searched for copies. */
 const SEARCHED = 5000;
+/** The number of earlier additions that are searched for their value. */
+const RECENT = 10;
 
 const FLOOD: Omit<Rule<PlainCause>, "words" | "marks" | "proves"> = {
   find: storm,
@@ -62,10 +64,9 @@ function copyMarks(
   for (const one of table.messages.slice(next, next + SEARCHED)) {
     if (keyOf(one) === keyOf(copies.at(-round.length)!)) copies.push(one);
   }
-  const start = history.find(({ f, value, invokedAt }) =>
-    f === "add" && invokedAt <= round[0]!.sentMs &&
-    table.carries(round[0]!, value)
-  );
+  const start = history.filter(({ f, invokedAt }) =>
+    f === "add" && invokedAt <= round[0]!.sentMs
+  ).slice(-RECENT).find(({ value }) => table.carries(round[0]!, value));
   return copies.slice(1, round.length + more)
     .flatMap((copy) => mark(copy, "evidence", { label: "the same again" }))
     .concat(mark(start && table.requestOf(start), "context"));

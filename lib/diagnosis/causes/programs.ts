@@ -1,14 +1,9 @@
 /** The mistakes of programs that handle pipes and ids themselves. Gyre's node can't make them. */
-import type {
-  AnyCause,
-  Cause,
-  KeptCallback,
-  ProgramCause,
-} from "../detectors/cause.ts";
-import { keptCallback } from "../detectors/kept_callback.ts";
+import type { AnyCause, Cause, ProgramCause } from "../detectors/cause.ts";
 import { lateInput } from "../detectors/late_input.ts";
 import {
   floodOf,
+  keptCallback,
   missingType,
   reusedId,
   roundedId,
@@ -36,16 +31,16 @@ const REPLY: Omit<Rule, "words"> = {
 
 const RISK = { ...FACT, label: "Hint" } as const;
 
-const PROGRAM_RULES: Rules<ProgramCause> & Rules<KeptCallback> = {
+const PROGRAM_RULES: Rules<ProgramCause> = {
   "kept-callback": {
     ...FACT,
     find: keptCallback,
     hides: [...REPLY.hides, "late-input"],
-    words: ({ node, messages: [rpc, reply], ageMs, isCertain }) => [
+    words: ({ node, messages: [rpc, reply], ms, isCertain }) => [
       `the RPC with the 'msg_id' ${shown(rpc!.body.msg_id)} `,
       reply ? "was answered" : "got no reply",
       `, and ${node} still counted ${callbackText(isCertain)} `,
-      ...say`${at(ageMs)} after sending it`,
+      ...say`${at(ms!)} after sending it`,
     ],
     marks: ({ messages: [rpc], isCertain }) =>
       mark(rpc, "kept", { label: `${callbackText(isCertain)} stays` }),
@@ -151,6 +146,6 @@ export const ALL_RULES: Readonly<Record<AnyCause["kind"], Rule>> = {
   ...OPERATION_RULES,
 };
 
-function callbackText(isCertain: boolean): string {
+function callbackText(isCertain?: boolean): string {
   return isCertain ? "its callback" : "its callback, or an earlier one,";
 }

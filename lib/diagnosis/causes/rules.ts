@@ -25,7 +25,10 @@ export function findCauses(
   const found = [...conditions].flatMap((find) =>
     [find(subject) ?? []].flat().sort((a, b) => a.atMs - b.atMs)
   );
-  for (const cause of found) cause.remedy ??= rules[cause.kind]!.remedy;
+  for (const cause of found) {
+    const { remedy } = rules[cause.kind]!;
+    if (remedy) cause.remedy = remedy;
+  }
   const hidden = found.flatMap(({ kind }) => rules[kind]!.hides);
   const causes = found.filter(({ kind }) => !hidden.includes(kind));
   // Bare operations add nothing to a cause that has its own.

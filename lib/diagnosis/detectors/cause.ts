@@ -111,6 +111,7 @@ export type Cause = ValueCause | StoreCause | PlainCause;
  * - `slow`: the reply came after the time limit.
  * - `no-line-break`: instead of a reply, the program printed `text` without a line break.
  * - `late-input`: the reply came only when the next input arrived, which is the third message.
+ * - `kept-callback`: a count included the callback of this RPC after `ms`. Its reply follows if it came before.
  * - `no-type`: the node crashed at this message, which has no `type`.
  * - `reused-id`: two different requests have the same `msg_id`.
  * - `rounded-id`: a duplicate id has the digits of a printed float.
@@ -124,29 +125,23 @@ export interface ProgramCause extends Evidence {
     | "slow"
     | "no-line-break"
     | "late-input"
+    | "kept-callback"
     | "no-type"
     | "reused-id"
     | "rounded-id"
     | "unsynced-read";
   text?: string;
   ms?: number;
+  /** Whether this very callback stayed. Otherwise one that was due earlier may have stayed instead. */
+  isCertain?: boolean;
 }
 
 /** A cause in a run of either engine. It `isUnrelated` if its messages don't concern the failed operations. */
-export type AnyCause = (Cause | ProgramCause | KeptCallback) & {
+export type AnyCause = (Cause | ProgramCause) & {
   isUnrelated?: boolean;
   /** Whether this run lacks the proof that it is the cause. */
   isFact?: boolean;
 };
-
-/** The messages are the RPC, and its reply if that came before the count. The operation is the count. */
-export interface KeptCallback extends Evidence {
-  kind: "kept-callback";
-  /** The RPC's age at the count, in ms. */
-  ageMs: number;
-  /** Whether the count proves that this callback stayed. Otherwise one that was due earlier may have stayed instead. */
-  isCertain: boolean;
-}
 
 /**
  * A change that removes a cause. A cause has one only if the trace shows that the

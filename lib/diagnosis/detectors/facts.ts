@@ -53,12 +53,9 @@ export function factsOf(
   const needsOwnIds = isId &&
     new Set(messages.map(({ src }) => src)).size > 1 &&
     !isRounded(first.result, history);
+  const isConflict = problem.kind === "not-linearizable";
   return {
-    kind: problem.kind === "not-linearizable"
-      ? "conflict"
-      : isId
-      ? "same-id"
-      : "operations",
+    kind: isConflict ? "conflict" : isId ? "same-id" : "operations",
     atMs: first.invokedAt,
     node: first.node,
     operations,

@@ -161,3 +161,24 @@ export function missingType({ table }: Subject): Found {
   const { dest, sentMs: atMs } = last;
   return { kind: "no-type", node: dest, atMs, messages: [last] };
 }
+
+/** Finds an RPC whose callback a node of the callback exercise has kept. */
+export function keptCallback({ problem, operations, table }: Subject): Found {
+  const { kind, keys = [] } = problem;
+  if (kind !== "kept-callback") return undefined;
+  const { node, invokedAt } = operations[0]!;
+  const rpc = table.internal.find((one) =>
+    one.src === node && one.body.msg_id === keys.at(-1)
+  );
+  if (rpc === undefined) return undefined;
+  const reply = table.at(rpc.reply);
+  return {
+    kind,
+    node,
+    atMs: rpc.sentMs,
+    messages: reply && reply.sentMs < invokedAt ? [rpc, reply] : [rpc],
+    operations,
+    ms: invokedAt - rpc.sentMs,
+    isCertain: keys.length === 1,
+  };
+}

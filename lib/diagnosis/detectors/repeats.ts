@@ -60,9 +60,9 @@ export function remedyForRepeats(
   if (spanMs < MIN_SPAN_MS || spanMs > 2 * everyMs * copies.length) {
     return undefined;
   }
-  const [, replyMs] = quartilesOf(
-    copies.map((one) => roundTripMs(one, table)),
-  );
+  const roundTripMs = ({ reply, sentMs }: TracedMessage) =>
+    (table.at(reply)?.arrivedMs ?? Infinity) - sentMs;
+  const [, replyMs] = quartilesOf(copies.map(roundTripMs));
   const isAnswered = replyMs < Infinity;
   if (isAnswered && everyMs <= replyMs) {
     return { kind: "wait-for-reply", node, everyMs, replyMs };
@@ -86,13 +86,6 @@ function mayBeForwarded(
       sentMs < one.arrivedMs + REACTION_MS && table.contentOf(one) === content
     )
   );
-}
-
-function roundTripMs(
-  { reply, sentMs }: TracedMessage,
-  table: MessageTable,
-): number {
-  return (table.at(reply)?.arrivedMs ?? Infinity) - sentMs;
 }
 
 /** Whether a failing `cas` rests on one old read. A `cas` that waits for a lock rests on none. */

@@ -2,6 +2,7 @@
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
+import { groupBy } from "../../util/group_by.ts";
 import { isSentDuring } from "../messages/links.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
 import { contains, isCollection } from "../messages/relevance.ts";
@@ -109,12 +110,12 @@ export class Stores {
     );
     // Keys that differ only in numbers or ids are a family, such as one key for each node.
     const ids = table.facts.nodes ?? [];
-    const families = new Map<string, Access[]>();
-    for (const one of this.#until(read)) {
-      const name = ids.reduce((key, id) => key.replaceAll(id, "n"), one.place)
-        .replace(/\d+/g, "");
-      if (!families.get(name)?.push(one)) families.set(name, [one]);
-    }
+    const familyOf = ({ place }: Access) =>
+      ids.reduce((key, id) => key.replaceAll(id, "n"), place).replace(
+        /\d+/g,
+        "",
+      );
+    const families = groupBy(this.#until(read), familyOf);
     const groups = [...families.values()].filter((group) => {
       const known = group.filter(({ request, reply }) =>
         request.src === read.node && reply.body["code"] !== preconditionFailed

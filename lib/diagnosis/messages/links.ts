@@ -49,9 +49,6 @@ export class Links {
   readonly #linker = new Linker<TracedMessage>();
   /** By receiver: the number of its last message. */
   readonly #received = new Map<string, number>();
-  readonly #byType = once(() =>
-    groupBy(this.internal, ({ body }) => body.type)
-  );
   readonly #operations = once(() => operationsOf(this));
   readonly #requests = once(() =>
     new Map([...this.#operations()].map(([one, { index }]) => [index, one]))
@@ -211,7 +208,8 @@ export class Links {
   }
 
   #typesWhere(holds: (all: TracedMessage[]) => boolean): Set<string> {
-    const types = [...this.#byType()].filter(([, all]) => holds(all));
+    const byType = groupBy(this.internal, ({ body }) => body.type);
+    const types = [...byType].filter(([, all]) => holds(all));
     return new Set(types.map(([type]) => type));
   }
 }

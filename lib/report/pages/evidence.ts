@@ -68,12 +68,11 @@ function faultsOf({ causedFaults }: TestResult, messages: Messages): Period[] {
   const [firstMs, lastMs] = [messages[0]!.sentMs, messages.at(-1)!.sentMs];
   const faults = plainFaults(causedFaults);
   // With latency, a partition can begin while a message is in flight.
-  const cutters = messages.filter(({ lost }) => lost === "partition").map((
-    one,
-  ) =>
+  const cut = messages.filter(({ lost }) => lost === "partition");
+  const cutters = cut.map(({ src, dest, sentMs }) =>
     faults.find((fault) =>
-      fault.kind === "partition" && one.sentMs <= fault.until &&
-      fault.drops?.[one.dest]?.includes(one.src)
+      fault.kind === "partition" && sentMs <= fault.until &&
+      fault.drops?.[dest]?.includes(src)
     )
   );
   return faults.flatMap((fault): Period | [] => {

@@ -3,6 +3,7 @@ import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Blame, Mark } from "../../diagnosis/analysis/pointers.ts";
 import type { Senders } from "../../diagnosis/analysis/source_lines.ts";
+import type { Envelope } from "../../diagnosis/messages/linker.ts";
 import { isClient } from "../../diagnosis/messages/message.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";
@@ -11,7 +12,6 @@ import { plainFaults, tableOf } from "../../runner/trace.ts";
 import type { NodeCommand } from "../../runtimes/runtime.ts";
 import type { Fault } from "../../sim/trace/fault.ts";
 import { parseExact, stringifyExact } from "../../util/exact_json.ts";
-import type { Envelope } from "../text/event_words.ts";
 import type { TimedLogs } from "./timed_logs.ts";
 
 export const MESSAGES_FILE = "messages.jsonl";

@@ -1,6 +1,6 @@
 /** The words for messages, log lines and faults. Timelines, `gyre show` and `gyre replay` share them. */
 import { stripVTControlCharacters } from "node:util";
-import { isReply } from "../../diagnosis/messages/linker.ts";
+import { type Envelope, isReply } from "../../diagnosis/messages/linker.ts";
 import { bodyText } from "../../diagnosis/words/evidence_lines.ts";
 import { MAX_LINE } from "../../diagnosis/words/phrases.ts";
 import type { TracedBody } from "../../sim/trace/event.ts";
@@ -31,12 +31,6 @@ const LIBRARY_ECHO =
  * "level" field.
  */
 const LEVEL = /\blevel\b/i;
-
-export interface Envelope {
-  src: string;
-  dest: string;
-  body: TracedBody;
-}
 
 /**
  * Removes control characters, so that a node's output can't manipulate the

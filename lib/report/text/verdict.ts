@@ -2,14 +2,15 @@
 import type { Figures } from "../../diagnosis/analysis/figures.ts";
 import { type LateRun, TOLERATED } from "../../diagnosis/analysis/lag.ts";
 import type { Stuck } from "../../diagnosis/analysis/stuck.ts";
-import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { gradeOf, type Summary } from "../../diagnosis/analysis/summary.ts";
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { gapText } from "../../diagnosis/words/gap_words.ts";
 import { noteLines } from "../../diagnosis/words/note.ts";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
+import { thousands } from "../../util/thousands.ts";
 import { NOT_CHECKED } from "../terminal/command_result.ts";
 import { limitLines } from "./limits_table.ts";
 import { lackLines, serviceLines } from "./traffic_lines.ts";
@@ -201,8 +202,7 @@ function latencyLines({ stableLatenciesMs: ms }: Figures): string[] {
 
 /** Says how late Gyre was. */
 function lagText({ share, longestMs, sent, planned }: LateRun): string {
-  const [ms, some, all] = [longestMs, sent, planned]
-    .map((number) => number.toLocaleString("en"));
+  const [ms, some, all] = [longestMs, sent, planned].map(thousands);
   const requests = share > TOLERATED.share && sent < planned
     ? `it sent only ${some} of ${all} requests, and `
     : "";
