@@ -26,6 +26,7 @@ const CONTENTS = [
   "playground/README.md",
   "bench/README.md",
   "bench/results",
+  "tests/gallery/README.md",
   "tests/verdicts/README.md",
 ];
 /** Matches the documents that become the index of their folder. */

@@ -62,7 +62,7 @@ function causesOf(result: TestResult, subject: Subject): AnyCause[] {
     const isUnrelated = concernsOthers(cause, subject);
     // Without its values, a storm can't be told from a circle.
     const isFact = isUnrelated ||
-      cause.kind === "storm" && subject.table.values.areHidden;
+      cause.kind === "storm" && subject.table.mayEncode(cause.messages[0]!);
     const remedy = isFact && cause.kind === "storm" ? undefined : cause.remedy;
     return { ...cause, remedy, isUnrelated, isFact };
   });

@@ -118,7 +118,7 @@ export class Listing {
     const { t, src, dest, arrived, lost, turn = 0, stack = -1 } = message;
     const place = this.#places[stack] ? `  [${this.#places[stack]}]` : "";
     const mark = this.#marks.find(({ m, label }) => m === message.m && label);
-    const notes = place + (mark ? `  <- ${mark.label}` : "");
+    const notes = place + (mark && !lost ? `  <- ${mark.label}` : "");
     const showsArrivals = this.#filter.follows(dest) && arrived.length > 0;
     for (const at of showsArrivals ? arrived : []) {
       const text = linked.label + gotText(message) + notes;

@@ -5,7 +5,6 @@ import type {
 } from "../diagnosis/analysis/source_lines.ts";
 import { isInternal, labelOf } from "../diagnosis/messages/message.ts";
 import { type Fault, MAX_SHOWN, type SentMessage } from "../runner/network.ts";
-import { tableOf } from "../runner/trace.ts";
 import type { Report, Stack } from "../runtimes/shared/observer.ts";
 import type { Place } from "../runtimes/shared/place.ts";
 import { groupBy } from "../util/group_by.ts";
@@ -43,9 +42,8 @@ export class SenderIndex {
     this.#stacks = printed.map(({ process, text }) =>
       written.get(process)?.get(text)?.pop()
     );
-    for (const { m, body } of tableOf(result).messages) {
-      const at = this.#messages[m]!.printed;
-      if (at !== undefined) this.#types[at] = labelOf(body);
+    for (const { printed: at, line } of this.#messages) {
+      if (at !== undefined) this.#types[at] = labelOf(JSON.parse(line).body);
     }
     const kept = this.#messages.flatMap(({ printed }) => printed ?? []);
     const rejected = result.faults.slice(0, 1).map((fault) =>

@@ -79,12 +79,6 @@ export class SetValues {
     );
   }
 
-  /** Whether clients have added values that the found fields don't account for. */
-  get areHidden(): boolean {
-    return !this.isClear ||
-      this.#requests.length > 0 && this.found.length === 0;
-  }
-
   /** Returns the position of a value among the added ones. */
   rankOf(value: unknown): number | undefined {
     if (!isCollection(value)) return this.#ranks[value as string];

@@ -76,6 +76,13 @@ export class MessageTable extends Links {
     );
   }
 
+  /** Whether a message may have a set's values in a form that Gyre can't read. */
+  mayEncode(message: TracedMessage): boolean {
+    const { isClear, found, firsts } = this.values;
+    const isUnread = !isClear || firsts.size > 0 && found.length === 0;
+    return isUnread && Object.keys(dataOf(message.body)).length > 0;
+  }
+
   /** Returns the first arrivals that brought a set's value from its client's node to a node. None if that is unclear. */
   routeTo(node: string, value: unknown): TracedMessage[] {
     const route: TracedMessage[] = [];
