@@ -70,7 +70,7 @@ export function playerPart(
     ? ` The player has only those from ${from} to ${to} s; the others would make this page too large.`
     : "";
   const total = thousands(diagnosis.counts.internal);
-  return `<p>The nodes sent ${total} messages, counting those with services.
+  return `<p>The nodes exchanged ${total} messages with each other and with services.
 Press Play to watch them, and the clients' requests and replies. Without latency, a message is shown for 40 ms.${leftOut}</p>
 <iframe id="player" title="Player" data-start-ms="${startMs}"></iframe>
 <script type="text/plain" id="player-page">${page}</script>
