@@ -37,7 +37,10 @@ export function wrongFigures(run: StoredRun): string[] {
   const claims: [RegExp, (...parts: string[]) => boolean][] = [
     [/(?<!seed )# of (?:all |the )?#/, (part, whole) => +part <= +whole],
     [/# ?%/, (share) => +share <= 100],
-    [/nodes sent # messages in/, (count) => +count === internal.length],
+    [
+      /nodes (?:sent|exchanged) # messages (?:in|with)/,
+      (count) => +count === internal.length,
+    ],
     [
       /# messages (?:each|per request)/,
       (ratio) => isRounded(ratio, internal.length / (requests || 1)),
