@@ -44,6 +44,7 @@ export class Links {
   readonly faults: TracedFault[] = [];
   /** The events "eof", "exit" and "unfinished" of programs. */
   readonly pipeEvents: TraceEvent[] = [];
+  readonly #nodes: ReadonlySet<string> | undefined;
   readonly #byNumber: TracedMessage[] = [];
   readonly #faultByNumber = new Map<number | undefined, TracedFault>();
   readonly #linker = new Linker<TracedMessage>();
@@ -67,6 +68,7 @@ export class Links {
 
   constructor(trace: Iterable<string | TraceEvent> = [], facts: RunFacts = {}) {
     this.facts = facts;
+    this.#nodes = facts.nodes && new Set(facts.nodes);
     this.history = facts.history ?? [];
     for (const event of trace) this.add(event);
   }
@@ -105,7 +107,7 @@ export class Links {
 
   roleOf(id: string): "client" | "node" | "service" {
     if (isClient(id)) return "client";
-    const isNode = this.facts.nodes?.includes(id) ?? !SERVICES.has(id);
+    const isNode = this.#nodes?.has(id) ?? !SERVICES.has(id);
     return isNode ? "node" : "service";
   }
 

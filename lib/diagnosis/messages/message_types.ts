@@ -41,23 +41,21 @@ export function typesOf(
 function valueCounter(
   { found, firsts }: SetValues,
 ): (messages: TracedMessage[]) => Partial<MessageType> {
-  const carried = new Map<TracedMessage, number[]>();
+  const carried: (number[] | undefined)[] = []; // by the number of the message
   for (const { cells } of found) {
     // Numbers that always come in pairs may be the ends of ranges.
     if (cells.every(({ parts }) => parts.length % 2 === 0)) continue;
-    for (const { message, parts } of cells) {
-      const others = carried.get(message);
-      carried.set(message, others ? [...new Set(others.concat(parts))] : parts);
+    for (const { message: { m }, parts } of cells) {
+      const others = carried[m];
+      carried[m] = others ? [...new Set(others.concat(parts))] : parts;
     }
   }
   const isStale = (one: TracedMessage) =>
     one.arrivals > 0 &&
-    !carried.get(one)?.some((rank) => firsts.get(one.dest)![rank] === one);
+    !carried[one.m]?.some((rank) => firsts.get(one.dest)![rank] === one);
   return (messages) => {
-    const values = messages.reduce(
-      (sum, one) => sum + (carried.get(one)?.length ?? 0),
-      0,
-    );
+    let values = 0;
+    for (const { m } of messages) values += carried[m]?.length ?? 0;
     return values > 0
       ? { values, nothingNew: messages.filter(isStale).length }
       : {};

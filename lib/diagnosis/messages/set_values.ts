@@ -81,6 +81,7 @@ export class SetValues {
 
   /** Returns the position of a value among the added ones. */
   rankOf(value: unknown): number | undefined {
+    if (typeof value === "number") return this.#ranks[value]; // the fast path
     if (!isCollection(value)) return this.#ranks[value as string];
     return this.#hasCollections ? this.#ranks[canonical(value)] : undefined;
   }
@@ -220,9 +221,8 @@ export class SetValues {
       );
       for (const entry of entries) {
         const { sentMs = Infinity } = this.#table.replyTo(entry) ?? {};
-        for (const value of entry.result as unknown[]) {
-          if (sinceMs[this.rankOf(value)!]! > sentMs) return false;
-        }
+        const isEarly = (one: unknown) => sinceMs[this.rankOf(one)!]! > sentMs;
+        if ((entry.result as unknown[]).some(isEarly)) return false;
       }
     }
     return true;
