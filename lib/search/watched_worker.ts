@@ -1,6 +1,6 @@
 /** A worker that runs tasks, and is stopped if one hangs. */
 import { moduleUrl } from "../util/installation.ts";
-import { startThread, type Thread } from "./threads.ts";
+import { startThread, type Thread } from "../process/worker_thread.ts";
 
 /** A message from a worker. */
 export type Answer =

@@ -5,7 +5,7 @@ import { requestCount, sizeText } from "../../report/text/short_run.ts";
 import type { LogLine } from "../../report/text/timeline.ts";
 import { type LogEntry, shrink, Simulation } from "../../sim/mod.ts";
 import { nextTurn } from "../../testing/macrotask.ts";
-import { joinParent } from "../threads.ts";
+import { joinParent } from "../../process/worker_thread.ts";
 import type { Answer } from "../watched_worker.ts";
 import { FLOOD, withFloodLimit } from "./flood_limit.ts";
 import { beating, followed } from "./followed_node.ts";

@@ -4,7 +4,7 @@ import { MachineError } from "../../process/machine.ts";
 import { openMachine } from "../../process/open_machine.ts";
 import { playRun } from "./play_run.ts";
 import type { Answer } from "../watched_worker.ts";
-import { joinParent } from "../threads.ts";
+import { joinParent } from "../../process/worker_thread.ts";
 import { packed, type Task } from "./tasks.ts";
 
 /** The shortest time between two signs of life, in ms. */
