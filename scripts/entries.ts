@@ -9,6 +9,7 @@ export const ENTRIES: readonly string[] = [
   "commands/challenges/stated/shell_words",
   "report/pages/formatter",
   "report/terminal/safe_console",
+  "runner/fail_fast/worker",
   "search/programs/worker",
   "search/nodes/translate",
   "search/nodes/worker",

@@ -128,6 +128,7 @@ async function prepare(
       "Windows can't pause a process: remove pause from --nemesis",
     );
   }
+  test.failFast = failsFast(request);
   const hasLimits = limitsOf(challenge, test) !== undefined;
   return {
     options: {
@@ -142,6 +143,16 @@ async function prepare(
     count: command.testCount,
     errorGrade: "failed",
   };
+}
+
+/** Scripts expect a whole run. They use `-w`, `--json` or the name `maelstrom`. */
+function failsFast(
+  { challenge, parsed: { given, values } }: Request<typeof TEST.flags>,
+): boolean {
+  const asked = given.findLast((name) => name.endsWith("fail-fast"));
+  if (asked !== undefined) return asked === "fail-fast";
+  return challenge !== undefined && !given.includes("workload") &&
+    !values.json && !isNamedMaelstrom();
 }
 
 function warningsOf(command: TestCommand, args: readonly string[]): string[] {
@@ -228,7 +239,10 @@ async function run(
   const step = await linesStep(directory, ended, {
     args: `test ${withSeed(grading.args, summary)}`,
     play(options, machine, watch) {
-      const repeat = new TestRun(options, machine, { print() {} });
+      const failFast = result.stoppedEarly ?? false;
+      const repeat = new TestRun({ ...options, failFast }, machine, {
+        print() {},
+      });
       watch(repeat);
       return repeat.run();
     },

@@ -225,6 +225,15 @@ const FLAGS = {
       "let hints and stuck nodes fail the test, although Maelstrom accepts them",
     traits: ["neutral", "needs-challenge"],
   },
+  "fail-fast": {
+    help:
+      "stop soon after a failure is certain (default for a challenge, except with -w or --json)",
+    traits: ["neutral", "only-test"],
+  },
+  "no-fail-fast": {
+    help: "run to the end, even if a failure is certain",
+    traits: ["neutral", "only-test"],
+  },
   json: {
     help: "print results.json in one line, instead of the verdict",
     traits: ["neutral"],

@@ -71,6 +71,17 @@ export interface TestWorkload extends Workload {
   keepsClient(entry: HistoryEntry): boolean;
   /** Whether a random idle client sends the next request. By default, clients take turns. */
   picksClientsAtRandom?: boolean;
+  /** Whether later replies or requests could remove a failure that `check` has found in the start of a history. */
+  isProvisional?(finding: Finding, history: readonly HistoryEntry[]): boolean;
+  /** Whether `check` can prove nothing before the final requests. */
+  checksOnlyFinalReads?: boolean;
+  /**
+   * The time that `check` takes for an operation, relative to that for logs and
+   * transactions. A cheaper check runs more often during a test.
+   *
+   * @default {1}
+   */
+  checkCost?: number;
   /** Checks more than Maelstrom does. Called after `check`, with the same history. */
   checkMore?(history: readonly HistoryEntry[]): Finding[];
   /** Says what a valid history shows, such as "all 7 ids are different". */

@@ -7,13 +7,10 @@ import {
 } from "../checkers/history.ts";
 import { checkSucceeded } from "../checkers/succeeded.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
-import { isComplete } from "./load.ts";
+import { isComplete, isOpen } from "./load.ts";
 
 /** The largest history that is searched for hints, in elements: it takes about a second. */
 const MAX_HINT_SIZE = 1_000_000;
-
-/** The checks that miss values until the final reads have returned them. */
-const NEED_FINAL_READS: readonly string[] = ["set", "unseen"];
 
 /** The check whose finding repeats the first wrong output of a node. */
 export const OUTPUT_CHECK = "output";
@@ -45,12 +42,40 @@ export function checkHistory(
 export function provenFailures(
   workload: TestWorkload,
   history: readonly HistoryEntry[],
+  availability: number | undefined,
 ): Finding[] {
   if (history.length === 0) return [];
-  return workload.check(history).filter(({ outcome, check, kind }) =>
-    outcome === "fail" && !NEED_FINAL_READS.includes(check) &&
-    !(check === "callbacks" && kind === "missing-values") // the RPC may still come
+  const ended = history.filter((entry) => !isOpen(entry));
+  const proven = [
+    ...workload.check(history).filter((finding) =>
+      finding.outcome === "fail" && !workload.isProvisional?.(finding, history)
+    ),
+    // Enough later successes would meet any lower demand.
+    ...availability === 1 ? [checkAvailability(ended, availability)] : [],
+  ].filter(({ outcome }) => outcome === "fail");
+  // If all requests of its type were refused, that says more than the first refusal.
+  const refusals = checkSucceeded(ended).filter(({ operations = [] }) =>
+    proven.some((one) =>
+      one.kind === "unavailable" && one.operations![0] === operations[0]
+    )
   );
+  return [...proven, ...refusals.map(asInMaelstrom)];
+}
+
+/**
+ * Whether a test may stop, because the start of its history proves a failure. A
+ * missing reply isn't enough: the rest of the test shows whether the node is stuck.
+ */
+export function isCertainFailure(
+  workload: TestWorkload,
+  history: readonly HistoryEntry[],
+  availability: number | undefined,
+): boolean {
+  const isAnswered = (number: number) =>
+    !history.find(({ index }) => index === number)!.unanswered;
+  return provenFailures(workload, history, availability).some((
+    { operations: [first] = [] },
+  ) => first !== undefined && isAnswered(first));
 }
 
 /**

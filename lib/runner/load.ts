@@ -35,6 +35,11 @@ export function isComplete(history: readonly HistoryEntry[]): boolean {
   return history.every(({ result }) => result !== NOT_KEPT);
 }
 
+/** Whether a client still waits for the reply to an operation. */
+export function isOpen({ completedAt, error }: HistoryEntry): boolean {
+  return completedAt === Infinity && error === undefined;
+}
+
 /** A client, and the node that it sends all requests to. */
 interface Worker {
   client: Client;
@@ -289,8 +294,7 @@ export class Load {
   }
 
   #recorded(entry: HistoryEntry): void {
-    const isNew = entry.completedAt === Infinity && entry.error === undefined;
-    if (isNew) return void this.history.push(entry);
+    if (isOpen(entry)) return void this.history.push(entry);
     if (entry.status !== "ok" && !this.#context.workload.keepsClient(entry)) {
       const id = clientOf(entry);
       this.#workers.find(({ client }) => client.id === id)!.fatal = entry;

@@ -34,6 +34,8 @@ export interface TestOptions extends WorkloadOptions, Caveats {
   date?: string | undefined;
   /** The requests and faults. Without it, `rate` and `nemesis` choose them. */
   script?: Script | undefined;
+  /** Whether the test stops soon after its history proves a failure. */
+  failFast?: boolean;
   /** Whether stuck nodes are ended without being asked for their stacks, which takes time. */
   skipsStacks?: boolean;
   /** Whether requests that never got a reply are sent again at the end. The test fails if one hangs again. */

@@ -18,6 +18,8 @@ export interface TestResult {
   outcome: "valid" | "invalid" | "unknown" | "failed";
   /** The reason why the test ended early. */
   failure: string | undefined;
+  /** Whether the test left out requests, because its failure was certain. */
+  stoppedEarly?: true | undefined;
   /** The results of the workload's checks, or the failure of the set-up. */
   findings: readonly Finding[];
   /** The problems that only checks stricter than Maelstrom's found. */

@@ -14,6 +14,7 @@ import {
   OUTPUT_CHECK,
   provenFailures,
 } from "./conclusion.ts";
+import { watchForFailure } from "./fail_fast/watch.ts";
 import { findFlood, tooManyText } from "./flood.ts";
 import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
@@ -30,6 +31,9 @@ import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure, startNodes } from "./set_up.ts";
 import { silentNodes } from "./threads/evidence.ts";
 import { unansweredOf } from "./unanswered.ts";
+
+/** A test goes on for this long after its failure is certain, in ms, because a crash or an error may follow that explains it. */
+const AFTERMATH_MS = 500;
 
 /** A test can't go on; the message says why. */
 class TestFailure extends Error {}
@@ -97,6 +101,10 @@ export class TestRun {
   /** Ends the measurement of Gyre's own delays in all phases. */
   #endLag: (() => Lag) | undefined;
   #recoveredUs: number | undefined;
+  /** Resolves when the test may stop, because it will fail anyway. */
+  readonly #certain = deferred<true>();
+  #endWatch: (() => void) | undefined;
+  #stoppedEarly: true | undefined;
 
   /** @param machine Runs the program. The test closes it. */
   constructor(options: TestOptions, machine: Machine, output: TestOutput) {
@@ -248,10 +256,7 @@ export class TestRun {
     } catch (error) {
       if (error instanceof NoVerdict) {
         const { message: failure } = error;
-        const proven = error instanceof CutShort
-          ? this.#wrongOutput() ??
-            provenFailures(this.#workload, this.#load.history)
-          : [];
+        const proven = error instanceof CutShort ? this.#proven() : [];
         const result = this.#result(proven, failure);
         const outcome = result.findings.length > 0 ? "invalid" : "unknown";
         return { ...result, outcome, failure };
@@ -267,8 +272,22 @@ export class TestRun {
 
   #check(): Finding[] {
     const { history } = this.#load;
+    if (!this.#stoppedEarly) {
+      return this.#wrongOutput() ??
+        checkHistory(this.#workload, history, this.#options.availability);
+    }
+    const proven = this.#proven();
+    if (proven.length > 0) return proven;
+    // A search for a linearization may reach its limit in the longer history.
+    throw new NoVerdict(
+      "the test was stopped for a failure that its final check can't confirm: add --no-fail-fast",
+    );
+  }
+
+  #proven(): Finding[] {
+    const { history } = this.#load;
     return this.#wrongOutput() ??
-      checkHistory(this.#workload, history, this.#options.availability);
+      provenFailures(this.#workload, history, this.#options.availability);
   }
 
   /** Wrong output fails a workload of Gyre's own. The history then lacks replies, so it isn't checked. */
@@ -296,11 +315,11 @@ export class TestRun {
     this.#nemesis.start();
     this.#load.start();
     const endLag = this.#options.pace ? undefined : watchLag(this.#time);
+    if (this.#options.failFast) this.#watchForFailure();
     const allIgnored = nodeIds.map((node) => this.#network.whenIgnored(node));
-    await Promise.race([
-      this.#time.sleep(timeLimitMs),
-      Promise.all(allIgnored),
-    ]);
+    await this.#unlessCertain(
+      Promise.race([this.#time.sleep(timeLimitMs), Promise.all(allIgnored)]),
+    );
     this.#loadMs = this.progress.nowMs;
     this.#lag = endLag?.();
     // A partition lasts while clients wait for their last replies.
@@ -308,6 +327,28 @@ export class TestRun {
     this.#nemesis.heal();
     if (this.#workload.final !== undefined) await this.#finish();
     return ofSamples;
+  }
+
+  #watchForFailure(): void {
+    const time = this.#time;
+    const test = {
+      time,
+      workload: this.#workload,
+      history: this.#load.history,
+      messageCount: () => this.#messages.count,
+    };
+    this.#endWatch = watchForFailure(this.#options, test, async () => {
+      await time.sleep(AFTERMATH_MS);
+      this.#certain.resolve(true);
+    });
+  }
+
+  /** Waits for the end of a phase, unless the test may stop first. */
+  async #unlessCertain(phase: Promise<unknown>): Promise<void> {
+    this.#stoppedEarly ??= await Promise.race([
+      this.#certain.promise,
+      phase.then(() => undefined),
+    ]);
   }
 
   /** Starts all nodes. Once all have answered `init`, each gets the workload's own request. */
@@ -359,8 +400,8 @@ export class TestRun {
       ? 0
       : this.#workload.recoveryMs ?? this.#options.recoveryMs;
     this.#recoveredUs = this.#time.nowUs() + ms * 1000;
-    await this.#time.sleep(ms);
-    await this.#load.finish();
+    await this.#unlessCertain(this.#time.sleep(ms));
+    if (!this.#stoppedEarly) await this.#load.finish();
   }
 
   /**
@@ -442,6 +483,7 @@ export class TestRun {
       ...lack
         ? { outcome: "unknown", failure: lack, findings: [] }
         : { outcome, failure, findings },
+      stoppedEarly: this.#stoppedEarly,
       hints: outcome === "valid" ? findHints(this.#workload, history) : [],
       heldBack: this.#processes.heldBack,
       faults: this.#faults,
@@ -494,6 +536,7 @@ export class TestRun {
   }
 
   async #stop(): Promise<void> {
+    this.#endWatch?.();
     this.#time.stop();
     await this.#processes.stop();
   }

@@ -61,6 +61,8 @@ export interface Summary {
   passed: boolean;
   /** The reason why the test ended early. */
   failure: string | undefined;
+  /** Whether the test left out requests, because its failure was certain. */
+  stoppedEarly?: true | undefined;
   findings: readonly Finding[];
   /** The thread switch that triggers the failure, if `gyre sim` found one. */
   threadSwitch?: TestResult["threadSwitch"];
@@ -115,7 +117,7 @@ export function summaryOf(
   const checked = isValid ? official : undefined;
   // A short run has too few requests for meaningful figures, so lag doesn't
   // matter.
-  const late = result.isShort
+  const late = result.isShort || result.stoppedEarly
     ? undefined
     : lateRunOf(result, options, wasFree, isValid && isSet);
   const limits = checked ? checkLimits(figures, checked, late) : [];
@@ -132,6 +134,7 @@ export function summaryOf(
     verdict: result.outcome,
     passed: passesChecks && missed.length === 0,
     failure: result.failure,
+    stoppedEarly: result.stoppedEarly,
     findings: result.findings,
     threadSwitch: result.threadSwitch,
     rejectedOutput: result.faults.slice(0, MAX_REJECTED),

@@ -214,6 +214,12 @@ export function callbacksTest(
       ...checkCallbacks(history, rpcs),
       ...checkProof(history, rpcs, nodeIds),
     ],
+    // An RPC that has not reached its target may still come, and counts may include it.
+    isProvisional: ({ kind }, history) =>
+      kind !== "unavailable" && kind !== "no-progress" &&
+      history.some(({ f, index, status }) =>
+        f === "fire" && status !== "fail" && !rpcs.has(index)
+      ),
     summary: (history) =>
       `both sample cases match, the counts were right for ${
         plural(acknowledged(history, "fire"), "RPC")

@@ -38,6 +38,7 @@ export function echoTest(): TestWorkload {
     // No request is garbled here, so no error code excuses a refusal.
     check: (history) =>
       echoWorkload.check(history.map(({ code: _, ...entry }) => entry)),
+    checkCost: 0.2,
     summary(history) {
       const count = acknowledged(history);
       return count === 1

@@ -64,6 +64,8 @@ export function setTest(
     },
     hasStableLatencies: true,
     check: checkLastReads,
+    checksOnlyFinalReads: true,
+    isProvisional: () => true,
     checkMore: (history) => checkSet(history, { ownWrites: true }),
     missingEvidence: (history) =>
       acknowledged(history, "add") === 0 ? "no-write" : undefined,

@@ -184,6 +184,7 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
         .filter(({ check }) => !STRICTER.includes(check)),
       ...checkPolls(history),
     ],
+    isProvisional: ({ check }) => check === "unseen",
     checkMore: (
       history,
     ) => [...checkOffsetsSmall(history), ...checkLogs(history)],

@@ -47,6 +47,7 @@ export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
       repeated: [{ f: "read" }],
     },
     check: checkFinalSums,
+    checksOnlyFinalReads: true,
     checkMore: (history) => checkCounter(history, { ownWrites: true }),
     missingEvidence: (history) =>
       history.some(({ value, status }) => value && status === "ok")

@@ -24,6 +24,7 @@ export function uniqueIdsTest(): TestWorkload {
   return {
     ...uniqueIdsWorkload,
     keepsClient: () => true,
+    checkCost: 0.2,
     checkMore: checkIdsComparable,
     missingEvidence: (history) =>
       acknowledged(history) === 1 ? "one-id" : undefined,

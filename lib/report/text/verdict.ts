@@ -25,6 +25,9 @@ const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
 /** The maximum number of stuck nodes that are named. */
 const MAX_STUCK = 5;
 
+const STOPPED_EARLY =
+  "The test stopped early, because its failure was certain. --no-fail-fast runs it to the end.";
+
 const PARTIAL_LATENCIES =
   "These latencies count only successful reads. They don't show that all nodes got the messages.";
 
@@ -44,7 +47,8 @@ export function verdictLines(
   const notes = noteLines(diagnosis.notes);
   const end = challengeNotes(summary);
   if (summary.verdict !== "valid") {
-    const costs = summary.failure ? [] : [cost, ...lateLines(summary)];
+    const remarks = summary.stoppedEarly ? [STOPPED_EARLY] : lateLines(summary);
+    const costs = summary.failure ? [] : [cost, ...remarks];
     const problems = diagnosis.problems.map((line) => `  ${line}`);
     return [`${headline}.`, ...problems, ...notes, ...costs, ...end];
   }
