@@ -1,26 +1,28 @@
 /** Runs `gyre test`, `gyre sim` or `gyre leaks` for the challenges of a command line. */
-import { CHALLENGES } from "../maelstrom/challenges.ts";
 import { type Flags, runCommand } from "../util/command_line.ts";
 import { unlessInterrupted } from "./build.ts";
 import {
-  leadingChallenges,
   malformedChallenges,
   misplacedChallenge,
-  requestOf,
-  unknownChallenge,
 } from "./challenges/arguments.ts";
 import { type ChallengeCommand, EXIT_CODES } from "./challenges/command.ts";
 import { runOne } from "./challenges/run_one.ts";
 import { runTable } from "./challenges/run_table.ts";
+import { selectionOf } from "./challenges/selection.ts";
 
 /** Returns the exit code of the worst result. */
 export function eachChallenge<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
-  args: readonly string[],
+  typed: readonly string[],
 ): Promise<number> {
   const { line, exitCodes = EXIT_CODES } = command;
-  const known = command.ids ?? [...CHALLENGES.keys()];
-  const running = runCommand(line, args, async (parsed) => {
+  const running = runCommand(line, typed, async (given) => {
+    const selection = selectionOf(command, given, typed);
+    const { parsed, args, table } = selection;
+    if (command.watch && parsed.values["watch"]) {
+      await command.watch(parsed, typed);
+      return exitCodes.interrupted;
+    }
     const misplaced = misplacedChallenge(parsed, args);
     if (misplaced !== undefined) {
       console.error(
@@ -33,15 +35,10 @@ export function eachChallenge<T extends Flags, Options>(
         `${line.name}: ${malformed} is no challenge, so it is an argument for the program. Write all, or a list such as 3a 3b 3c`,
       );
     }
-    const named = leadingChallenges(parsed, args);
-    if (named.length < 2 && named[0] !== "all") {
-      const request = requestOf(parsed, args, command.passesNumbersOn);
-      return exitCodes[await runOne(command, request)];
-    }
-    const wrong = named.find((id) => id !== "all" && !known.includes(id));
-    if (wrong !== undefined) throw unknownChallenge(wrong, known);
-    const ids = new Set(named.flatMap((id) => id === "all" ? known : id));
-    return exitCodes[await runTable(command, [...ids], parsed, args)];
+    const grade = table
+      ? await runTable(command, selection, table)
+      : await runOne(command, selection);
+    return exitCodes[grade];
   });
   return unlessInterrupted(running, exitCodes.interrupted);
 }

@@ -38,11 +38,11 @@ export async function linesStep(
   directory: string,
   test: EndedTest,
   repeater: Repeater,
-  { isRow, signal }: RunContext,
+  { isPrinted, signal }: RunContext,
 ): Promise<Pick<TaskResult<never>, "addLines" | "forLines">> {
   const { options: { bin, named }, stored: { diagnosis } } = test;
   if (!named || signal.aborted || !diagnosis.needsLines) return {};
-  if (!isRow) {
+  if (isPrinted) {
     return {
       addLines: (context) => addLines(directory, test, repeater, context),
     };

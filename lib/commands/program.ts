@@ -79,7 +79,7 @@ function commandFor(
 ): Program {
   if (bin === undefined || bin === "") {
     throw new UsageError(
-      "--bin is missing: name the program that runs a node, or its source, such as --bin .",
+      "--bin is empty: name the program that runs a node, or its source, such as --bin .",
     );
   }
   // Resolve symbolic links as Maelstrom does, so that a wrapper script finds

@@ -1,72 +1,33 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
-import { join, parse } from "node:path";
+import { parse } from "node:path";
 import process from "node:process";
-import {
-  type Grading,
-  limitsOf,
-  shadeOf,
-} from "../diagnosis/analysis/summary.ts";
-import { diagnose } from "../diagnosis/diagnose.ts";
-import { leadOf } from "../inspect/lead.ts";
+import { limitsOf } from "../diagnosis/analysis/summary.ts";
 import { CHALLENGES } from "../maelstrom/challenges.ts";
-import { staysFree } from "../process/capacity.ts";
-import type { Machine } from "../process/machine.ts";
 import { lackOfNative } from "../process/native/open.ts";
-import { openMachine } from "../process/open_machine.ts";
 import { isWebAssembly } from "../process/program_file.ts";
 import { system } from "../process/system/system.ts";
-import { type Invocation, invocationOf } from "../report/pages/first_screen.ts";
-import { saveTest } from "../report/store/save.ts";
-import { createStore, isDiskFull, lastRun } from "../report/store/store.ts";
-import { countFrom, TimedLogs } from "../report/store/timed_logs.ts";
-import { withStore } from "../report/terminal/command_result.ts";
+import { invocationOf } from "../report/pages/first_screen.ts";
 import { maelstromLines } from "../report/terminal/maelstrom_lines.ts";
-import { progressText } from "../report/terminal/progress.ts";
-import {
-  shortVerdict,
-  uncheckedLines,
-  verdictLines,
-} from "../report/text/verdict.ts";
-import type { TestOptions } from "../runner/options.ts";
-import type { TestResult } from "../runner/result.ts";
-import { TestRun } from "../runner/run.ts";
-import { mayBeDelay } from "../search/delays.ts";
+import { sourceAt } from "../runtimes/source.ts";
 import { type Flags, givenValues, UsageError } from "../util/command_line.ts";
-import { onAbort } from "../util/on_abort.ts";
 import { quoted } from "../util/shell.ts";
-import { withSeed } from "./challenges/arguments.ts";
+import { withFlags } from "./challenges/arguments.ts";
 import type {
   ChallengeCommand,
   Request,
-  RunContext,
   Task,
-  TaskResult,
   Workshop,
 } from "./challenges/command.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
-import { linesStep } from "./lines_step.ts";
 import { TEST } from "./test_flags.ts";
-import { randomSeed, type TestCommand, testCommandOf } from "./test_options.ts";
-import { canShrink, simArguments } from "./test_to_sim.ts";
+import { type TestCommand, testCommandOf } from "./test_options.ts";
+import { type GradedTest, runTest } from "./test_run.ts";
+import { simArguments } from "./test_to_sim.ts";
 import { typedCommand } from "./typed_command.ts";
-
-/** The time between updates of the progress line, in ms. */
-const PROGRESS_MS = 200;
-/**
- * With more messages than this, explaining and storing a run can take over a
- * second.
- */
-const MANY_MESSAGES = 50_000;
-
-/** A test whose program is built. */
-interface GradedTest {
-  test: TestCommand["options"];
-  grading: Grading;
-  /** The arguments of `gyre sim` for the same test. */
-  sim: readonly string[];
-  invocation: Invocation;
-}
+import { joinRound, record, type Round } from "./watch/round.ts";
+import { programsAmong } from "./watch/sources.ts";
+import { watch } from "./watch/watch.ts";
 
 export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
   line: TEST,
@@ -81,14 +42,23 @@ export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
   },
   passesNumbersOn: true,
   prepare,
-  run,
+  run: runTest,
 };
 
 /** Runs `gyre test`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
   const gyre = typedCommand(self.typed, process);
   const closingLines = isNamedMaelstrom() ? maelstromLines : undefined;
-  return eachChallenge({ ...TEST_COMMAND, gyre, closingLines }, args);
+  const round = joinRound();
+  return eachChallenge<typeof TEST.flags, GradedTest>({
+    ...TEST_COMMAND,
+    line: TEST,
+    gyre,
+    closingLines,
+    round,
+    prepare: (request, workshop) => prepare(request, workshop, round),
+    watch: ({ values }, typed) => watch(self, values, typed),
+  }, args);
 }
 
 /**
@@ -102,9 +72,20 @@ function isNamedMaelstrom(): boolean {
 }
 
 async function prepare(
-  request: Request<typeof TEST.flags>,
+  typed: Request<typeof TEST.flags>,
   { warn, build, gyre }: Workshop,
+  round?: Round,
 ): Promise<Task<GradedTest>> {
+  const { values } = typed.parsed;
+  if (values["real-time"] && values["virtual-time"]) {
+    throw new UsageError("use --real-time or --virtual-time, not both");
+  }
+  const triesVirtualTime = round !== undefined && !values["real-time"] &&
+    !values["virtual-time"] && await hasVirtualTime(values.bin!, warn);
+  const request = triesVirtualTime
+    ? withFlags(TEST, typed, ["--virtual-time"])
+    : typed;
+  record(round, { kind: "program", path: values.bin! });
   const { parsed, args } = request;
   const invocation = invocationOf(gyre, parsed.values.bin, parsed.values.env);
   if (parsed.values.date !== undefined && !parsed.values["virtual-time"]) {
@@ -113,6 +94,9 @@ async function prepare(
   const command = testCommandOf(givenValues(parsed), request);
   const { source, options: test, challenge, strict } = command;
   for (const text of warningsOf(command, args)) warn(text);
+  for (const path of programsAmong(test.args)) {
+    record(round, { kind: "program", path });
+  }
   if (source) {
     test.bin = await build(source, test.pace ? "virtual-time" : "real-time");
     const lack = test.pace && source.compiler.wasmCommand &&
@@ -136,6 +120,8 @@ async function prepare(
       grading: { args, challenge, strict },
       sim: simArguments(request, test),
       invocation,
+      round,
+      triesVirtualTime,
     },
     test,
     needs: test.pace ? "core" : hasLimits ? "machine" : "cpu-time",
@@ -143,6 +129,21 @@ async function prepare(
     count: command.testCount,
     errorGrade: "failed",
   };
+}
+
+/** Says whether virtual time can run a program on this system. */
+async function hasVirtualTime(
+  bin: string,
+  warn: Workshop["warn"],
+): Promise<boolean> {
+  const isPortable = sourceAt(bin)?.compiler.wasmCommand || isWebAssembly(bin);
+  const lack = isPortable ? undefined : await lackOfNative();
+  warn(
+    lack
+      ? `running in real time, as ${lack.reason}.`
+      : "running in virtual time. For real time, add --real-time",
+  );
+  return lack === undefined;
 }
 
 /** Scripts expect a whole run. They use `-w`, `--json` or the name `maelstrom`. */
@@ -183,115 +184,4 @@ function defaultWorkloadText(
   }
   const meant = [id!, ...args.toSpliced(at, 1)].map(quoted).join(" ");
   return `as in Maelstrom, ${id} is an argument for the program, and the workload is ${options.workload}. For challenge ${id}, run: gyre test ${meant}`;
-}
-
-async function run(
-  { test, grading, sim, invocation }: GradedTest,
-  context: RunContext,
-): Promise<TaskResult<GradedTest>> {
-  const start = performance.now();
-  const options = { ...test, seed: test.seed ?? randomSeed() };
-  const hasLimits = limitsOf(grading.challenge, options) !== undefined;
-  const isFree = async () => hasLimits && !options.pace && await staysFree();
-  const wasFreeBefore = await isFree();
-  const machine = await openMachine({ ...options, core: context.core });
-  const { directory, shown } = createStore(options.workload);
-  const logs = new TimedLogs();
-  const result = await play(options, machine, directory, logs, context);
-  if (result.messages.length > MANY_MESSAGES) context.blocks?.();
-  countFrom(result, logs.lines);
-  const ms = performance.now() - start;
-  const wasFree = wasFreeBefore && await isFree();
-  const summary = diagnose(result, options, { ...grading, wasFree }, ms);
-  const lines = verdictLines(summary, options.nodeIds, lastRun(summary));
-  const { program, gyre } = invocation;
-  const stored = { kind: "test" as const, program, ...summary, text: lines };
-  const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
-  const grade = context.signal.aborted
-    ? "interrupted"
-    : summary.diagnosis.grade;
-  const lead = summary.passed || grade === "interrupted" ? undefined : {
-    ...leadOf(result, options, summary, logs),
-    // Name the run's own directory, because running the suggested search
-    // would replace store/latest.
-    ...canShrink(result, options) && { sim, run: directory },
-  };
-  const repeat = `${gyre} test ${withSeed(grading.args, summary)}`;
-  const ended = { stored, result, options, logs, invocation, repeat, lead };
-  const verdict = await withStore({
-    grade,
-    shade: shadeOf(summary),
-    summary: shortVerdict(summary),
-    unchecked: uncheckedLines(summary)[0],
-    lines,
-    json: stored,
-    repeat: `add --seed ${options.seed}${date}`,
-    nodeError: summary.diagnosis.nodeError,
-    lead,
-  }, async () => {
-    await saveTest(directory, ended);
-    return context.isRow ? directory : shown();
-  });
-  const isDoubtful = !options.pace && grade !== "interrupted" &&
-    (summary.passed
-      ? result.history.some(({ unanswered }) => unanswered)
-      : mayBeDelay(result, options));
-  const step = await linesStep(directory, ended, {
-    args: `test ${withSeed(grading.args, summary)}`,
-    play(options, machine, watch) {
-      const failFast = result.stoppedEarly ?? false;
-      const repeat = new TestRun({ ...options, failFast }, machine, {
-        print() {},
-      });
-      watch(repeat);
-      return repeat.run();
-    },
-    grade: (repeat) => diagnose(repeat, options, grading, 0),
-    jsonWith: (stored) => stored,
-  }, context);
-  return {
-    ...verdict,
-    ...step,
-    ...isDoubtful && { retry: { test: options, grading, sim, invocation } },
-  };
-}
-
-/** Runs a test and shows its progress, until it ends or the user interrupts. */
-async function play(
-  options: TestOptions,
-  machine: Machine,
-  directory: string,
-  logs: TimedLogs,
-  { note, progress, started, signal }: RunContext,
-): Promise<TestResult> {
-  const test = new TestRun(options, machine, {
-    logDirectory: join(process.cwd(), directory, "node-logs"),
-    print: note,
-    onLogError(node, error) {
-      const reason = isDiskFull(error) ? "the disk is full" : error.message;
-      note(
-        `${TEST.name}: the rest of the log of ${node} is not stored: ${reason}`,
-      );
-    },
-    onLog(node, text) {
-      logs.add({ atMs: machine.time.nowUs() / 1000, node, text });
-      if (options.logStderr) note(`${node}: ${text}`);
-    },
-  });
-  const timer = setInterval(() => {
-    if (test.progress.nowMs > 0) started();
-    progress(progressText(test.progress, options.timeLimitMs));
-  }, PROGRESS_MS);
-  const stopListening = onAbort(signal, () => test.cutShort("interrupted"));
-  try {
-    const result = await test.run();
-    // After Ctrl-C, keep only the first messages, so that the run is stored
-    // quickly.
-    return signal.aborted
-      ? { ...result, messages: result.messages.slice(0, MANY_MESSAGES) }
-      : result;
-  } finally {
-    clearInterval(timer);
-    stopListening();
-  }
 }

@@ -62,7 +62,7 @@ const FLAGS = {
   bin: {
     value: "PROGRAM",
     help:
-      `the program that runs a node, its source in ${compiledLanguages()}, or the folder of a project or of several solutions; it gets ARGUMENTS`,
+      `the program that runs a node, its source in ${compiledLanguages()}, or the folder of a project or of several solutions; it gets ARGUMENTS (default: the program in gyre.json, or else .)`,
     traits: ["neutral"],
   },
   env: {
@@ -71,6 +71,16 @@ const FLAGS = {
     parse: variable,
     repeat: "all",
     traits: ["neutral", "needs-bin"],
+  },
+  save: {
+    help:
+      "record each challenge's program, options, variables and arguments in gyre.json",
+    traits: ["neutral", "only-test"],
+  },
+  watch: {
+    help:
+      "test again after each change of the source, in virtual time where that works",
+    traits: ["neutral", "only-test"],
   },
   "node-count": {
     value: "N",
@@ -213,6 +223,10 @@ const FLAGS = {
       "run the same test in simulated time: it skips idle waits, and a seed repeats it exactly",
     traits: ["neutral", "needs-bin", "ignored-by-sim"],
   },
+  "real-time": {
+    help: "with --watch, don't use virtual time",
+    traits: ["neutral"],
+  },
   date: {
     value: "YYYY-MM-DD",
     help:
@@ -280,13 +294,15 @@ export const TEST: CommandLine<typeof FLAGS> = {
   about:
     "Starts several processes of a program, sends them requests, and checks their replies. The options and exit codes are those of maelstrom test.",
   usage: [
-    "CHALLENGE… --bin PROGRAM [options] [-- ARGUMENTS]",
+    "CHALLENGE… [--bin PROGRAM] [options] [-- ARGUMENTS]",
+    "[all] [options]",
     "all --bin FOLDER [options]",
-    "-w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS]",
+    "-w WORKLOAD [--bin PROGRAM] [options] [-- ARGUMENTS]",
   ],
   flags: FLAGS,
   notes: [
     challengesHelp(),
+    "Without --bin and without a challenge, Gyre tests all challenges of gyre.json, or else all that it finds in this folder. The command line overrides that file.",
     "Several challenges, or all, run side by side, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
   ],
   positionals: true,

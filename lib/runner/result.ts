@@ -20,6 +20,8 @@ export interface TestResult {
   failure: string | undefined;
   /** Whether the test left out requests, because its failure was certain. */
   stoppedEarly?: true | undefined;
+  /** Whether a node did something that works only in real time. */
+  needsRealTime?: boolean;
   /** The results of the workload's checks, or the failure of the set-up. */
   findings: readonly Finding[];
   /** The problems that only checks stricter than Maelstrom's found. */

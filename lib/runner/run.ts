@@ -96,6 +96,8 @@ export class TestRun {
   #startUs = 0;
   /** The record ends at the message that proves a flood, although the nodes take a moment to stop. */
   #isFlooded = false;
+  /** Whether a node did something that can't be simulated. An endless loop counts, too. */
+  #isUnsupported = false;
   #loadMs = 0;
   #lag: Lag | undefined;
   /** Ends the measurement of Gyre's own delays in all phases. */
@@ -121,7 +123,10 @@ export class TestRun {
       machine,
       network: this.#network,
       failed: (text) => this.cancel(text),
-      unsupported: (text) => this.abandon(text),
+      unsupported: (text) => {
+        this.#isUnsupported = true;
+        this.abandon(text);
+      },
     });
     this.#load = new Load(options, {
       time: this.#time,
@@ -483,6 +488,8 @@ export class TestRun {
       ...lack
         ? { outcome: "unknown", failure: lack, findings: [] }
         : { outcome, failure, findings },
+      needsRealTime: Boolean(lack) ||
+        this.#isUnsupported && this.#processes.threads.looping === undefined,
       stoppedEarly: this.#stoppedEarly,
       hints: outcome === "valid" ? findHints(this.#workload, history) : [],
       heldBack: this.#processes.heldBack,

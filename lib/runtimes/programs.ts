@@ -8,7 +8,7 @@ import { executablesIn } from "./executables.ts";
 import { OTHER_SCRIPT } from "./other_interpreter.ts";
 import type { Projects } from "./runtime.ts";
 import { all } from "./runtimes.ts";
-import { filesIn, textOf } from "./shared/folders.ts";
+import { filesIn, isInside, textOf } from "./shared/folders.ts";
 
 /** Folders with other people's code, or with output. `demo` has Maelstrom's own nodes. */
 const SKIPPED =
@@ -159,10 +159,6 @@ function withExecutables(found: Found[], folder: string): Found[] {
       isDeclared,
     })),
   ];
-}
-
-function isInside(folder: string, path: string): boolean {
-  return !relative(folder, path).startsWith("..");
 }
 
 function projectsAmong(

@@ -89,8 +89,9 @@ Deno.test("all challenges before the options run, and the worst result counts", 
     "1 --bin x",
   ]);
   assertEquals(await called("1 7 --bin x"), [254]);
-  assertEquals(await called("1 2 -w kafka"), [0, "1 2 -w kafka"]);
-  assertEquals(await called("all -w kafka"), [0, "all -w kafka"]);
+  for (const line of ["1 2 -w kafka --bin x", "all -w kafka --bin x"]) {
+    assertEquals(await called(line), [0, line]);
+  }
   assertEquals((await runs("all --bin x")).calls.length, CHALLENGES.size);
   match((await runs("3a-3c --bin x")).stderr, /3a-3c is no challenge/);
 });
@@ -118,11 +119,18 @@ test("a repository has a row for each challenge, then the details of failures", 
     ]);
     match(stdout[7]!, /^4 unclear: name one of .*4-cas.*4-crdt/);
     assertEquals(
-      stdout.slice(CHALLENGES.size).filter((line) => line !== ""),
+      stdout.slice(CHALLENGES.size).filter((line) => line !== "")
+        .map((line) => line.replaceAll('"', "")), // Windows quotes a temporary folder
       [
         "12 of 14 challenges were not tested.",
         ...["== 2", "--bin: it can't be built", "undefined: x"],
         ...["== 3c", "invalid", "about 3c", "== 1", "about 1"],
+        "First record the rows that ran in gyre.json:",
+        " gyre test all --bin DIR --save",
+        "Then choose one program for each row that is undecided or wrong:",
+        " gyre test 4 --bin DIR/4-cas --save",
+        " gyre test 4 --bin DIR/4-crdt --save",
+        " gyre test CHALLENGE --bin PROGRAM --save",
       ],
     );
     assertStringIncludes(stderr, "Not run: DIR/tool");

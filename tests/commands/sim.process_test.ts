@@ -537,7 +537,7 @@ test("sim: an invalid option prints one line that names it and exits with 2", as
       "'crash': separate faults by commas, without spaces",
     ],
     [["--nodes", "0"], "--nodes must be a whole number from 1 to 100, not '0'"],
-    [["3c"], "--bin is missing"],
+    [["3c", "--bin="], "--bin is empty"],
     [["--latency", "5"], "--latency needs a challenge or --bin"],
     [["--timing", "5"], "--timing needs --bin"],
     [["9", "--node", "x.ts"], "there is no challenge '9'"],
@@ -613,7 +613,7 @@ test("sim: an invalid option prints one line that names it and exits with 2", as
 test("sim: --help prints the usage", async () => {
   const { code, stdout } = await sim("--help");
   assertEquals(code, 0);
-  assertStringIncludes(stdout, "Usage: gyre sim CHALLENGE… --bin PROGRAM");
+  assertStringIncludes(stdout, "Usage: gyre sim CHALLENGE… [--bin PROGRAM]");
   assertEquals((await sim("--bin", "--help")).stdout, stdout);
 });
 

@@ -8,6 +8,7 @@ import {
 } from "../../lib/commands/challenges/table.ts";
 import { examiner } from "../../lib/runner/knowledge.ts";
 import type { Reaction } from "../../lib/runner/reaction.ts";
+import { NO_PROGRAM } from "../../lib/commands/challenges/unsolved.ts";
 import { gyre } from "../inspect/runs.ts";
 import { outcome } from "../support/outcome.ts";
 import { test } from "../support/permissions.ts";
@@ -191,10 +192,11 @@ test("unsolved: only rows that the user has not named are left out, and a usage 
     );
     assertEquals((await gyre("all --env MODE=none")).code, 2);
     const { stdout } = await gyre("all");
-    assertEquals(stdout.match(/usage: MODE|-- ARGUMENTS/g), [
+    assertEquals(stdout.match(/usage: MODE|NAME=VALUE/g), [
       "usage: MODE",
-      "-- ARGUMENTS",
+      "NAME=VALUE",
     ]);
+    match(stdout, /test 6c --bin main.js --save "?--"? ARGUMENTS$/m);
     match((await gyre("1")).stdout, /usage: MODE[^]*-- ARGUMENTS/);
   }));
 
@@ -246,4 +248,29 @@ Deno.test("a table fits the terminal, with the details of one failure and the li
     tableLines(rows, { columns: 80, storeDetails: () => undefined }),
     tableLines(rows),
   );
+});
+
+Deno.test("on a terminal, a table comes last, with folded rows and its totals", () => {
+  const ran = (id: string, grade: "valid" | "invalid" | "unknown") => ({
+    id,
+    program: "p",
+    result: { grade, summary: grade, lines: [grade] },
+  });
+  const rows: EndedRow[] = [
+    ran("1", "valid"),
+    { id: "2", ...NO_PROGRAM },
+    ran("3a", "invalid"),
+    ran("3b", "unknown"),
+    ...["4", "5a", "5b"].map((id) => ({ id, ...NO_PROGRAM })),
+  ];
+  const lines = tableLines(rows, { isTerminal: true, notes: ["a note"] });
+  assertEquals(lines.join("\n").split("\n").filter(Boolean), [
+    ...["== 3a", "invalid", "== 3b", "unknown", "a note"],
+    "1   p   valid",
+    "2   no program",
+    "3a  p   invalid",
+    "3b  p   unknown",
+    "4, 5a, 5b  no program",
+    "7 challenges: 1 passed, 1 failed, 1 without a verdict, 4 not tested.",
+  ]);
 });

@@ -156,7 +156,7 @@ test("invalid arguments cause one error line and exit code 254", async () => {
   };
   const shell = posix ? "sh" : "cmd";
   const cases: [args: string[], text: string][] = [
-    [[], "--bin is missing"],
+    [["--bin="], "--bin is empty"],
     [["--bin", join(directory, "none")], "does not exist"],
     [["--bin", directory], "is unclear: name one of"],
     [["--bin", shell, "node.sh"], `instead of ${shell}: --bin ./SCRIPT`],

@@ -16,7 +16,8 @@ export async function testProgram(
 ) {
   const args = line.split(" ");
   const command = testCommand(args);
-  const options = { ...command.options, seed: 1 };
+  const failFast = args.includes("--fail-fast");
+  const options = { ...command.options, seed: 1, failFast };
   const machine = fakeMachine(program);
   const run = new TestRun(options, machine, { print() {} });
   if (interruptMs !== undefined) {

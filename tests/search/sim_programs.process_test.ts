@@ -149,7 +149,7 @@ test("sim --bin: an interruption ends the search, or reports the smallest run so
 test("sim --bin: wrong arguments are named", () => {
   for (
     const [line, message] of [
-      ["4", "--bin is missing"],
+      ["4 --bin=", "--bin is empty"],
       ["--bin BIN", "name a challenge or a workload"],
       ["4 --bin BIN --node a.ts", "--bin or --node"],
       ["4 --bin BIN --log-stderr", "--log-stderr is only for gyre test"],

@@ -6,7 +6,10 @@ import { CHALLENGES, workloadOf } from "../../maelstrom/challenges.ts";
 import type { NodeCommand } from "../../runtimes/runtime.ts";
 import {
   type Arguments,
+  type CommandLine,
   type Flags,
+  givenValues,
+  parseFlags,
   UsageError,
 } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
@@ -14,6 +17,11 @@ import type { Request } from "./command.ts";
 
 /** Matches anything that looks like a challenge id, such as "3c". */
 export const CHALLENGE = /^\d[a-z]?$/i;
+
+/** Whether a word is "all", or looks like a challenge id. */
+export function isChallengeWord(word: string): boolean {
+  return word === "all" || CHALLENGE.test(word);
+}
 
 /**
  * Reads a command line with at most one challenge, which may come before or
@@ -102,11 +110,14 @@ export function requestFor<T extends Flags>(
   };
 }
 
+/** The arguments and variables of a program. */
+export type Start = Partial<Pick<NodeCommand, "args" | "env">>;
+
 /** Returns a request whose `--bin` names another program. The user's own arguments and variables take precedence. */
 export function withProgram<T extends Flags>(
   request: Request<T>,
   bin: string,
-  stated: Partial<Pick<NodeCommand, "args" | "env">> = {},
+  stated: Start = {},
 ): Request<T> {
   const { parsed, args } = request;
   if (!parsed.given.includes("bin")) return request;
@@ -137,6 +148,39 @@ export function withProgram<T extends Flags>(
   };
 }
 
+/** Returns a request with further flags, which the user has not given. */
+export function withFlags<T extends Flags>(
+  line: CommandLine<T>,
+  request: Request<T>,
+  flags: readonly string[],
+): Request<T> {
+  const { parsed, args } = request;
+  const added = parseFlags(line, flags) as Arguments<T>;
+  return {
+    ...request,
+    parsed: {
+      ...parsed,
+      given: [...parsed.given, ...added.given],
+      values: { ...parsed.values, ...givenValues(added) },
+    },
+    args: withArguments(args, flags),
+  };
+}
+
+/** Adds arguments before those for the program. */
+export function withArguments(
+  args: readonly string[],
+  added: readonly string[],
+): string[] {
+  return args.toSpliced([...args, "--"].indexOf("--"), 0, ...added);
+}
+
+/** Removes a flag without a value, unless it is for the program. */
+export function withoutSwitch(args: readonly string[], flag: string): string[] {
+  const end = [...args, "--"].indexOf("--");
+  return args.filter((arg, i) => i >= end || arg !== flag);
+}
+
 /** Returns arguments for a shell. It adds a seed and a date that they lack, before the program's arguments. */
 export function withSeed(
   args: readonly string[],
@@ -146,8 +190,7 @@ export function withSeed(
   const given = args.slice(0, end).map((word) => word.split("=")[0]);
   const added = Object.entries({ "--seed": seed, "--date": date })
     .filter(([flag, value]) => value !== undefined && !given.includes(flag));
-  return args.toSpliced(end, 0, ...added.flat().map(String)).map(quoted)
-    .join(" ");
+  return withArguments(args, added.flat().map(String)).map(quoted).join(" ");
 }
 
 export function envFlags(env: NodeCommand["env"] = {}): string[] {

@@ -12,6 +12,7 @@ import type {
 import type { TestOptions } from "../../runner/options.ts";
 import type { Arguments, CommandLine, Flags } from "../../util/command_line.ts";
 import type { Build } from "../build.ts";
+import type { Round } from "../watch/round.ts";
 
 /** The part of a command line that concerns one challenge and one program. */
 export interface Request<T extends Flags> {
@@ -53,6 +54,8 @@ export interface RunContext {
    * `store/latest`, because other rows replace that link.
    */
   isRow: boolean;
+  /** Whether its whole verdict is printed at once, with the lines of the user's code. */
+  isPrinted?: boolean;
   /**
    * Call this after the nodes have exited if seconds of synchronous work
    * follow. `signal` can't fire during that work, so Gyre stops intercepting
@@ -135,6 +138,12 @@ export interface ChallengeCommand<T extends Flags, Options> {
   ids?: readonly string[];
   /** Whether a bare number after the options goes to the program, as in Maelstrom. */
   passesNumbersOn?: boolean;
+  /** Whether a command line without `--bin` needs a program. By default, each does. */
+  needsBin?(parsed: Arguments<T>): boolean;
+  /** Runs the command with `--watch`, until the user interrupts. */
+  watch?(parsed: Arguments<T>, typed: readonly string[]): Promise<void>;
+  /** The round of a watch that this command runs. */
+  round?: Round | undefined;
   /** @throws {UsageError} An argument is wrong, or the program can't be built. */
   prepare(request: Request<T>, workshop: Workshop): Promise<Task<Options>>;
   run(options: Options, context: RunContext): Promise<TaskResult<Options>>;

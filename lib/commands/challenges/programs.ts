@@ -78,7 +78,11 @@ export async function withProgramFor<Task>(
   if (program === undefined) {
     if (candidates.length === 0) throw noneNamed(bin, [id], files);
     throw new ProgramError(
-      `the program for challenge ${id} is unclear: ${adviceOn(picked)}`,
+      `the program for challenge ${id} is unclear: ${
+        adviceOn(picked)
+      }. To record your choice:\n  gyre test ${id} --bin ${
+        quoted(candidates[0]!)
+      } --save`,
     );
   }
   if (program !== bin) warn(`the program for challenge ${id} is ${program}`);
@@ -138,20 +142,25 @@ export interface Programs {
  *
  * @param named The challenges as the user has typed them, possibly with "all".
  * @param command The command as the user types it, for an example in an error.
- * @throws {UsageError} No challenge has a program.
+ * @param hasOthers Whether the table has further rows, whose programs are known.
+ * @throws {UsageError} No row has a program.
  */
 export async function programsFor(
   ids: readonly string[],
   named: readonly string[],
   bin: string,
   command?: string,
+  hasOthers = false,
 ): Promise<Programs> {
+  if (ids.length === 0) return { picks: [], others: [] };
   const found = programsIn(bin);
   const files = withNames(found, bin);
   const warn = (text: string) => console.error(`${command ?? "gyre"}: ${text}`);
   const picks = await picksFor(ids, named, bin, found, warn);
   const offered = picks.flatMap(({ candidates }) => candidates);
-  if (offered.length === 0) throw noneNamed(bin, ids, files, command);
+  if (offered.length === 0 && !hasOthers) {
+    throw noneNamed(bin, ids, files, command);
+  }
   const unsolved = ids.filter((_, i) => picks[i]!.candidates.length === 0);
   const others = files.filter((file) =>
     !offered.includes(file.path) &&
@@ -270,6 +279,11 @@ function isRunnable({ kind }: NamedFile): boolean {
   return kind === "program" || kind === "script";
 }
 
+/** Whether a path names a folder that is a program itself. */
+export function isProgramFolder(bin: string): boolean {
+  return isProgram(withNames(programsIn(bin), bin));
+}
+
 /** Whether a folder is a program itself, as a Go package or a crate can be. */
 function isProgram(files: readonly NamedFile[]): boolean {
   const [own, second] = programsOf(files).filter(({ isAtTop }) => isAtTop);
@@ -293,7 +307,9 @@ function noneNamed(
     !one.isTool && !one.ignoresInput && one.numbers.length === 0
   );
   const example = command && likely
-    ? `. For example:\n  ${command} ${ids[0]} --bin ${quoted(likely.path)}`
+    ? `. For example:\n  ${command} ${ids[0]} --bin ${quoted(likely.path)}${
+      command === "gyre test" ? " --save" : ""
+    }`
     : "";
   return new ProgramError(
     `no program in ${bin} is named after ${which}: ${advice}${example}`,

@@ -1,5 +1,6 @@
 /** Runs a command for one challenge or workload, and prints its verdict. */
 import process from "node:process";
+import { storeSizeLines } from "../../report/store/size.ts";
 import {
   detailsLines,
   type Grade,
@@ -11,47 +12,74 @@ import type { Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { builder } from "../build.ts";
 import { interruptibly } from "../../process/system/interrupt.ts";
+import { save, savedFlags } from "../saved/requests.ts";
 import { attempt } from "./attempt.ts";
 import type {
   ChallengeCommand,
-  Request,
   RunContext,
   Task,
   TaskResult,
 } from "./command.ts";
+import { requestOf, type Start, withFlags, withProgram } from "./arguments.ts";
 import { withProgramFor } from "./programs.ts";
-import { withProgram } from "./arguments.ts";
+import type { Selection } from "./selection.ts";
+import { programText } from "./table.ts";
 
 /** Returns the grade of the last run. */
 export async function runOne<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
-  request: Request<T>,
+  selection: Selection<T>,
 ): Promise<Grade> {
-  const task = await prepare(command, request);
-  const isJson = Boolean(request.parsed.values["json"]);
+  const task = await prepare(command, selection);
+  const isJson = Boolean(selection.parsed.values["json"]);
+  const { grade } = await runAndPrint(command, task, { isJson, isRow: false });
+  for (const line of storeSizeLines()) console.error(line);
+  return grade;
+}
+
+/** Runs a task as often as it asks for, and prints each verdict. Returns the last result. */
+export async function runAndPrint<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  task: Task<Options>,
+  { isJson, isRow }: { isJson: boolean; isRow: boolean },
+): Promise<TaskResult<Options>> {
   for (let left = task.count ?? 1;; left--) {
     const result = await withContext(
       task,
-      (context) => attempt(command, task, context),
+      (context) => attempt(command, task, { ...context, isRow }),
     );
     await print(command, task, result, isJson);
-    if (result.grade !== "valid" || left === 1) return result.grade;
+    if (result.grade !== "valid" || left === 1) return result;
   }
 }
 
-function prepare<T extends Flags, Options>(
+async function prepare<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
-  request: Request<T>,
+  { parsed, args, saved, programs }: Selection<T>,
 ): Promise<Task<Options>> {
-  const warn = (text: string) => console.error(`${command.line.name}: ${text}`);
-  const workshop = { warn, build: builder(), gyre: command.gyre ?? "gyre" };
-  return withProgramFor(
-    request.challenge,
-    String(request.parsed.values["bin"] ?? ""),
-    (program, stated) =>
-      command.prepare(withProgram(request, program, stated), workshop),
-    warn,
-  );
+  const { line, passesNumbersOn, gyre = "gyre" } = command;
+  const warn = (text: string) => console.error(`${line.name}: ${text}`);
+  const workshop = { warn, build: builder(), gyre };
+  const typed = requestOf(parsed, args, passesNumbersOn);
+  const id = typed.challenge ?? "";
+  const options = savedFlags(line, parsed, saved.entries.get(id));
+  const request = withFlags(line, typed, options);
+  const prepareWith = async (program: string, start?: Start) => {
+    const complete = withProgram(request, program, start);
+    const task = await command.prepare(complete, workshop);
+    if (parsed.values["save"]) warn(save(saved, [complete]));
+    return task;
+  };
+  const entry = programs.get(id);
+  const bin = String(parsed.values["bin"] ?? "");
+  if (entry || options.length > 0) {
+    const program = entry?.bin ?? bin;
+    const text = programText({ program, saved: entry, options });
+    warn(`with ${saved.path}, challenge ${id} is ${text}`);
+  }
+  return entry
+    ? await prepareWith(entry.bin, entry)
+    : await withProgramFor(typed.challenge, bin, prepareWith, warn);
 }
 
 /** Runs a step that shows its progress, and that the user can interrupt. */
@@ -64,6 +92,7 @@ function withContext<Result>(
     step({
       signal,
       isRow: false,
+      isPrinted: true,
       note: (line) => status.note(line),
       progress: (text) => status.show(text),
       started() {},

@@ -1,31 +1,28 @@
 /** Runs a command for several challenges, and prints their table. */
-import process from "node:process";
 import { capacityOfMachine, usableCores } from "../../process/capacity.ts";
-import type {
-  CommandResult,
-  Grade,
-} from "../../report/terminal/command_result.ts";
-import { saveTable } from "../../report/store/tables.ts";
-import { paintFor } from "../../report/terminal/verdict_colour.ts";
+import { interruptibly } from "../../process/system/interrupt.ts";
+import { type Grade, NOT_RUN } from "../../report/terminal/command_result.ts";
 import {
   ProgramError,
   UnbuiltProgram,
   UnreadyProgram,
 } from "../../runtimes/shared/toolchain.ts";
-import type { Arguments, Flags } from "../../util/command_line.ts";
-import { builder } from "../build.ts";
-import { quoted } from "../../util/shell.ts";
+import type { CommandLine, Flags } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
-import { interruptibly } from "../../process/system/interrupt.ts";
+import { builder } from "../build.ts";
+import { save, savedFlags } from "../saved/requests.ts";
+import { requestFor, withFlags, withProgram } from "./arguments.ts";
 import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
 import type { Picked } from "./pick_program.ts";
+import { printTable } from "./print_table.ts";
 import { adviceOn, programsFor } from "./programs.ts";
 import { RowThreads } from "./row_threads.ts";
 import { runRows } from "./rows.ts";
-import { type EndedRow, jsonOf, type Row, tableLines } from "./table.ts";
-import { dropUnsolved, NO_PROGRAM } from "./unsolved.ts";
+import { runAndPrint } from "./run_one.ts";
+import type { Selection, Table } from "./selection.ts";
+import { type EndedRow, jsonOf, type Row } from "./table.ts";
 import { viewOf } from "./table_view.ts";
-import { leadingChallenges, requestFor, withProgram } from "./arguments.ts";
+import { dropUnsolved, NO_PROGRAM } from "./unsolved.ts";
 
 /** The grades from the best to the worst. */
 const RANKS: readonly Grade[] = [
@@ -38,44 +35,50 @@ const RANKS: readonly Grade[] = [
 ];
 const STOPPING =
   "Stopping the nodes, and storing their runs. Press Ctrl-C again to skip that.";
-const NOT_RUN: CommandResult = {
-  grade: "interrupted",
-  summary: "no verdict: interrupted",
-  lines: [],
-};
 
 /** Returns the worst grade. */
 export async function runTable<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
-  ids: readonly string[],
-  parsed: Arguments<T>,
-  args: readonly string[],
+  selection: Selection<T>,
+  table: Table,
 ): Promise<Grade> {
+  const { line, round } = command;
+  const { parsed, args, saved } = selection;
   const { values } = parsed;
-  const named = leadingChallenges(parsed, args);
   const bin = String(values["bin"] ?? values["node"] ?? "");
-  const { picks, others } = await programsFor(
-    ids,
-    named,
-    bin,
-    command.line.name,
-  );
-  const rows = ids.map((id, i) => rowOf(id, picks[i]!, named.includes(id)));
-  const requestOf = ({ id, program, stated }: Row) =>
-    withProgram(requestFor(id, parsed, args), program!, stated);
-  const tasks = await prepareRows(command, rows, requestOf, bin);
+  const { rows, others } = await rowsOf(line, selection, table, bin);
+  const requestOf = (row: Row) =>
+    withProgram(
+      withFlags(line, requestFor(row.id, parsed, args), row.options!),
+      row.program!,
+      row.stated ?? row.saved,
+    );
+  const prepare = preparer(command, requestOf, bin);
+  const failed = rows.filter(({ id }) => round?.failed.includes(id));
+  // The user waits for this verdict and its lines, so no other build comes first.
+  const first = values["json"] ? [] : failed.slice(0, 1);
+  for (const [row, task] of await prepare(first)) {
+    const layout = { isJson: false, isRow: true };
+    row.result = await runAndPrint(command, task, layout);
+    row.isPrinted = true;
+  }
+  const tasks = await prepare([...new Set([...failed, ...rows])]);
   const view = viewOf(rows);
   const printJson = values["json"] ? jsonPrinter(rows) : () => {};
   try {
     await interruptibly(async (signal) => {
       onAbort(signal, () => view.print(() => console.error(STOPPING)));
       await dropUnsolved(tasks, signal);
+      if (values["save"] && !signal.aborted) {
+        const text = save(saved, [...tasks.keys()].map(requestOf));
+        console.error(`${line.name}: ${text}`);
+      }
       await runRows(tasks, {
         command,
         signal,
         view,
         onEnded: () => view.print(printJson),
-        threads: new RowThreads(command.line.name),
+        threads: new RowThreads(line.name),
         machine: () => ({
           capacity: capacityOfMachine(),
           cores: usableCores(),
@@ -89,26 +92,38 @@ export async function runTable<T extends Flags, Options>(
   const ended = rows.map((row): EndedRow =>
     Object.assign(row, { result: row.result ?? NOT_RUN })
   );
-  if (values["json"]) printJson();
-  else {
-    console.error("");
-    const paint = paintFor(process.stdout, process.env);
-    const { gyre } = command;
-    // Another run could end differently, even with the same seed.
-    const storeDetails = () => {
-      const file = gyre && saveTable(tableLines(ended, { gyre }));
-      return file && `${gyre} show ${quoted(file)}`;
-    };
-    const short = !values["verbose"] &&
-      { storeDetails, columns: process.stdout.columns || undefined };
-    console.log(tableLines(ended, { gyre, paint, ...short }).join("\n"));
-  }
+  printJson();
   const unused = others.filter((path) =>
     !rows.some(({ program }) => program === path)
   );
-  if (unused.length > 0) console.error(`\nNot run: ${unused.join(", ")}`);
+  printTable(command, selection, table, ended, unused);
   const grades = ended.flatMap((row) => row.isOptional ? [] : row.result.grade);
   return RANKS.findLast((grade) => grades.includes(grade)) ?? "valid";
+}
+
+/** Returns the rows, and the programs that none of them may use. Gyre guesses only where `gyre.json` has no program. */
+async function rowsOf<T extends Flags>(
+  line: CommandLine<T>,
+  { parsed, saved: file, programs }: Selection<T>,
+  { ids, named }: Table,
+  bin: string,
+): Promise<{ rows: Row[]; others: string[] }> {
+  const open = ids.filter((id) => !programs.has(id));
+  const { picks, others } = await programsFor(
+    open,
+    named,
+    bin,
+    line.name,
+    open.length < ids.length,
+  );
+  const rows = ids.map((id): Row => {
+    const saved = programs.get(id);
+    const row = saved
+      ? { id, program: saved.bin, saved }
+      : rowOf(id, picks[open.indexOf(id)]!, named.includes(id));
+    return { ...row, options: savedFlags(line, parsed, file.entries.get(id)) };
+  });
+  return { rows, others };
 }
 
 /**
@@ -149,16 +164,15 @@ function rowOf(
 }
 
 /**
- * Builds all programs before the first one runs, because a compiler would slow
- * the runs down. If a program can't be built or started, its row gets a result
+ * Returns a function that builds the programs of some rows. That precedes their
+ * runs, because a compiler would slow those down. If a program can't be built or started, its row gets a result
  * immediately instead of a task.
  */
-async function prepareRows<T extends Flags, Options>(
+function preparer<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
-  rows: readonly Row[],
   requestOf: (row: Row) => Request<T>,
   bin: string,
-): Promise<Map<Row, Task<Options>>> {
+): (rows: readonly Row[]) => Promise<Map<Row, Task<Options>>> {
   const warnings = new Set<string>();
   const workshop: Workshop = {
     build: builder(),
@@ -168,43 +182,46 @@ async function prepareRows<T extends Flags, Options>(
       warnings.add(text);
     },
   };
-  const tasks = new Map<Row, Task<Options>>();
-  /** The first row that needs each command. */
   const unready = new Map<string, Row>();
-  for (const row of rows.filter(({ result }) => !result)) {
-    try {
-      tasks.set(row, await command.prepare(requestOf(row), workshop));
-    } catch (error) {
-      const isUnbuilt = error instanceof UnbuiltProgram;
-      const isPicked = row.program !== bin;
-      if (!(error instanceof ProgramError && (isUnbuilt || isPicked))) {
-        throw error;
+  return async (rows) => {
+    const tasks = new Map<Row, Task<Options>>();
+    for (const row of rows.filter(({ result }) => !result)) {
+      try {
+        tasks.set(row, await command.prepare(requestOf(row), workshop));
+      } catch (error) {
+        const isPicked = row.program !== bin || row.saved !== undefined;
+        const isOwn = isPicked || error instanceof UnbuiltProgram;
+        if (!(error instanceof ProgramError && isOwn)) throw error;
+        Object.assign(
+          row,
+          row.isGuess ? NO_PROGRAM : notStarted(row, error, unready),
+        );
       }
-      if (row.isGuess) {
-        Object.assign(row, NO_PROGRAM);
-        continue;
-      }
-      row.verdict = "not-started";
-      if (error instanceof UnreadyProgram) {
-        const first = unready.get(error.step);
-        if (!first) unready.set(error.step, row);
-        row.result = first
-          ? { ...first.result!, summary: `needs the same as ${first.id}` }
-          : {
-            grade: "unknown",
-            summary: `needs ${error.lack}`,
-            lines: [error.step],
-          };
-        continue;
-      }
-      row.result = {
-        grade: "failed",
-        summary: isUnbuilt ? "doesn't build" : "can't start",
-        lines: [error.message, ...isUnbuilt ? error.output.split("\n") : []],
-      };
     }
+    return tasks;
+  };
+}
+
+/** @param unready The first row that needs each command. This may add to it. */
+function notStarted(
+  row: Row,
+  error: ProgramError,
+  unready: Map<string, Row>,
+): Pick<Row, "verdict" | "result"> {
+  const verdict = "not-started";
+  if (error instanceof UnreadyProgram) {
+    const first = unready.get(error.step);
+    if (!first) unready.set(error.step, row);
+    const summary = `needs ${first ? `the same as ${first.id}` : error.lack}`;
+    return {
+      verdict,
+      result: { grade: "unknown", summary, lines: [error.step] },
+    };
   }
-  return tasks;
+  const isUnbuilt = error instanceof UnbuiltProgram;
+  const summary = isUnbuilt ? "doesn't build" : "can't start";
+  const lines = [error.message, ...isUnbuilt ? error.output.split("\n") : []];
+  return { verdict, result: { grade: "failed", summary, lines } };
 }
 
 /** Returns a function that prints the rows that have ended since its last call, in the table's order. */

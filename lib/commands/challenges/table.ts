@@ -12,6 +12,7 @@ import { groupBy } from "../../util/group_by.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
 import { quoted } from "../../util/shell.ts";
+import type { Entry } from "../saved/entry.ts";
 import type { Stated } from "./pick_program.ts";
 
 /** The number of lines that longer details keep at their start and at their end. */
@@ -22,6 +23,10 @@ export interface Row {
   id: string;
   program: string | undefined;
   stated?: Stated | undefined;
+  /** The entry of `gyre.json` that has its program. */
+  saved?: Entry | undefined;
+  /** The flags that it gets from that file. */
+  options?: readonly string[];
   /** Whether the user hasn't named the challenge, and its program is not its own. */
   mayBeUnsolved?: boolean | undefined;
   /** Whether its program may not even be a node. */
@@ -53,6 +58,10 @@ export interface Row {
     | "not-implemented"
     | "no-reply";
   candidates?: readonly string[];
+  /** Whether its program has only printed its usage. */
+  needsArguments?: boolean;
+  /** Whether its details were printed when it ended. */
+  isPrinted?: boolean;
 }
 
 export type EndedRow = Row & { result: CommandResult };
@@ -63,24 +72,43 @@ export function labelsOf(rows: readonly Row[], columns = Infinity): string[] {
   const maxWidth = Math.floor(columns * 0.6);
   const cells = rows.map((row) =>
     row.program === undefined
-      ? [row.id]
+      ? [`${row.id}  `]
       : [row.id, `${cut(programText(row), maxWidth)}   `]
   );
   return alignColumns(cells, { gap: "", widths: [4], keepsPadding: true });
 }
 
-/** Describes a row's program, with the arguments, variables and place of the command that states it. */
+/** Describes a row's program with its variables, arguments and saved options, and the place of the command that states it. */
 export function programText(
-  { program = "", stated }: Pick<Row, "program" | "stated">,
+  { program = "", stated, saved, options = [] }: Pick<
+    Row,
+    "program" | "stated" | "saved" | "options"
+  >,
 ): string {
-  if (stated === undefined) return plainText(program);
-  const { args, env = {}, origin: { file, line } } = stated;
+  const { args = [], env = {} } = stated ?? saved ?? {};
   const variables = Object.entries(env).map(([name, value = ""]) =>
     `${name}=${quoted(value)}`
   );
+  const remarks = [
+    ...stated ? [`${stated.origin.file}:${stated.origin.line}`] : [],
+    ...options.length > 0 ? [options.map(quoted).join(" ")] : [],
+  ].map((text) => `(${text})`);
   return plainText(
-    [...variables, program, ...args.map(quoted), `(${file}:${line})`].join(" "),
+    [...variables, program, ...args.map(quoted), ...remarks].join(" "),
   );
+}
+
+/** Merges neighbouring rows that have no program. */
+export function folded<R extends Row>(rows: readonly R[]): R[] {
+  const merged: R[] = [];
+  for (const row of rows) {
+    const last = merged.at(-1);
+    const isAlike = row.verdict === "no-program" &&
+      last?.verdict === row.verdict && last.isOptional === row.isOptional;
+    if (!isAlike) merged.push(row);
+    else merged[merged.length - 1] = { ...row, id: `${last.id}, ${row.id}` };
+  }
+  return merged;
 }
 
 export function summaryOfRow(row: EndedRow): string {
@@ -101,15 +129,34 @@ export interface TableLayout {
   columns?: number | undefined;
   /** Stores all details, and returns the command that prints them. Without a command, they follow the table. */
   storeDetails?: (() => string | undefined) | undefined;
+  /** Further lines, which follow the details. */
+  notes?: readonly string[];
+  /** Whether the table comes last, so that it stays on the screen. */
+  isTerminal?: boolean | undefined;
 }
 
-/** Returns the table, followed by the details of the failed rows, and then by the notes of the rows that passed. */
+/** Returns the table, and the details of its rows. */
 export function tableLines(
   rows: readonly EndedRow[],
-  { gyre, paint = PLAIN, columns = Infinity, storeDetails }: TableLayout = {},
+  layout: TableLayout = {},
+): string[] {
+  const { notes = [], isTerminal } = layout;
+  const details = detailLines(rows, layout);
+  // A row is cut only if a command shows the rest.
+  const cutting = details.isShort ? layout : { ...layout, columns: undefined };
+  const table = rowLines(isTerminal ? folded(rows) : rows, cutting);
+  const text = [...details.lines, ...notes.length > 0 ? ["", ...notes] : []];
+  return isTerminal
+    ? [...text, "", ...table, totalsLine(rows)]
+    : [...table, ...untestedLines(rows), ...text];
+}
+
+function rowLines(
+  rows: readonly EndedRow[],
+  { paint = PLAIN, columns = Infinity }: TableLayout,
 ): string[] {
   const labels = labelsOf(rows, columns);
-  const table = rows.map((row, i) => {
+  return rows.map((row, i) => {
     const summary = cut(
       plainText(summaryOfRow(row)),
       columns - labels[i]!.length,
@@ -118,7 +165,15 @@ export function tableLines(
       (row.isOptional
         ? summary
         : paint(summary, row.result.shade ?? row.result.grade));
-  }).concat(untestedLines(rows));
+  });
+}
+
+/** Returns the details of the failed rows, and then the notes of the rows that passed. */
+function detailLines(
+  all: readonly EndedRow[],
+  { gyre, columns = Infinity, storeDetails }: TableLayout,
+): { lines: string[]; isShort: boolean } {
+  const rows = all.filter(({ isPrinted }) => !isPrinted);
   // Equal details, such as a compiler's errors, appear once.
   const details = groupBy(
     rows.toSorted((a, b) => rankOf(a) - rankOf(b)),
@@ -126,9 +181,8 @@ export function tableLines(
   );
   details.delete("");
   const sections = [...details].map(([text, rows]) => ({ text, rows }));
-  if (storeDetails === undefined) {
-    return [...table, ...sections.map(sectionText)];
-  }
+  const complete = { lines: sections.map(sectionText), isShort: false };
+  if (storeDetails === undefined) return complete;
   const first = sections.find(({ rows }) => rows[0]!.result.grade !== "valid");
   // The command that a program needs before it can start is short, and nothing else shows it.
   const shown = sections.filter((one) =>
@@ -137,20 +191,34 @@ export function tableLines(
   const whole = shown.filter(({ text }) => shortened(text) === text).flatMap((
     { rows },
   ) => rows);
-  const hidden = rows.filter((row, i) => {
-    const isCut = labels[i]!.length + summaryOfRow(row).length > columns;
+  const labels = labelsOf(all, columns);
+  const hidden = rows.filter((row) => {
+    const { length } = labels[all.indexOf(row)]! + summaryOfRow(row);
+    const isCut = length > columns;
     return (isCut || detailsOf(row, gyre).length > 0) && !whole.includes(row);
   });
   const command = hidden.length > 0 ? storeDetails() : "";
-  if (command === undefined) return tableLines(rows, { gyre, paint });
+  if (command === undefined) return complete;
   const closing = closingLines(hidden, command);
-  return [
-    ...table,
+  const lines = [
     ...shown.map(({ text, rows }) =>
       sectionText({ text: shortened(text), rows })
     ),
     ...closing.length > 0 ? ["", ...closing] : [],
   ];
+  return { lines, isShort: true };
+}
+
+function totalsLine(rows: readonly EndedRow[]): string {
+  const kinds = ["passed", "failed", "without a verdict", "not tested"];
+  const groups = groupBy(rows, (row) => {
+    const rank = rankOf(row);
+    if (rank !== 1) return rank === 0 ? "failed" : "passed";
+    return row.verdict === undefined ? "without a verdict" : "not tested";
+  }) as Map<string, EndedRow[]>;
+  const counts = kinds.filter((kind) => groups.has(kind))
+    .map((kind) => `${groups.get(kind)!.length} ${kind}`);
+  return `${plural(rows.length, "challenge")}: ${counts.join(", ")}.`;
 }
 
 function untestedLines(rows: readonly Row[]): string[] {

@@ -2,7 +2,13 @@
 import process from "node:process";
 import { StatusLine } from "../../report/terminal/status_line.ts";
 import { type Paint, paintFor } from "../../report/terminal/verdict_colour.ts";
-import { labelsOf, programText, type Row, summaryOfRow } from "./table.ts";
+import {
+  folded,
+  labelsOf,
+  programText,
+  type Row,
+  summaryOfRow,
+} from "./table.ts";
 
 /** The shortest time between two updates for progress, in ms. */
 const UPDATE_MS = 200;
@@ -118,8 +124,9 @@ export class LiveTable implements TableView {
     // The cursor can't return to a line that has wrapped or has scrolled away.
     const width = (this.#terminal.columns || 80) - 1;
     const height = Math.max((this.#terminal.rows || 24) - 1, 1);
-    const lines = labelsOf(this.#rows, width).map((label, i) => {
-      const row = this.#rows[i]!;
+    const rows = folded(this.#rows);
+    const lines = labelsOf(rows, width).map((label, i) => {
+      const row = rows[i]!;
       const line = printable(label + this.#textOf(row)).slice(0, width);
       return row.result && !row.isOptional
         ? line.slice(0, label.length) +
@@ -129,7 +136,7 @@ export class LiveTable implements TableView {
           )
         : line;
     });
-    const firstOpen = this.#rows.findIndex(({ result }) => !result);
+    const firstOpen = rows.findIndex(({ result }) => !result);
     const start = Math.max(0, Math.min(firstOpen, lines.length - height));
     this.#replace(lines.slice(start, start + height));
     this.#drawnAt = performance.now();

@@ -88,6 +88,7 @@ function endOf(knowledge: Knowledge): Partial<Row> | undefined {
       ];
       return {
         verdict: "not-started",
+        needsArguments: true,
         result: { grade: "failed", summary: "needs arguments", lines },
       };
     }

@@ -68,7 +68,7 @@ const OWN_FLAGS = {
   node: {
     value: "FILE",
     help:
-      'a node of Gyre\'s library: FILE exports a function "setUp", and may export "workload". Without --bin and --node, Gyre\'s own nodes run',
+      'a node of Gyre\'s library: FILE exports a function "setUp", and may export "workload". Without a challenge, --bin, --node and gyre.json, Gyre\'s own nodes run',
     // Lets the user override the --node that a project's sim task passes.
     repeat: "last",
   },
@@ -279,8 +279,8 @@ export const SIM: CommandLine<typeof FLAGS> = {
   about:
     "Tries many short, different runs, in virtual time where that works. Shrinks the first one that fails, shows it, and stores it in store/latest.",
   usage: [
-    "CHALLENGE… --bin PROGRAM [options] [-- ARGUMENTS]",
-    "all --bin FOLDER [options]",
+    "CHALLENGE… [--bin PROGRAM] [options] [-- ARGUMENTS]",
+    "all [--bin FOLDER] [options]",
     "CHALLENGE… --node FILE [options]",
     "[options]",
   ],

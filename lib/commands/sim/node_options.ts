@@ -137,12 +137,7 @@ function checkCombination(
   isSingle: boolean,
   nodes: number | undefined,
 ): void {
-  const { values: { from, to, needs, node, replay, diagram }, given } = parsed;
-  if (id !== undefined && node === undefined) {
-    throw new UsageError(
-      `--bin is missing: name the program that runs a node, such as --bin ./node, or use --node FILE`,
-    );
-  }
+  const { values: { from, to, needs, replay, diagram }, given } = parsed;
   refuse(parsed, "only-test", "is only for gyre test");
   refuse(parsed, "needs-bin", "needs --bin");
   if (id === undefined) {

@@ -1,7 +1,15 @@
 /** The signals that end a command, and its nodes. */
 import process from "node:process";
+import { onAbort } from "../../util/on_abort.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+
+const everything = new AbortController();
+
+/** Interrupts the work of this process as a signal would, and also all work that starts later. */
+export function interruptAll(): void {
+  everything.abort();
+}
 
 /** Calls a function when the user interrupts, in place of ending the process. Returns a function that undoes this. */
 export function onInterrupt(listener: () => void): () => void {
@@ -21,5 +29,7 @@ export function interruptibly<T>(
 ): Promise<T> {
   const controller = new AbortController();
   const stopListening = onInterrupt(() => controller.abort());
-  return run(controller.signal, stopListening).finally(stopListening);
+  const forget = onAbort(everything.signal, () => controller.abort());
+  return run(controller.signal, stopListening).finally(stopListening)
+    .finally(forget);
 }

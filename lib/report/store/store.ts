@@ -15,17 +15,19 @@ import {
   realpathSync,
   renameSync,
   rmdirSync,
+  rmSync,
   symlinkSync,
   unlinkSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
 import type { Summary } from "../../diagnosis/analysis/summary.ts";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
 import { isWindows } from "../../process/system/system.ts";
 import { isComplete } from "../../runner/load.ts";
+import { isInside } from "../../runtimes/shared/folders.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { orElse } from "../../util/or_else.ts";
 import { jepsenLog } from "../terminal/maelstrom_lines.ts";
@@ -38,6 +40,9 @@ const MAX_LOG = 100_000;
  * length of a string.
  */
 const BATCH = 200;
+
+/** The links in `store/` to the latest run. */
+const STORE_LINKS: readonly string[] = ["latest", "current"];
 
 /** The contents of `results.json`. */
 export interface StoredResults extends Summary {
@@ -129,12 +134,30 @@ export function createStore(workload: string, parent = ""): Store {
   const directory = join(store, workload, time);
   link(join(store, workload, "latest"), time);
   const latest = join(store, "latest");
-  link(latest, join(workload, time));
-  link(join(store, "current"), join(workload, time));
+  for (const name of STORE_LINKS) link(join(store, name), join(workload, time));
   return {
     directory,
     shown: () => leadsTo(latest, directory) ? latest : directory,
   };
+}
+
+/** Removes a run or a table. The links that led to the run then lead to the latest one that is left. */
+export function removeStored(path: string): void {
+  const parent = dirname(path);
+  const store = dirname(parent);
+  const links = [
+    join(parent, "latest"),
+    ...STORE_LINKS.map((name) => join(store, name)),
+  ]
+    .filter((one) => leadsTo(one, path));
+  succeeds(() => rmSync(path, { recursive: true, maxRetries: 3 }));
+  for (const one of links) {
+    const next = storedRuns(store)
+      .map(({ workload, time }) => join(store, workload, time))
+      .find((run) => isInside(dirname(one), run));
+    if (next === undefined) succeeds(() => unlinkSync(one));
+    else link(one, relative(dirname(one), next));
+  }
 }
 
 /** Creates `store/` if it is missing, and tells Git to ignore it. */

@@ -41,6 +41,13 @@ export interface CommandResult {
   error?: string;
 }
 
+/** The result of a task that was interrupted before it had anything to show. */
+export const NOT_RUN: CommandResult = {
+  grade: "interrupted",
+  summary: "no verdict: interrupted",
+  lines: [],
+};
+
 /**
  * The arguments of the commands that Gyre suggests for investigating a failure.
  */

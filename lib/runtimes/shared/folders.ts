@@ -1,7 +1,7 @@
 /** Looks around in the user's project. Missing and unreadable files count as empty. */
 import { orElse } from "../../util/or_else.ts";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 
 /** Returns a folder and those that contain it, the nearest first. */
 export function ancestorsOf(folder: string): string[] {
@@ -9,6 +9,13 @@ export function ancestorsOf(folder: string): string[] {
   return dirname(path) === path
     ? [path]
     : [path, ...ancestorsOf(dirname(path))];
+}
+
+/** Whether a path is a folder itself, or is below it. */
+export function isInside(folder: string, path: string): boolean {
+  const way = relative(folder, path);
+  // On Windows, there is no relative path to another drive.
+  return way.split(sep)[0] !== ".." && !isAbsolute(way);
 }
 
 export function hasAny(folder: string, names: readonly string[]): boolean {

@@ -126,7 +126,7 @@ Deno.test("leaks: wrong arguments have exit code 2", async () => {
   await using project = new Project();
   for (
     const [args, error] of [
-      ["3c", "--bin is missing"],
+      ["3c", "in which Gyre finds no program"],
       ["--bin /bin/cat", "name a challenge or a workload"],
       ["2 --bin /bin/cat", "every request of unique-ids may"],
       ["3c --bin /bin/cat --max-seconds 0", "--max-seconds must be"],

@@ -1,7 +1,7 @@
 /** Reads the files of a repository that may contain commands. */
 import { lstatSync, realpathSync } from "node:fs";
-import { basename, isAbsolute, join, relative, sep } from "node:path";
-import { pathsIn, textOf } from "../../../runtimes/shared/folders.ts";
+import { basename, join, relative, sep } from "node:path";
+import { isInside, pathsIn, textOf } from "../../../runtimes/shared/folders.ts";
 import { orElse } from "../../../util/or_else.ts";
 
 const SKIPPED =
@@ -48,7 +48,7 @@ export function smallText(folder: string, name: string): string {
   const path = join(folder, name);
   const stats = statsOf(path);
   const isSmall = stats?.isFile() && stats.size <= MAX_BYTES;
-  return isSmall && isInside(folder, path) ? textOf(path) : "";
+  return isSmall && isReallyInside(folder, path) ? textOf(path) : "";
 }
 
 export function nameIn(folder: string, path: string): string {
@@ -56,9 +56,8 @@ export function nameIn(folder: string, path: string): string {
 }
 
 /** Whether an existing path is inside a folder, even after following links. */
-export function isInside(folder: string, path: string): boolean {
-  const name = nameIn(realpathSync(folder), realpathSync(path));
-  return name.split("/")[0] !== ".." && !isAbsolute(name);
+export function isReallyInside(folder: string, path: string): boolean {
+  return isInside(realpathSync(folder), realpathSync(path));
 }
 
 function statsOf(path: string) {

@@ -1,7 +1,7 @@
 /** Maps the `--bin` of a command to one of the repository's programs. */
 import { posix } from "node:path";
 import type { Found } from "../../../runtimes/programs.ts";
-import { isInside, nameIn, smallText } from "./files.ts";
+import { isReallyInside, nameIn, smallText } from "./files.ts";
 import { folderOf, ROOT, UNKNOWN } from "./lines.ts";
 import { pathFrom, type Step } from "./steps.ts";
 
@@ -55,7 +55,7 @@ export class Sources {
   constructor(folder: string, found: readonly Found[]) {
     this.#folder = folder;
     this.#programs = found.filter(({ kind, path }) =>
-      kind !== "foreign" && kind !== "other" && isInside(folder, path)
+      kind !== "foreign" && kind !== "other" && isReallyInside(folder, path)
     ).map(({ path }) => {
       const place = join(ROOT, nameIn(folder, path));
       const home = place.replace(MAIN_FILE, "");

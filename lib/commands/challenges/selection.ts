@@ -1,0 +1,137 @@
+/** Completes a command line with its defaults, and with `gyre.json`. */
+import { existsSync } from "node:fs";
+import { CHALLENGES } from "../../maelstrom/challenges.ts";
+import { WORKLOAD_NAMES } from "../../maelstrom/workloads.ts";
+import {
+  type Arguments,
+  type Flags,
+  parseFlags,
+  UsageError,
+} from "../../util/command_line.ts";
+import { orElse } from "../../util/or_else.ts";
+import { quoted } from "../../util/shell.ts";
+import type { Entry } from "../saved/entry.ts";
+import { readSaved, type SavedFile, savedPathFor } from "../saved/file.ts";
+import { savedPrograms } from "../saved/requests.ts";
+import {
+  isChallengeWord,
+  leadingChallenges,
+  requestOf,
+  unknownChallenge,
+  withArguments,
+  withoutSwitch,
+} from "./arguments.ts";
+import type { ChallengeCommand } from "./command.ts";
+
+/** The challenges and programs that a command line asks for. */
+export interface Selection<T extends Flags> {
+  parsed: Arguments<T>;
+  /** The complete arguments. They lack `--save`, so that no printed command has it. */
+  args: readonly string[];
+  /** The rows, if the command prints a table. */
+  table?: Table | undefined;
+  saved: SavedFile;
+  /** The entries of that file whose programs the command line doesn't override. */
+  programs: ReadonlyMap<string, Entry>;
+}
+
+export interface Table {
+  ids: readonly string[];
+  /** The challenges that must have a program, and "all" if Gyre looks for more. */
+  named: readonly string[];
+  /** The challenges that `all` leaves out, because `gyre.json` lacks them. */
+  unlisted: readonly string[];
+}
+
+const NO_FILE: SavedFile = { path: "", entries: new Map() };
+
+/** @throws {UsageError} A challenge is unknown, or `gyre.json` has a mistake. */
+export function selectionOf<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  given: Arguments<T>,
+  typed: readonly string[],
+): Selection<T> {
+  const complete = withDefaults(command, given, typed);
+  const parsed = parseFlags(command.line, complete) as Arguments<T>;
+  const args = withoutSwitch(complete, "--save");
+  const named = leadingChallenges(parsed, args);
+  const isTable = named.length > 1 || named[0] === "all";
+  const { challenge } = requestOf(parsed, args, command.passesNumbersOn);
+  if (!isTable && challenge !== undefined && !CHALLENGES.has(challenge)) {
+    throw unknownChallenge(challenge);
+  }
+  const hasChallenge = isTable || challenge !== undefined;
+  if (parsed.values["save"] && !hasChallenge) {
+    throw new UsageError(
+      "--save needs a challenge, as in gyre test 3d --bin ./node --save",
+    );
+  }
+  const bin = parsed.values["bin"] as string | undefined;
+  const saved = bin && hasChallenge ? readSaved(savedPathFor(bin)) : NO_FILE;
+  const mayBeProgram = given.given.includes("bin") && !named.includes("all");
+  const known = command.ids ?? [...CHALLENGES.keys()];
+  return {
+    parsed,
+    args,
+    table: isTable ? tableOf(named, known, saved) : undefined,
+    saved,
+    programs: savedPrograms(saved, bin ?? "", mayBeProgram),
+  };
+}
+
+/** Without `--bin`, the program is `.`. Without a challenge or workload either, the challenges are `all`. */
+function withDefaults<T extends Flags, Options>(
+  { line, needsBin = () => true }: ChallengeCommand<T, Options>,
+  parsed: Arguments<T>,
+  args: readonly string[],
+): readonly string[] {
+  const { given, positionals, values } = parsed;
+  const bin = given.includes("bin") ? [] : ["--bin", "."];
+  // Maelstrom lacks these flags, so its rules for a command line don't apply.
+  const isOwn = (values["save"] || values["watch"]) &&
+    leadingChallenges(parsed, args).length === 0;
+  if (bin.length > 0 ? !needsBin(parsed) : !isOwn) return args;
+  const stray = positionals.find((word) => !isChallengeWord(word));
+  if (stray !== undefined && bin.length > 0) throw strayWord(stray);
+  if (given.includes("workload")) return withArguments(args, bin);
+  const end = [...args, "--"].indexOf("--");
+  const takesValue = (arg = "") =>
+    Object.entries(line.flags).some(([name, { value, short }]) =>
+      value !== undefined && (arg === `--${name}` || arg === `-${short}`)
+    );
+  const isNamed = (word: string, i: number) =>
+    i < end && isChallengeWord(word) && !takesValue(args[i - 1]);
+  const named = args.filter(isNamed);
+  return [
+    ...named.length > 0 ? named : ["all"],
+    ...withArguments(args.filter((word, i) => !isNamed(word, i)), bin),
+  ];
+}
+
+/** With `--bin`, such a word goes to the program. Without it, the user has probably left out a flag. */
+function strayWord(word: string): UsageError {
+  const advice = WORKLOAD_NAMES.includes(word)
+    ? `did you mean -w ${word}?`
+    : orElse(() => existsSync(word), false)
+    ? `did you mean --bin ${quoted(word)}?`
+    : "write all, or a list such as 3a 3b. Arguments for the program follow after --";
+  return new UsageError(`'${word}' is no challenge: ${advice}`);
+}
+
+function tableOf(
+  named: readonly string[],
+  known: readonly string[],
+  { path, entries }: SavedFile,
+): Table {
+  const wrong = named.find((id) => id !== "all" && !known.includes(id));
+  if (wrong !== undefined) throw unknownChallenge(wrong, known);
+  const all = known.filter((id) => entries.size === 0 || entries.has(id));
+  const ids = [...new Set(named.flatMap((id) => id === "all" ? all : id))];
+  if (ids.length === 0) {
+    throw new UsageError(`${path} has no challenge that this command checks`);
+  }
+  if (entries.size === 0 || !named.includes("all")) {
+    return { ids, named, unlisted: [] };
+  }
+  return { ids, named: ids, unlisted: known.filter((id) => !ids.includes(id)) };
+}

@@ -1,0 +1,145 @@
+/** Finds, reads and writes `gyre.json`, which has the program for each challenge. */
+import {
+  existsSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import process from "node:process";
+import { CHALLENGES } from "../../maelstrom/challenges.ts";
+import { isInside } from "../../runtimes/shared/folders.ts";
+import { UsageError } from "../../util/command_line.ts";
+import { harmless } from "../../util/harmless.ts";
+import { orElse } from "../../util/or_else.ts";
+import { entriesIn, type Entry, Mistake } from "./entry.ts";
+
+export const FILE_NAME = "gyre.json";
+
+/** Stands for the file's folder in arguments and variables. Nodes start elsewhere, so a relative path won't do. */
+const ROOT = "${root}";
+
+export interface SavedFile {
+  /** The path, as the user would type it. The file need not exist. */
+  path: string;
+  /** The entries by challenge. Their paths are ready for the command line. */
+  entries: ReadonlyMap<string, Entry>;
+}
+
+/** Returns the path of the file in the folder of `--bin` if it has one, or else of that in the working directory. */
+export function savedPathFor(bin: string): string {
+  const own = join(bin, FILE_NAME);
+  return orElse(() => existsSync(own), false) ? own : FILE_NAME;
+}
+
+/** @throws {UsageError} The file has a mistake. */
+export function readSaved(path: string): SavedFile {
+  const folder = dirname(path);
+  const entries = [...parse(path, textAt(path))].map(([id, entry]) => {
+    const { bin, ...rest } = relocated(entry, ROOT, resolve(folder));
+    const named = isAbsolute(bin) ? bin : join(folder, bin);
+    return [id, { bin: named, ...rest }] as const;
+  });
+  return { path, entries: new Map(entries) };
+}
+
+/**
+ * Adds or replaces some entries, and keeps the others as they are.
+ *
+ * @throws {UsageError} The file has a mistake, or can't be written.
+ */
+export function writeSaved(
+  path: string,
+  added: ReadonlyMap<string, Entry>,
+): void {
+  const before = textAt(path);
+  const entries = parse(path, before);
+  const folder = resolve(dirname(path));
+  // A shell's $PWD may reach the same folder through a link.
+  const typed = resolve(process.env["PWD"] ?? "", dirname(path));
+  const isAlias = orElse(() => realpathSync(typed), "") === folder;
+  for (const [id, entry] of added) {
+    const named = isAlias ? relocated(entry, typed, folder) : entry;
+    entries.set(id, portable(named, folder));
+  }
+  // An object would put the keys "1", "2" and "4" before "3a".
+  const members = [...CHALLENGES.keys()].filter((id) => entries.has(id))
+    .map((id) => `"${id}": ${JSON.stringify(entries.get(id), null, 2)}`);
+  const indented = members.join(",\n").replaceAll(/^/gm, "    ");
+  const text = `{\n  "challenges": {\n${indented}\n  }\n}\n`;
+  replaceFile(
+    path,
+    before?.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text,
+  );
+}
+
+/** Makes an entry's paths independent of the place of its folder, and of the system. */
+function portable(entry: Entry, folder: string): Entry {
+  const isElsewhere = isAbsolute(entry.bin) && !isInside(folder, entry.bin);
+  const bin = isElsewhere
+    ? entry.bin
+    : relative(folder, entry.bin).replaceAll(sep, "/") || ".";
+  return { ...relocated(entry, folder, ROOT), bin };
+}
+
+/** Replaces a folder in all paths of an entry. */
+function relocated(entry: Entry, from: string, to: string): Entry {
+  const change = (text: string) =>
+    text.split(from).reduce((start, rest) =>
+      // The name of another folder may start like this one.
+      start + (/^[\w.-]/.test(rest) ? from : to) + rest
+    );
+  const { bin, options, env = {}, args = [] } = entry;
+  const variables = Object.entries(env)
+    .map(([name, value]) => [name, change(value)]);
+  return {
+    bin: change(bin),
+    ...options && Object.keys(options).length > 0 && { options },
+    ...variables.length > 0 && { env: Object.fromEntries(variables) },
+    ...args.length > 0 && { args: args.map(change) },
+  };
+}
+
+/** Returns the text without its byte order mark, or `undefined` if there is no file. */
+function textAt(path: string): string | undefined {
+  if (!orElse(() => existsSync(path), false)) return undefined;
+  try {
+    const bytes = readFileSync(path);
+    // Windows PowerShell writes UTF-16.
+    return new TextDecoder(bytes[0] === 0xff ? "utf-16le" : "utf-8")
+      .decode(bytes);
+  } catch (error) {
+    throw new UsageError(`${path} can't be read: ${(error as Error).message}`);
+  }
+}
+
+function parse(path: string, text = ""): Map<string, Entry> {
+  try {
+    return entriesIn(JSON.parse(text.trim() === "" ? "{}" : text));
+  } catch (error) {
+    if (error instanceof Mistake) {
+      throw new UsageError(`${path}: ${harmless(error.message)}`);
+    }
+    if (!(error instanceof SyntaxError)) throw error;
+    const reason = harmless(error.message.replaceAll(/\s+/g, " "));
+    throw new UsageError(
+      `${path} is not valid JSON, which allows no comments and no comma before } or ]: ${reason}`,
+    );
+  }
+}
+
+/** A rename is atomic, so a full disk can't cost the user the old entries. */
+function replaceFile(path: string, text: string): void {
+  const target = orElse(() => realpathSync(path), path);
+  const draft = `${target}.${crypto.randomUUID()}`;
+  try {
+    writeFileSync(draft, text);
+    renameSync(draft, target);
+  } catch (error) {
+    rmSync(draft, { force: true });
+    const { message } = error as Error;
+    throw new UsageError(`${path} can't be written: ${message}`);
+  }
+}

@@ -1,0 +1,98 @@
+/** Moves settings between `gyre.json` and the request for a challenge. */
+import { dirname, resolve } from "node:path";
+import { isInside } from "../../runtimes/shared/folders.ts";
+import {
+  type Arguments,
+  type CommandLine,
+  type Flags,
+  givenValues,
+  withTrait,
+} from "../../util/command_line.ts";
+import { listed } from "../../util/listed.ts";
+import type { Request } from "../challenges/command.ts";
+import { isProgramFolder } from "../challenges/programs.ts";
+import { TEST } from "../test_flags.ts";
+import { type Entry, SAVED_FLAGS } from "./entry.ts";
+import { type SavedFile, writeSaved } from "./file.ts";
+
+/** The saved options that `gyre sim` and `gyre leaks` use. A program may depend on them. */
+const SHARED_OPTIONS: readonly string[] = ["topology", "node-count"];
+const NODE_FLAGS: readonly string[] = withTrait(TEST.flags, "names-nodes");
+
+/**
+ * Returns the entries whose programs apply. `--bin` overrides an entry unless it
+ * names that program, or a folder of solutions that contains it.
+ *
+ * @param mayBeProgram Whether the user may mean a folder as one program, such as a Go package.
+ */
+export function savedPrograms(
+  { path, entries }: SavedFile,
+  bin: string,
+  mayBeProgram: boolean,
+): Map<string, Entry> {
+  if (entries.size === 0) return new Map();
+  const isProgram = mayBeProgram && isProgramFolder(bin);
+  const isTop = resolve(bin) === resolve(dirname(path));
+  return new Map(
+    [...entries].filter(([, entry]) =>
+      isProgram
+        ? resolve(bin) === resolve(entry.bin)
+        : isTop || isInside(bin, entry.bin)
+    ),
+  );
+}
+
+/** Returns the flags for the options of an entry, except those that the user has given. */
+export function savedFlags<T extends Flags>(
+  line: CommandLine<T>,
+  { given }: Arguments<T>,
+  entry: Entry | undefined,
+): string[] {
+  const namesNodes = given.some((name) => NODE_FLAGS.includes(name));
+  const isUsed = (name: string) =>
+    !given.includes(name) && !(namesNodes && NODE_FLAGS.includes(name)) &&
+    (line.name === TEST.name || SHARED_OPTIONS.includes(name));
+  return Object.entries(entry?.options ?? {})
+    .filter(([name, value]) => isUsed(name) && value !== false)
+    .flatMap(([name, value]) =>
+      value === true
+        ? `--${name}`
+        : String(value).startsWith("-")
+        ? `--${name}=${value}`
+        : [`--${name}`, String(value)]
+    );
+}
+
+/** Records the requests in the file, and returns the sentence that says so. */
+export function save<T extends Flags>(
+  { path }: SavedFile,
+  requests: readonly Request<T>[],
+): string {
+  if (requests.length === 0) return `no challenge ran, so ${path} is unchanged`;
+  const entries = new Map(
+    requests.map((request) => [request.challenge!, entryOf(request)]),
+  );
+  writeSaved(path, entries);
+  const ids = [...entries.keys()];
+  const left = requests[0]!.parsed.given
+    .filter((name) => ![...SAVED_FLAGS, "bin", "env", "save"].includes(name))
+    .map((name) => `--${name}`);
+  const noun = ids.length === 1 ? "challenge" : "challenges";
+  const rest = left.length > 0 ? `, without ${listed(left)}` : "";
+  return `saved ${noun} ${listed(ids)} in ${path}${rest}`;
+}
+
+function entryOf<T extends Flags>({ parsed }: Request<T>): Entry {
+  const { bin, env = [], ...given }: Record<string, unknown> = givenValues(
+    parsed,
+  );
+  const options = Object.entries(given)
+    .filter(([name]) => SAVED_FLAGS.includes(name))
+    .map(([name, value]) => [name, Array.isArray(value) ? `${value}` : value]);
+  return {
+    bin: String(bin),
+    options: Object.fromEntries(options),
+    env: Object.fromEntries(env as [string, string][]),
+    args: [...parsed.positionals, ...parsed.rest],
+  };
+}

@@ -1,0 +1,193 @@
+/** Runs one test of `gyre test`, diagnoses it, and stores it. */
+import { join } from "node:path";
+import process from "node:process";
+import {
+  type Grading,
+  limitsOf,
+  shadeOf,
+} from "../diagnosis/analysis/summary.ts";
+import { diagnose } from "../diagnosis/diagnose.ts";
+import { leadOf } from "../inspect/lead.ts";
+import { staysFree } from "../process/capacity.ts";
+import type { Machine } from "../process/machine.ts";
+import { openMachine } from "../process/open_machine.ts";
+import type { Invocation } from "../report/pages/first_screen.ts";
+import { saveTest } from "../report/store/save.ts";
+import { createStore, isDiskFull, lastRun } from "../report/store/store.ts";
+import { countFrom, TimedLogs } from "../report/store/timed_logs.ts";
+import { NOT_RUN, withStore } from "../report/terminal/command_result.ts";
+import { progressText } from "../report/terminal/progress.ts";
+import {
+  shortVerdict,
+  uncheckedLines,
+  verdictLines,
+} from "../report/text/verdict.ts";
+import type { TestOptions } from "../runner/options.ts";
+import type { TestResult } from "../runner/result.ts";
+import { TestRun } from "../runner/run.ts";
+import { mayBeDelay } from "../search/delays.ts";
+import { onAbort } from "../util/on_abort.ts";
+import { withoutSwitch, withSeed } from "./challenges/arguments.ts";
+import type { RunContext, TaskResult } from "./challenges/command.ts";
+import { linesStep } from "./lines_step.ts";
+import { TEST } from "./test_flags.ts";
+import { randomSeed, type TestCommand } from "./test_options.ts";
+import { canShrink } from "./test_to_sim.ts";
+import { record, type Round } from "./watch/round.ts";
+
+/** The time between updates of the progress line, in ms. */
+const PROGRESS_MS = 200;
+/**
+ * With more messages than this, explaining and storing a run can take over a
+ * second.
+ */
+const MANY_MESSAGES = 50_000;
+
+/** A test whose program is built. */
+export interface GradedTest {
+  test: TestCommand["options"];
+  grading: Grading;
+  /** The arguments of `gyre sim` for the same test. */
+  sim: readonly string[];
+  invocation: Invocation;
+  round: Round | undefined;
+  /** Whether the test runs again in real time if virtual time can't run its program. */
+  triesVirtualTime: boolean;
+}
+
+export async function runTest(
+  graded: GradedTest,
+  context: RunContext,
+): Promise<TaskResult<GradedTest>> {
+  const { test, grading, sim, invocation, round } = graded;
+  const start = performance.now();
+  const options = { ...test, seed: test.seed ?? randomSeed() };
+  const hasLimits = limitsOf(grading.challenge, options) !== undefined;
+  const isFree = async () => hasLimits && !options.pace && await staysFree();
+  const wasFreeBefore = await isFree();
+  const machine = await openMachine({ ...options, core: context.core });
+  const { directory, shown } = createStore(options.workload);
+  const name = grading.challenge?.id ?? options.workload;
+  record(round, { kind: "began", name, path: directory });
+  const logs = new TimedLogs();
+  const result = await play(options, machine, directory, logs, context);
+  // A watch removes a cancelled run anyway.
+  if (round && context.signal.aborted) return NOT_RUN;
+  if (graded.triesVirtualTime && result.needsRealTime) {
+    context.note(
+      `${TEST.name}: virtual time can't run this program, so it runs in real time.`,
+    );
+    return await runTest(inRealTime(graded), context);
+  }
+  if (result.messages.length > MANY_MESSAGES) context.blocks?.();
+  countFrom(result, logs.lines);
+  const ms = performance.now() - start;
+  const wasFree = wasFreeBefore && await isFree();
+  const summary = diagnose(result, options, { ...grading, wasFree }, ms);
+  const lines = verdictLines(summary, options.nodeIds, lastRun(summary));
+  const { program, gyre } = invocation;
+  const stored = { kind: "test" as const, program, ...summary, text: lines };
+  const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
+  const grade = context.signal.aborted
+    ? "interrupted"
+    : summary.diagnosis.grade;
+  const lead = summary.passed || grade === "interrupted" ? undefined : {
+    ...leadOf(result, options, summary, logs),
+    // Name the run's own directory, because running the suggested search
+    // would replace store/latest.
+    ...canShrink(result, options) && { sim, run: directory },
+  };
+  const repeat = `${gyre} test ${withSeed(grading.args, summary)}`;
+  const ended = { stored, result, options, logs, invocation, repeat, lead };
+  const verdict = await withStore({
+    grade,
+    shade: shadeOf(summary),
+    summary: shortVerdict(summary),
+    unchecked: uncheckedLines(summary)[0],
+    lines,
+    json: stored,
+    repeat: `add --seed ${options.seed}${date}`,
+    nodeError: summary.diagnosis.nodeError,
+    lead,
+  }, async () => {
+    await saveTest(directory, ended);
+    return context.isRow ? directory : shown();
+  });
+  const hasFailed = shadeOf(summary) !== "valid";
+  record(round, { kind: "ended", name, path: directory, hasFailed });
+  const isDoubtful = !options.pace && grade !== "interrupted" &&
+    (summary.passed
+      ? result.history.some(({ unanswered }) => unanswered)
+      : mayBeDelay(result, options));
+  const step = await linesStep(directory, ended, {
+    args: `test ${withSeed(grading.args, summary)}`,
+    play(options, machine, watch) {
+      const failFast = result.stoppedEarly ?? false;
+      const repeat = new TestRun({ ...options, failFast }, machine, {
+        print() {},
+      });
+      watch(repeat);
+      return repeat.run();
+    },
+    grade: (repeat) => diagnose(repeat, options, grading, 0),
+    jsonWith: (stored) => stored,
+  }, context);
+  return {
+    ...verdict,
+    ...step,
+    ...isDoubtful && { retry: { ...graded, test: options } },
+  };
+}
+
+function inRealTime(graded: GradedTest): GradedTest {
+  const { test, grading } = graded;
+  return {
+    ...graded,
+    test: { ...test, pace: undefined },
+    grading: {
+      ...grading,
+      args: withoutSwitch(grading.args, "--virtual-time"),
+    },
+    triesVirtualTime: false,
+  };
+}
+
+/** Runs a test and shows its progress, until it ends or the user interrupts. */
+async function play(
+  options: TestOptions,
+  machine: Machine,
+  directory: string,
+  logs: TimedLogs,
+  { note, progress, started, signal }: RunContext,
+): Promise<TestResult> {
+  const test = new TestRun(options, machine, {
+    logDirectory: join(process.cwd(), directory, "node-logs"),
+    print: note,
+    onLogError(node, error) {
+      const reason = isDiskFull(error) ? "the disk is full" : error.message;
+      note(
+        `${TEST.name}: the rest of the log of ${node} is not stored: ${reason}`,
+      );
+    },
+    onLog(node, text) {
+      logs.add({ atMs: machine.time.nowUs() / 1000, node, text });
+      if (options.logStderr) note(`${node}: ${text}`);
+    },
+  });
+  const timer = setInterval(() => {
+    if (test.progress.nowMs > 0) started();
+    progress(progressText(test.progress, options.timeLimitMs));
+  }, PROGRESS_MS);
+  const stopListening = onAbort(signal, () => test.cutShort("interrupted"));
+  try {
+    const result = await test.run();
+    // After Ctrl-C, keep only the first messages, so that the run is stored
+    // quickly.
+    return signal.aborted
+      ? { ...result, messages: result.messages.slice(0, MANY_MESSAGES) }
+      : result;
+  } finally {
+    clearInterval(timer);
+    stopListening();
+  }
+}

@@ -1,0 +1,143 @@
+/**
+ * Notices changes of source files. It compares listings, because notifications
+ * miss files that an editor replaces, and don't cross into containers.
+ */
+import { statSync } from "node:fs";
+import { homedir } from "node:os";
+import { basename, dirname, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { FOREIGN } from "../../runtimes/build_tools.ts";
+import { all } from "../../runtimes/runtimes.ts";
+import {
+  ancestorsOf,
+  filesIn,
+  hasAny,
+  isFile,
+  isInside,
+} from "../../runtimes/shared/folders.ts";
+import { orElse } from "../../util/or_else.ts";
+import { FILE_NAME } from "../saved/file.ts";
+
+/** The shortest time between two listings, in ms. */
+const INTERVAL_MS = 100;
+/** In a large project, the time between two listings is this many times that of one. */
+const REST = 10;
+const MAX_DEPTH = 10;
+
+/** Folders with output or other people's code, and the runs in `store/`. */
+const SKIPPED =
+  /^(\..*|node_modules|site-packages|target|dist|dist-newstyle|_?build|out|obj|CMakeFiles|\d{8}T[\d.]+Z)$/;
+const OTHER_SOURCE = /\.(h|hpp|sh)$/;
+/** Gyre starts these like scripts, but they are the output of a build. */
+const BUILT = /\.(jar|dll)$/;
+
+const MANIFESTS = [...all("compiler"), ...all("projects")]
+  .flatMap(({ manifests }) => manifests);
+const LANGUAGES = [
+  ...[...all("compiler"), ...all("scripts")].map(({ files }) => files),
+  FOREIGN,
+  OTHER_SOURCE,
+];
+
+/** By path: the time of a file's last change, in ms, and a text that differs after each change. */
+type Listing = Map<string, { changedMs: number; stamp: string }>;
+
+export class Sources {
+  readonly #folders = new Set<string>();
+  /** Those that are files count whatever their names are. */
+  readonly #programs = new Set([resolve(FILE_NAME)]);
+  #known: Listing = this.#list();
+
+  get count(): number {
+    return this.#known.size;
+  }
+
+  /**
+   * Watches a program, and the source of its project.
+   *
+   * @param sinceMs If they were not watched yet, a change after this time still counts.
+   */
+  add(program: string, sinceMs: number): void {
+    const path = resolve(program);
+    if (this.#programs.has(path)) return;
+    const before = this.#list();
+    this.#programs.add(path);
+    const project = projectOf(path);
+    if (project !== undefined) this.#folders.add(project);
+    for (const [file, state] of this.#list()) {
+      if (!before.has(file) && state.changedMs <= sinceMs) {
+        this.#known.set(file, state);
+      }
+    }
+  }
+
+  /** Waits until files have changed, and have stopped changing. Returns their paths, or none after the signal. */
+  async changes(signal: AbortSignal): Promise<string[]> {
+    let last = this.#known;
+    while (!signal.aborted) {
+      const start = performance.now();
+      const listing = this.#list();
+      const changed = differences(this.#known, listing);
+      if (changed.length > 0 && differences(last, listing).length === 0) {
+        this.#known = listing;
+        return changed;
+      }
+      last = listing;
+      const ms = Math.max(INTERVAL_MS, REST * (performance.now() - start));
+      await sleep(ms, undefined, { signal }).catch(() => {});
+    }
+    return [];
+  }
+
+  #list(): Listing {
+    const skips = (folder: string) => SKIPPED.test(basename(folder));
+    const sources = [...this.#folders]
+      .flatMap((folder) => filesIn(folder, MAX_DEPTH, skips)).filter(isSource);
+    const listing: Listing = new Map();
+    for (const path of [...this.#programs, ...sources]) {
+      const stats = orElse(() => statSync(path), undefined);
+      if (!stats?.isFile()) continue;
+      const { mtimeMs: changedMs, size, ino, mode } = stats;
+      listing.set(path, {
+        changedMs,
+        stamp: `${changedMs} ${size} ${ino} ${mode}`,
+      });
+    }
+    return listing;
+  }
+}
+
+/** Returns those of an interpreter's arguments that are programs. Another file may be one that the node writes. */
+export function programsAmong(args: readonly string[]): string[] {
+  return args.filter((arg) =>
+    LANGUAGES.some((files) => files.test(arg)) && isFile(arg)
+  );
+}
+
+function isSource(path: string): boolean {
+  const name = basename(path);
+  if (name.startsWith(".") || BUILT.test(name)) return false;
+  return name === FILE_NAME || MANIFESTS.includes(name) ||
+    LANGUAGES.some((files) => files.test(name));
+}
+
+/**
+ * Returns the folder from which a program may import: its repository, its module
+ * or workspace, or else the working directory. An installed program has none.
+ */
+function projectOf(program: string): string | undefined {
+  const isOwn = isInside(".", program);
+  if (!isOwn && isFile(program) && !isSource(program)) return undefined;
+  const folders = ancestorsOf(isFile(program) ? dirname(program) : program);
+  // Some people keep their whole home in Git.
+  const below = folders.filter((one) => !isInside(one, homedir()));
+  return below.find((one) => hasAny(one, [".git"])) ??
+    below.findLast((one) => hasAny(one, MANIFESTS)) ??
+    (isOwn ? resolve(".") : folders[0]);
+}
+
+function differences(before: Listing, after: Listing): string[] {
+  return [...new Set([...after.keys(), ...before.keys()])].filter((path) =>
+    before.get(path)?.stamp !== after.get(path)?.stamp
+  );
+}

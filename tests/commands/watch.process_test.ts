@@ -1,0 +1,182 @@
+/** `gyre test --watch`. */
+import { assert, assertEquals } from "@std/assert";
+import { doesNotMatch, match } from "node:assert/strict";
+import { existsSync, mkdirSync, readdirSync, truncateSync } from "node:fs";
+import { dirname, join } from "node:path";
+import process from "node:process";
+import { Sources } from "../../lib/commands/watch/sources.ts";
+import { storeSizeLines } from "../../lib/report/store/size.ts";
+import { storedRuns } from "../../lib/report/store/store.ts";
+import { orElse } from "../../lib/util/or_else.ts";
+import { test } from "../support/permissions.ts";
+import { inFolder } from "./folder.ts";
+import {
+  DUPLICATE_IDS,
+  ECHO,
+  GYRE,
+  gyreIn,
+  nodeWith,
+  UNIQUE_IDS,
+} from "./repository.ts";
+
+const isWindows = Deno.build.os === "windows";
+const IDLE = /watching \d+ files/;
+
+/** Saves a file as many editors do: they write a new one, and rename it. */
+function save(path: string, text: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  Deno.writeTextFileSync(`${path}~`, text);
+  Deno.renameSync(`${path}~`, path);
+}
+
+/** Starts a watch, with stdout and stderr in one stream. */
+function startWatch(cwd: string, line: string, env = {}) {
+  const child = new Deno.Command("sh", {
+    args: ["-c", 'exec "$@" 2>&1', "sh", ...GYRE, ...line.split(" ")],
+    cwd,
+    env: { NO_COLOR: "1", ...env },
+    stdin: "null",
+    stdout: "piped",
+  }).spawn();
+  const reader = child.stdout.pipeThrough(new TextDecoderStream()).getReader();
+  let unread = "";
+  const interrupt = async () => {
+    orElse(() => child.kill("SIGINT"), undefined);
+    while (!(await reader.read()).done);
+    return (await child.status).code;
+  };
+  return {
+    /** Returns the output since the last call, up to a pattern. */
+    async until(pattern: RegExp): Promise<string> {
+      while (!pattern.test(unread)) {
+        const { done, value } = await reader.read();
+        assert(!done, `the watch has ended: ${unread}`);
+        unread += value;
+      }
+      const { index, 0: found } = pattern.exec(unread)!;
+      const text = unread.slice(0, index + found.length);
+      unread = unread.slice(text.length);
+      return text;
+    },
+    interrupt,
+    [Symbol.asyncDispose]: async () => void await interrupt(),
+  };
+}
+
+test("watch: only source files count, however they are saved", () =>
+  inFolder({ "go.mod": "", "cmd/a/main.go": "", "node": "\0" }, async (cwd) => {
+    const sources = new Sources();
+    sources.add(join(cwd, "cmd/a"), Infinity);
+    const ignored = [
+      ...["node", "node.log", "state.json", "go.sum", "cmd/a/.main.go.swp"],
+      ...["cmd/a/.#main.go", "target/debug/build/out.rs", "dist/main.js"],
+      ...["__pycache__/a.pyc", "store/echo/20261231T093010.565Z/a.js", "a.jar"],
+    ];
+    const never = new AbortController().signal;
+    for (const name of ["cmd/a/main.go", "store/new.go", "go.mod", "b/c.py"]) {
+      for (const other of ignored) save(join(cwd, other), name);
+      save(join(cwd, name), "");
+      assertEquals(await sources.changes(never), [join(cwd, name)]);
+    }
+    // A build counts once it is the program.
+    sources.add(join(cwd, "node"), Infinity);
+    save(join(cwd, "node"), "\0");
+    assertEquals(await sources.changes(never), [join(cwd, "node")]);
+    Deno.removeSync(join(cwd, "b/c.py"));
+    assertEquals(await sources.changes(never), [join(cwd, "b/c.py")]);
+  }));
+
+test({
+  name:
+    "watch: a failure runs first with its seed, and only the latest runs stay",
+  ignore: isWindows,
+  fn: () =>
+    inFolder({
+      "deno.json": "{}",
+      "echo.js": ECHO,
+      "unique-ids.js": DUPLICATE_IDS,
+    }, async (cwd) => {
+      const brief = "--time-limit 0.3 --rate 50";
+      await gyreIn(cwd, `test 1 ${brief}`);
+      const [other] = storedRuns(join(cwd, "store"));
+      await using watch = startWatch(cwd, `test --watch 1 2 ${brief}`, {
+        GYRE_NATIVE: "off",
+      });
+      const first = await watch.until(IDLE);
+      match(first, /running in real time, as GYRE_NATIVE=off/);
+      const [seed] = /--seed \d+/.exec(first)!;
+
+      save(join(cwd, "unique-ids.js"), `${DUPLICATE_IDS}\n`);
+      match(
+        await watch.until(IDLE),
+        RegExp(
+          `unique-ids.js changed[^]*Challenge 2.*failed[^]*${seed}[^]*== Challenge 1`,
+        ),
+      );
+
+      save(join(cwd, "gyre.json"), "{,}");
+      match(await watch.until(IDLE), /gyre.json is not valid JSON/);
+      Deno.removeSync(join(cwd, "gyre.json"));
+      save(join(cwd, "unique-ids.js"), UNIQUE_IDS);
+      await watch.until(/2 +unique-ids.js +passed[^]*watching/);
+
+      assertEquals(await watch.interrupt(), 2);
+      const runs = storedRuns(join(cwd, "store"));
+      assertEquals(runs.map(({ workload }) => workload).sort(), [
+        "echo",
+        "echo",
+        "unique-ids",
+      ]);
+      assertEquals(runs.at(-1), other);
+      assert(existsSync(join(cwd, "store/latest/index.html")));
+    }),
+});
+
+test({
+  name:
+    "watch: a change cancels the run, and Ctrl-C leaves no process and no file",
+  ignore: isWindows,
+  fn: () =>
+    inFolder({
+      "deno.json": "{}",
+      "echo.js": nodeWith(
+        '(console.error("pid", process.pid), { echo: body.echo })',
+      ),
+      "tmp/empty": "",
+    }, async (cwd) => {
+      await using watch = startWatch(
+        cwd,
+        "test 1 --watch --real-time --time-limit 86400 --log-stderr",
+        { TMPDIR: join(cwd, "tmp") },
+      );
+      const nextPid = async () =>
+        Number(/\d+\n$/.exec(await watch.until(/pid \d+\n/))![0]);
+      const isRunning = (pid: number) =>
+        orElse(() => process.kill(pid, 0), false);
+      const first = await nextPid();
+      save(join(cwd, "helper.js"), "");
+      doesNotMatch(
+        await watch.until(/helper.js changed/),
+        /Challenge|watching/,
+      );
+      const second = await nextPid();
+      assertEquals([first, second].map(isRunning), [false, true]);
+      await watch.interrupt();
+      assertEquals(isRunning(second), false);
+      assertEquals(readdirSync(join(cwd, "tmp")), ["empty"]);
+      assertEquals(storedRuns(join(cwd, "store")), []);
+    }),
+});
+
+test({
+  name: "the size of store/ is mentioned above 1 GB",
+  ignore: isWindows, // its files are not sparse
+  fn: () =>
+    inFolder({ "echo/1/node-logs/n0.log": "", "echo/2/a": "" }, (store) => {
+      truncateSync(join(store, "echo/1/node-logs/n0.log"), 0.9e9);
+      Deno.symlinkSync("echo/1", join(store, "latest"));
+      assertEquals(storeSizeLines(store), []);
+      truncateSync(join(store, "echo/2/a"), 0.3e9);
+      match(storeSizeLines(store).join(), /has grown to 1\.2 GB/);
+    }),
+});
