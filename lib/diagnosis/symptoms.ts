@@ -6,6 +6,7 @@ import { natureOf, problemsOf, silentNode } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
 import { ALL_RULES } from "./causes/programs.ts";
+import type { AnyCause } from "./detectors/cause.ts";
 import { STORM_PER_REQUEST } from "./detectors/storm.ts";
 
 /** The problems in which something has failed to happen. */
@@ -21,6 +22,8 @@ const OMISSIONS: readonly (FindingKind | undefined)[] = [
 export interface Symptoms {
   /** Runs that fail in the same way have the same key. */
   key: string;
+  /** For a wrong result: the key that the run would have if its messages showed no cause. */
+  unexplainedKey?: string;
   /** Whether the nodes sent too many messages. */
   isFlood?: boolean;
   /** Whether something has failed to happen. */
@@ -65,12 +68,24 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
   const isOmission = !silent && code !== "senders" &&
     OMISSIONS.includes(problem.kind);
   const stuck = result.history.find((one) => one.final && isNeverAnswered(one));
+  const keyWith = (kind: AnyCause["kind"] | undefined) =>
+    `${problem.kind} ${kind} ${natureOf(result)}`;
   return {
-    key: `${problem.kind} ${cause?.kind} ${natureOf(result)}`,
+    key: keyWith(cause?.kind),
+    unexplainedKey: keyWith("operations"),
     isOmission,
     keepsCallback: problem.kind === "kept-callback",
     ...stuck && !silent && { silent: stuck.node },
   };
+}
+
+/**
+ * Whether two runs fail in the same way. Whether the messages prove a cause
+ * depends on the example, so only two different causes tell runs apart.
+ */
+export function areAlike(one: Symptoms, other: Symptoms): boolean {
+  return one.key === other.key || one.key === other.unexplainedKey ||
+    other.key === one.unexplainedKey;
 }
 
 /** Whether a verdict already has the lines of a crash, a race, a deadlock or a loop. */

@@ -8,6 +8,7 @@ import type {
 } from "../diagnosis/analysis/source_lines.ts";
 import { FLOOD_RULES } from "../diagnosis/causes/floods.ts";
 import type { Diagnosed, Diagnosis } from "../diagnosis/diagnose.ts";
+import { areAlike } from "../diagnosis/symptoms.ts";
 import type { Machine } from "../process/machine.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { firstLine, isWebAssembly } from "../process/program_file.ts";
@@ -144,7 +145,8 @@ async function repeat(
     Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * summary.durationMs),
   );
   const signal = AbortSignal.any([interruption, timeout]);
-  const { key, silent, isOmission = false } = summary.diagnosis.symptoms!;
+  const expected = summary.diagnosis.symptoms!;
+  const { silent, isOmission = false } = expected;
   const run = await observedRun(
     { ...options, bin },
     {
@@ -164,7 +166,9 @@ async function repeat(
   const hadFlood = summary.diagnosis.notes.some(({ kind = "" }) =>
     kind in FLOOD_RULES
   );
-  if (symptoms?.key !== key && !(symptoms?.isFlood && hadFlood)) {
+  const isAlike = symptoms &&
+    (areAlike(symptoms, expected) || symptoms.isFlood && hadFlood);
+  if (!isAlike) {
     const outcome = symptoms ? "invalid" : run.result.outcome;
     throw new NoLines({
       kind: outcome === "valid"
