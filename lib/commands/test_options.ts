@@ -218,7 +218,8 @@ function readLines(file: string): string[] {
   }
 }
 
-function concurrencyOf(text: string, nodes: number): number {
+/** @throws {UsageError} The text is no value of `--concurrency`. */
+export function concurrencyOf(text: string, nodes: number): number {
   const [, count, perNode] = /^(\d+)(n?)$/.exec(text) ?? [];
   const clients = Number(count) * (perNode === "n" ? nodes : 1);
   if (clients >= 1 && clients <= 100_000) return clients;

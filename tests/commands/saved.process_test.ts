@@ -139,6 +139,11 @@ test("gyre.json: a mistake gets its key and a suggestion, and nothing is lost", 
     const entry = (fields: object) => json({ "3d": { bin: "a", ...fields } });
     const mistakes = [
       ['{"challenges": {},}', "is not valid JSON"],
+      [
+        '{"challenges": {"1": {"bin": "}\\":"}, "1": {}}}',
+        "challenges.1 appears twice",
+      ],
+      [entry({ options: { concurrency: "n" } }), "concurrency is wrong"],
       ["[]", "the file must be an object"],
       ['{"chalenges": {}}', 'chalenges is unknown: did you mean "challenges"?'],
       ['{"3d": {}}', '3d must be inside "challenges"'],
@@ -199,5 +204,6 @@ test("gyre.json: the printed commands decide a row, and a missing program or han
       stdout,
       /^1 +echo.js .*can't start\n2 +unique-ids-a.js .*failed.*\n\n/,
     );
+    match(stdout, /gyre.json:\n.* test 1 --bin PROGRAM --save\n/);
     match(stderr, /^Not in gyre.json: 3a, 3b, .*6c\. To add one: /m);
   }));

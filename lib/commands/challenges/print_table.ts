@@ -98,7 +98,8 @@ function choiceLines(
   first: string | undefined,
 ): string[] {
   const commands = rows.flatMap(({ id, program, candidates = [], ...row }) => {
-    if (row.needsArguments) return saving(id, program!, ["ARGUMENTS"]);
+    if (row.lacks === "program") return saving(id, "PROGRAM");
+    if (row.lacks === "arguments") return saving(id, program!, ["ARGUMENTS"]);
     if (row.verdict === "no-reply") return saving(id, program!);
     return candidates.slice(0, MAX_CANDIDATES).map((bin) => saving(id, bin));
   }).map((command) => `  ${command}`);

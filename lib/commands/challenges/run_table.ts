@@ -207,7 +207,7 @@ function notStarted(
   row: Row,
   error: ProgramError,
   unready: Map<string, Row>,
-): Pick<Row, "verdict" | "result"> {
+): Pick<Row, "verdict" | "result" | "lacks"> {
   const verdict = "not-started";
   if (error instanceof UnreadyProgram) {
     const first = unready.get(error.step);
@@ -221,7 +221,8 @@ function notStarted(
   const isUnbuilt = error instanceof UnbuiltProgram;
   const summary = isUnbuilt ? "doesn't build" : "can't start";
   const lines = [error.message, ...isUnbuilt ? error.output.split("\n") : []];
-  return { verdict, result: { grade: "failed", summary, lines } };
+  const lacks = isUnbuilt ? undefined : "program";
+  return { verdict, lacks, result: { grade: "failed", summary, lines } };
 }
 
 /** Returns a function that prints the rows that have ended since its last call, in the table's order. */

@@ -58,8 +58,8 @@ export interface Row {
     | "not-implemented"
     | "no-reply";
   candidates?: readonly string[];
-  /** Whether its program has only printed its usage. */
-  needsArguments?: boolean;
+  /** What the user must name before the row can start. */
+  lacks?: "arguments" | "program" | undefined;
   /** Whether its details were printed when it ended. */
   isPrinted?: boolean;
 }

@@ -88,7 +88,7 @@ function endOf(knowledge: Knowledge): Partial<Row> | undefined {
       ];
       return {
         verdict: "not-started",
-        needsArguments: true,
+        lacks: "arguments",
         result: { grade: "failed", summary: "needs arguments", lines },
       };
     }

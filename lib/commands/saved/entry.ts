@@ -4,6 +4,7 @@ import { type Flag, UsageError } from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
 import { didYouMean } from "../../util/suggest.ts";
 import { TEST } from "../test_flags.ts";
+import { concurrencyOf } from "../test_options.ts";
 
 /** The way to test one challenge. Only `bin` is required in the file. */
 export interface Entry {
@@ -101,6 +102,7 @@ function checkOptions(keys: readonly string[], value: unknown): void {
     }
     try {
       parse?.(String(value), name);
+      if (name === "concurrency") concurrencyOf(String(value), 1);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       throw new Mistake([...keys, name], `is wrong: ${error.message}`);

@@ -117,7 +117,9 @@ function textAt(path: string): string | undefined {
 
 function parse(path: string, text = ""): Map<string, Entry> {
   try {
-    return entriesIn(JSON.parse(text.trim() === "" ? "{}" : text));
+    const contents = JSON.parse(text.trim() === "" ? "{}" : text);
+    checkRepeats(text);
+    return entriesIn(contents);
   } catch (error) {
     if (error instanceof Mistake) {
       throw new UsageError(`${path}: ${harmless(error.message)}`);
@@ -127,6 +129,24 @@ function parse(path: string, text = ""): Map<string, Entry> {
     throw new UsageError(
       `${path} is not valid JSON, which allows no comments and no comma before } or ]: ${reason}`,
     );
+  }
+}
+
+/** `JSON.parse` keeps only the last value of a repeated key, so the next `--save` would lose the others. */
+function checkRepeats(json: string): void {
+  /** The keys so far of each object that is open. */
+  const open: Set<string>[] = [];
+  const tokens = json.matchAll(/("(?:\\.|[^"\\])*")(\s*:)?|[{}]/g);
+  for (const [token, text, colon] of tokens) {
+    if (token === "{") open.push(new Set());
+    if (token === "}") open.pop();
+    if (colon === undefined) continue;
+    const key: string = JSON.parse(text!);
+    if (open.at(-1)!.has(key)) {
+      const parents = open.slice(0, -1).map((keys) => [...keys].at(-1)!);
+      throw new Mistake([...parents, key], "appears twice: remove one");
+    }
+    open.at(-1)!.add(key);
   }
 }
 
