@@ -48,6 +48,10 @@ const SUITES: Record<string, [string, () => Promise<{ default: Suite }>]> = {
     "gyre test, beside Maelstrom if MAELSTROM names it",
     () => import("./gyre_test.ts"),
   ],
+  early: [
+    "the time until an early failure and its lines; needs Python",
+    () => import("./early_failures.ts"),
+  ],
   virtual: [
     "virtual time, beside real time and Maelstrom; needs Go",
     () => import("./virtual.ts"),

@@ -7,13 +7,13 @@
  * `3d-checks` needs BASE_BIN, the binary of the commit that it compares with.
  */
 import { execFileSync } from "node:child_process";
-import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { CHALLENGES } from "../lib/maelstrom/challenges.ts";
 import { BUGS, programOf } from "../tests/virtual/bugs/bugs.ts";
 import { CASES } from "../tests/virtual/leaks/nodes.ts";
 import { stopsPerMessage } from "../tests/virtual/native/stops.ts";
+import { mainOf } from "./commit.ts";
 import { processCpuMs } from "./cpu.ts";
 import type { Benchmark, Sample, Suite } from "./harness.ts";
 
@@ -85,17 +85,6 @@ function tickerArguments(): string[] {
   const source = "bench/peers/ticker/main.go";
   execFileSync("go", ["build", "-o", bin, source], { cwd: root });
   return ["--bin", bin];
-}
-
-/** Returns `main.ts` of a commit. */
-function mainOf(base: string): string {
-  const folder = `${root}dist/base-${base}`;
-  const unpack =
-    'mkdir -p "$0" && git archive "$1" | tar -x -C "$0" && cp -r vendor "$0"';
-  if (!existsSync(`${folder}/vendor`)) {
-    execFileSync("/bin/sh", ["-c", unpack, folder, base], { cwd: root });
-  }
-  return `${folder}/main.ts`;
 }
 
 /** Returns the CPU time of the ended children of a process, in ms. */

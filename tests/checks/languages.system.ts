@@ -29,9 +29,10 @@ Deno.test("Python passes ruff format, ruff check and mypy --strict", async () =>
   await run("pip install", ...PYTHON_TOOLS);
   await run("ruff format --no-cache --diff");
   await run("ruff check --no-cache");
-  const exercise = fileURLToPath(new URL("tests/exercise", root));
-  await run("ruff format --no-cache --diff", exercise);
-  await run("ruff check --no-cache", exercise);
+  const others = ["tests/exercise", "bench/peers"]
+    .map((path) => fileURLToPath(new URL(path, root)));
+  await run("ruff format --no-cache --diff", ...others);
+  await run("ruff check --no-cache", ...others);
   await run("mypy --cache-dir=/dev/null .");
 });
 
