@@ -14,7 +14,7 @@ import {
   OUTPUT_CHECK,
   provenFailures,
 } from "./conclusion.ts";
-import { watchForFailure } from "./fail_fast/watch.ts";
+import { type FailureWatch, failureWatch } from "./fail_fast/watch.ts";
 import { findFlood, tooManyText } from "./flood.ts";
 import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
@@ -105,7 +105,7 @@ export class TestRun {
   #recoveredUs: number | undefined;
   /** Resolves when the test may stop, because it will fail anyway. */
   readonly #certain = deferred<true>();
-  #endWatch: (() => void) | undefined;
+  #watch: FailureWatch | undefined;
   #stoppedEarly: true | undefined;
 
   /** @param machine Runs the program. The test closes it. */
@@ -238,6 +238,7 @@ export class TestRun {
 
   /** Runs the test. No process outlives it. */
   async run(): Promise<TestResult> {
+    if (this.#options.failFast) this.#watch = this.#createWatch();
     if (!this.#options.pace) this.#endLag = watchLag(this.#time);
     try {
       const ofSamples = await Promise.race([
@@ -320,7 +321,9 @@ export class TestRun {
     this.#nemesis.start();
     this.#load.start();
     const endLag = this.#options.pace ? undefined : watchLag(this.#time);
-    if (this.#options.failFast) this.#watchForFailure();
+    this.#watch?.untilCertain()
+      .then(() => this.#time.sleep(AFTERMATH_MS))
+      .then(() => this.#certain.resolve(true), this.#failure.reject);
     const allIgnored = nodeIds.map((node) => this.#network.whenIgnored(node));
     await this.#unlessCertain(
       Promise.race([this.#time.sleep(timeLimitMs), Promise.all(allIgnored)]),
@@ -334,17 +337,12 @@ export class TestRun {
     return ofSamples;
   }
 
-  #watchForFailure(): void {
-    const time = this.#time;
-    const test = {
-      time,
+  #createWatch(): FailureWatch | undefined {
+    return failureWatch(this.#options, {
+      time: this.#time,
       workload: this.#workload,
       history: this.#load.history,
       messageCount: () => this.#messages.count,
-    };
-    this.#endWatch = watchForFailure(this.#options, test, async () => {
-      await time.sleep(AFTERMATH_MS);
-      this.#certain.resolve(true);
     });
   }
 
@@ -543,7 +541,7 @@ export class TestRun {
   }
 
   async #stop(): Promise<void> {
-    this.#endWatch?.();
+    this.#watch?.end();
     this.#time.stop();
     await this.#processes.stop();
   }

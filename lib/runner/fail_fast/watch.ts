@@ -1,64 +1,50 @@
 /** Checks the history of a running test, to learn when its failure is certain. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { TestWorkload } from "../../maelstrom/test_workload.ts";
-import type { Scheduler } from "../../util/scheduler.ts";
+import type { TestTime } from "../../process/machine.ts";
 import { isCertainFailure } from "../conclusion.ts";
 import type { TestOptions } from "../options.ts";
-import { CheckerThread } from "./checker_thread.ts";
+import { type Checker, inOtherThread } from "./other_thread.ts";
 
-/** The shortest time between two checks, in µs. */
-const INTERVAL_US = 100_000;
-/** After a check in real time, its thread rests this many times as long as it has worked. */
-const REST = 10;
+/** The shortest time between two checks, in ms. */
+const INTERVAL_MS = 100;
 /** In virtual time, checks end after this part of the load. Later ones cost the most, and save the least. */
 const CHECKED_SHARE = 0.75;
 
 /** The parts of a running test that the checks read. */
 export interface WatchedTest {
-  time: Scheduler;
+  time: TestTime;
   workload: TestWorkload;
   history: readonly HistoryEntry[];
   /** Returns the number of messages so far. */
   messageCount(): number;
 }
 
-/** Decides at which times a test is checked, and where. */
-interface Checker {
-  hasProof(): boolean | Promise<boolean>;
-  end?(): void;
+export interface FailureWatch {
+  /** Starts the checks, and resolves if the history proves a failure. */
+  untilCertain(): Promise<void>;
+  end(): void;
 }
 
 /**
- * Calls `onCertain` once if the history proves a failure. Call this when the
- * load starts.
- *
- * @returns Ends the checks.
+ * Returns `undefined` if a test can't fail early. Call this before the set-up,
+ * because the start of a thread would delay the first requests.
  */
-export function watchForFailure(
+export function failureWatch(
   options: TestOptions,
   test: WatchedTest,
-  onCertain: () => void,
-): () => void {
+): FailureWatch | undefined {
   const { time, workload } = test;
-  if (workload.checksOnlyFinalReads && options.availability !== 1) {
-    return () => {};
-  }
+  if (workload.checksOnlyFinalReads && options.availability !== 1) return;
   // A played peer keeps its part of the record in this thread.
   const checker = options.pace || workload.peer
     ? inThisThread(options, test)
-    : inOtherThread(options, test);
-  let isOver = false;
-  const check = async () => {
-    const hasProof = await checker.hasProof();
-    if (isOver) return;
-    if (hasProof) onCertain();
-    else cancel = time.schedule(time.nowUs() + INTERVAL_US, check);
-  };
-  let cancel = time.schedule(time.nowUs() + INTERVAL_US, check);
-  return () => {
-    isOver = true;
-    cancel();
-    checker.end?.();
+    : inOtherThread(options, test.history);
+  return {
+    async untilCertain() {
+      do await time.sleep(INTERVAL_MS); while (!checker.hasProof());
+    },
+    end: () => checker.end?.(),
   };
 }
 
@@ -72,32 +58,14 @@ function inThisThread(
   { time, workload, history, messageCount }: WatchedTest,
 ): Checker {
   const { checkCost = 1 } = workload;
-  const lastUs = time.nowUs() + CHECKED_SHARE * timeLimitMs * 1000;
   let paid = 0;
   return {
     hasProof() {
       const isDue = messageCount() - paid >= checkCost * history.length;
-      if (!isDue || time.nowUs() > lastUs) return false;
+      const ms = time.nowUs() / 1000 - (history[0]?.invokedAt ?? 0);
+      if (!isDue || ms > CHECKED_SHARE * timeLimitMs) return false;
       paid = messageCount();
       return isCertainFailure(workload, history, availability);
     },
-  };
-}
-
-/** In real time, a check in the test's own thread would delay its messages. */
-function inOtherThread(
-  options: TestOptions,
-  { time, history }: WatchedTest,
-): Checker {
-  const thread = new CheckerThread(options, history);
-  let restsUntilUs = 0;
-  return {
-    async hasProof() {
-      if (time.nowUs() < restsUntilUs) return false;
-      const { isCertain, ms } = await thread.check();
-      restsUntilUs = time.nowUs() + REST * ms * 1000;
-      return isCertain;
-    },
-    end: () => thread.end(),
   };
 }
