@@ -23,6 +23,8 @@ const PROGRESS_MS = 100;
 export interface Repeater extends Pick<FailedRun, "grade"> {
   /** The arguments of `gyre` that repeat the run and show its lines, for a shell. */
   args: string;
+  /** Whether Ctrl-C ends a watch, and not just this step. */
+  isWatched?: boolean;
   /** Plays the run again, and passes its test to `watch`. */
   play(
     options: TestOptions,
@@ -55,13 +57,14 @@ export async function linesStep(
 async function addLines(
   directory: string,
   test: EndedTest,
-  { play, grade, jsonWith }: Repeater,
+  { play, grade, jsonWith, isWatched }: Repeater,
   { signal, progress, note }: RunContext,
 ): Promise<{ text: string[]; json: object }> {
   const { options, result, stored: summary } = test;
   let describe = () => "starting";
+  const skip = isWatched ? "" : " (Ctrl-C skips this)";
   const timer = setInterval(
-    () => progress(`Looking for your lines (Ctrl-C skips this): ${describe()}`),
+    () => progress(`Looking for your lines${skip}: ${describe()}`),
     PROGRESS_MS,
   );
   const found = await findLines({

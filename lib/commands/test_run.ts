@@ -121,6 +121,7 @@ export async function runTest(
       : mayBeDelay(result, options));
   const step = await linesStep(directory, ended, {
     args: `test ${withSeed(grading.args, summary)}`,
+    isWatched: round !== undefined,
     play(options, machine, watch) {
       const failFast = result.stoppedEarly ?? false;
       const repeat = new TestRun({ ...options, failFast }, machine, {

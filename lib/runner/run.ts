@@ -62,6 +62,8 @@ export interface TestProgress {
   faults: readonly CausedFault["kind"][];
   /** The time left until the final requests, in ms, while the nodes recover. */
   recoveryLeftMs: number | undefined;
+  /** The first wrong output, if it is a malformed reply. */
+  malformed?: Pick<Fault, "type" | "detail"> | undefined;
 }
 
 /** The destinations of a test's logs and lines. */
@@ -206,7 +208,9 @@ export class TestRun {
   get progress(): TestProgress {
     const nowUs = this.#time.nowUs();
     const leftUs = (this.#recoveredUs ?? 0) - nowUs;
+    const [fault] = this.#faults;
     return {
+      malformed: fault?.kind === "malformed-reply" ? fault : undefined,
       nowMs: this.#startUs && (nowUs - this.#startUs) / 1000,
       requests: this.#load.history.length,
       messages: this.#messages.betweenNodes,

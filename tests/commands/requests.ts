@@ -39,7 +39,8 @@ async function requestsOf(line: string): Promise<string[]> {
   await eachChallenge<Flags, undefined>({
     ...commands[name as "test"] as ChallengeCommand<Flags, unknown>,
     prepare({ args, challenge, parsed: { values } }) {
-      if (challenge && String(values["bin"]) === "." && !isFile("main.go")) {
+      const isOneProgram = isFile("main.go") || isFile("cmd/a/main.go");
+      if (challenge && String(values["bin"]) === "." && !isOneProgram) {
         throw new NotOneProgram("");
       }
       requests.push(args.join(" ").replaceAll("\\", "/"));

@@ -5,7 +5,7 @@ import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { readSaved, writeSaved } from "../../lib/commands/saved/file.ts";
 import { test } from "../support/permissions.ts";
-import { GO, inFolder } from "./folder.ts";
+import { GO, inFolder, PYTHON } from "./folder.ts";
 import { ECHO, gyreIn, nodeWith } from "./repository.ts";
 import { requestsIn } from "./requests.ts";
 
@@ -117,6 +117,18 @@ test("--save: it records what ran, keeps other entries, and survives a move", ()
       assertEquals([bin, env], [join(clone, "ch3/tree"), { F: `${clone}/f` }]);
     });
   }));
+
+test("--save: it records a module's only program, which stays right beside a second one", () =>
+  inFolder(
+    { "go.mod": "", "cmd/a/main.go": GO, "plot.py": PYTHON },
+    async (cwd) => {
+      await requestsIn(cwd, ["test 4 --save"]);
+      const { challenges } = JSON.parse(
+        Deno.readTextFileSync(`${cwd}/gyre.json`),
+      );
+      assertEquals(challenges, { 4: { bin: "cmd/a" } });
+    },
+  ));
 
 test("gyre.json: a byte order mark, CRLF and UTF-16 are fine", () =>
   inFolder({}, (cwd) => {

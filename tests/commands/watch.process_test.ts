@@ -40,8 +40,9 @@ function startWatch(cwd: string, line: string, env = {}) {
   }).spawn();
   const reader = child.stdout.pipeThrough(new TextDecoderStream()).getReader();
   let unread = "";
+  const signal = () => orElse(() => child.kill("SIGINT"), undefined);
   const interrupt = async () => {
-    orElse(() => child.kill("SIGINT"), undefined);
+    signal();
     while (!(await reader.read()).done);
     return (await child.status).code;
   };
@@ -58,6 +59,7 @@ function startWatch(cwd: string, line: string, env = {}) {
       unread = unread.slice(text.length);
       return text;
     },
+    signal,
     interrupt,
     [Symbol.asyncDispose]: async () => void await interrupt(),
   };
@@ -134,7 +136,7 @@ test({
 
 test({
   name:
-    "watch: a change cancels the run, and Ctrl-C leaves no process and no file",
+    "watch: a change cancels the run, and repeated Ctrl-C leaves no process and no file",
   ignore: isWindows,
   fn: () =>
     inFolder({
@@ -161,10 +163,32 @@ test({
       );
       const second = await nextPid();
       assertEquals([first, second].map(isRunning), [false, true]);
-      await watch.interrupt();
+      const pressing = setInterval(watch.signal, 5);
+      await watch.interrupt().finally(() => clearInterval(pressing));
       assertEquals(isRunning(second), false);
       assertEquals(readdirSync(join(cwd, "tmp")), ["empty"]);
       assertEquals(storedRuns(join(cwd, "store")), []);
+    }),
+});
+
+test({
+  name: "watch: a new failure is printed while other rows still run",
+  ignore: isWindows,
+  fn: () =>
+    inFolder({
+      "deno.json": "{}",
+      "echo.js": ECHO,
+      "unique-ids.js": DUPLICATE_IDS,
+      "gyre.json":
+        '{"challenges": {"2": {"bin": "unique-ids.js"}, "1": {"bin": "echo.js"}}}',
+    }, async (cwd) => {
+      await using watch = startWatch(
+        cwd,
+        "test 2 1 --watch --real-time --time-limit 100 --jobs 1",
+      );
+      doesNotMatch(await watch.until(/== 2\n.*both got 0/), /1: passed/);
+      Deno.removeSync(join(cwd, "unique-ids.js"));
+      doesNotMatch(await watch.until(/== 2\n.*does not exist/), /1: passed/);
     }),
 });
 

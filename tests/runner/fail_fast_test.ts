@@ -1,8 +1,16 @@
 /** When a test stops early, and what its verdict keeps. */
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
+import { progressText } from "../../lib/report/terminal/progress.ts";
+import { TestRun } from "../../lib/runner/run.ts";
 import { broadcast, NEVER } from "../report/advice_nodes.ts";
-import type { FakeNode, FakeProgram, Fields } from "./fake_machine.ts";
+import { testCommand } from "../support/test_command.ts";
+import {
+  fakeMachine,
+  type FakeNode,
+  type FakeProgram,
+  type Fields,
+} from "./fake_machine.ts";
 import { testProgram } from "./test_program.ts";
 
 const FAST = "--virtual-time --fail-fast";
@@ -99,6 +107,18 @@ Deno.test("fail fast: a late failure of a log skips the wait for the final polls
   );
   assert(result.stoppedEarly && result.elapsedMs < 2000);
   doesNotMatch(text, /no poll returned/);
+});
+
+Deno.test("a malformed reply that can't stop a test shows in its progress at once", async () => {
+  const { options } = testCommand(["1"]);
+  const machine = fakeMachine(() => () => ({ text: "" }));
+  const run = new TestRun({ ...options, seed: 1 }, machine, { print() {} });
+  const progress = machine.time.sleep(1000).then(() => run.progress);
+  await run.run();
+  match(
+    progressText(await progress, options.timeLimitMs),
+    /^0 of 10 s, .*, malformed reply to "echo": missing field 'echo'/,
+  );
 });
 
 const WHOLE: Record<string, [line: string, FakeProgram]> = {

@@ -279,6 +279,19 @@ function isRunnable({ kind }: NamedFile): boolean {
   return kind === "program" || kind === "script";
 }
 
+/**
+ * Returns the path of the only program of a module, which its compiler would pick.
+ * Unlike the module's own path, that stays right when the module gets a second one.
+ */
+export function exactProgram(bin: string): string {
+  const { compiler } = sourceAt(bin) ?? {};
+  const files = compiler ? withNames(programsIn(bin), bin) : [];
+  const [only, second] = programsOf(files).filter(({ path }) =>
+    sourceAt(path)?.compiler === compiler
+  );
+  return only && !second && !isProgram(files) ? only.path : bin;
+}
+
 /** Whether a path names a folder that is a program itself. */
 export function isProgramFolder(bin: string): boolean {
   return isProgram(withNames(programsIn(bin), bin));

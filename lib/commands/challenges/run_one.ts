@@ -10,7 +10,6 @@ import { StatusLine } from "../../report/terminal/status_line.ts";
 import { paintFor } from "../../report/terminal/verdict_colour.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
-import { builder } from "../build.ts";
 import { interruptibly } from "../../process/system/interrupt.ts";
 import { save, savedFlags } from "../saved/requests.ts";
 import { attempt } from "./attempt.ts";
@@ -24,6 +23,7 @@ import { requestOf, type Start, withFlags, withProgram } from "./arguments.ts";
 import { withProgramFor } from "./programs.ts";
 import type { Selection } from "./selection.ts";
 import { programText } from "./table.ts";
+import { workshopOf } from "./workshop.ts";
 
 /** Returns the grade of the last run. */
 export async function runOne<T extends Flags, Options>(
@@ -57,9 +57,9 @@ async function prepare<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   { parsed, args, saved, programs }: Selection<T>,
 ): Promise<Task<Options>> {
-  const { line, passesNumbersOn, gyre = "gyre" } = command;
-  const warn = (text: string) => console.error(`${line.name}: ${text}`);
-  const workshop = { warn, build: builder(), gyre };
+  const { line, passesNumbersOn } = command;
+  const workshop = workshopOf(command);
+  const { warn } = workshop;
   const typed = requestOf(parsed, args, passesNumbersOn);
   const id = typed.challenge ?? "";
   const options = savedFlags(line, parsed, saved.entries.get(id));

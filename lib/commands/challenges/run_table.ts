@@ -2,18 +2,14 @@
 import { capacityOfMachine, usableCores } from "../../process/capacity.ts";
 import { interruptibly } from "../../process/system/interrupt.ts";
 import { type Grade, NOT_RUN } from "../../report/terminal/command_result.ts";
-import {
-  ProgramError,
-  UnbuiltProgram,
-  UnreadyProgram,
-} from "../../runtimes/shared/toolchain.ts";
 import type { CommandLine, Flags } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
-import { builder } from "../build.ts";
 import { save, savedFlags } from "../saved/requests.ts";
+import { failurePrinter } from "../watch/failures.ts";
 import { requestFor, withFlags, withProgram } from "./arguments.ts";
-import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
+import type { ChallengeCommand } from "./command.ts";
 import type { Picked } from "./pick_program.ts";
+import { preparer } from "./prepare_rows.ts";
 import { printTable } from "./print_table.ts";
 import { adviceOn, programsFor } from "./programs.ts";
 import { RowThreads } from "./row_threads.ts";
@@ -64,6 +60,9 @@ export async function runTable<T extends Flags, Options>(
   }
   const tasks = await prepare([...new Set([...failed, ...rows])]);
   const view = viewOf(rows);
+  const printAtOnce = round && !values["json"]
+    ? failurePrinter(rows, round, command.gyre)
+    : () => {};
   const printJson = values["json"] ? jsonPrinter(rows) : () => {};
   try {
     await interruptibly(async (signal) => {
@@ -77,7 +76,7 @@ export async function runTable<T extends Flags, Options>(
         command,
         signal,
         view,
-        onEnded: () => view.print(printJson),
+        onEnded: () => view.print(values["json"] ? printJson : printAtOnce),
         threads: new RowThreads(line.name),
         machine: () => ({
           capacity: capacityOfMachine(),
@@ -161,68 +160,6 @@ function rowOf(
       ...NO_PROGRAM,
       isOptional: !isNamed,
     };
-}
-
-/**
- * Returns a function that builds the programs of some rows. That precedes their
- * runs, because a compiler would slow those down. If a program can't be built or started, its row gets a result
- * immediately instead of a task.
- */
-function preparer<T extends Flags, Options>(
-  command: ChallengeCommand<T, Options>,
-  requestOf: (row: Row) => Request<T>,
-  bin: string,
-): (rows: readonly Row[]) => Promise<Map<Row, Task<Options>>> {
-  const warnings = new Set<string>();
-  const workshop: Workshop = {
-    build: builder(),
-    gyre: command.gyre ?? "gyre",
-    warn(text) {
-      if (!warnings.has(text)) console.error(`${command.line.name}: ${text}`);
-      warnings.add(text);
-    },
-  };
-  const unready = new Map<string, Row>();
-  return async (rows) => {
-    const tasks = new Map<Row, Task<Options>>();
-    for (const row of rows.filter(({ result }) => !result)) {
-      try {
-        tasks.set(row, await command.prepare(requestOf(row), workshop));
-      } catch (error) {
-        const isPicked = row.program !== bin || row.saved !== undefined;
-        const isOwn = isPicked || error instanceof UnbuiltProgram;
-        if (!(error instanceof ProgramError && isOwn)) throw error;
-        Object.assign(
-          row,
-          row.isGuess ? NO_PROGRAM : notStarted(row, error, unready),
-        );
-      }
-    }
-    return tasks;
-  };
-}
-
-/** @param unready The first row that needs each command. This may add to it. */
-function notStarted(
-  row: Row,
-  error: ProgramError,
-  unready: Map<string, Row>,
-): Pick<Row, "verdict" | "result" | "lacks"> {
-  const verdict = "not-started";
-  if (error instanceof UnreadyProgram) {
-    const first = unready.get(error.step);
-    if (!first) unready.set(error.step, row);
-    const summary = `needs ${first ? `the same as ${first.id}` : error.lack}`;
-    return {
-      verdict,
-      result: { grade: "unknown", summary, lines: [error.step] },
-    };
-  }
-  const isUnbuilt = error instanceof UnbuiltProgram;
-  const summary = isUnbuilt ? "doesn't build" : "can't start";
-  const lines = [error.message, ...isUnbuilt ? error.output.split("\n") : []];
-  const lacks = isUnbuilt ? undefined : "program";
-  return { verdict, lacks, result: { grade: "failed", summary, lines } };
 }
 
 /** Returns a function that prints the rows that have ended since its last call, in the table's order. */

@@ -209,6 +209,11 @@ function detailLines(
   return { lines, isShort: true };
 }
 
+/** Returns the details of one row, below its id. */
+export function sectionOf(row: EndedRow, gyre: string | undefined): string {
+  return sectionText({ text: detailsOf(row, gyre).join("\n"), rows: [row] });
+}
+
 function totalsLine(rows: readonly EndedRow[]): string {
   const kinds = ["passed", "failed", "without a verdict", "not tested"];
   const groups = groupBy(rows, (row) => {

@@ -127,7 +127,7 @@ function parse(path: string, text = ""): Map<string, Entry> {
     if (!(error instanceof SyntaxError)) throw error;
     const reason = harmless(error.message.replaceAll(/\s+/g, " "));
     throw new UsageError(
-      `${path} is not valid JSON, which allows no comments and no comma before } or ]: ${reason}`,
+      `${path} is not valid JSON: ${reason}. JSON has no comments, and no comma before } or ]`,
     );
   }
 }

@@ -10,7 +10,7 @@ import {
 } from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
 import type { Request } from "../challenges/command.ts";
-import { isProgramFolder } from "../challenges/programs.ts";
+import { exactProgram, isProgramFolder } from "../challenges/programs.ts";
 import { TEST } from "../test_flags.ts";
 import { type Entry, SAVED_FLAGS } from "./entry.ts";
 import { type SavedFile, writeSaved } from "./file.ts";
@@ -90,7 +90,7 @@ function entryOf<T extends Flags>({ parsed }: Request<T>): Entry {
     .filter(([name]) => SAVED_FLAGS.includes(name))
     .map(([name, value]) => [name, Array.isArray(value) ? `${value}` : value]);
   return {
-    bin: String(bin),
+    bin: exactProgram(String(bin)),
     options: Object.fromEntries(options),
     env: Object.fromEntries(env as [string, string][]),
     args: [...parsed.positionals, ...parsed.rest],

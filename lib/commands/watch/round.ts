@@ -4,7 +4,11 @@
  */
 import { appendFileSync } from "node:fs";
 import process from "node:process";
-import { interruptAll, onInterrupt } from "../../process/system/interrupt.ts";
+import {
+  interruptAll,
+  onInterrupt,
+  outlastInterrupts,
+} from "../../process/system/interrupt.ts";
 import { textOf } from "../../runtimes/shared/folders.ts";
 
 /** The variable that passes a {@linkcode Round} to its process, as JSON. */
@@ -21,7 +25,8 @@ export interface Round {
 export type RoundEvent =
   | { kind: "program"; path: string }
   | { kind: "began"; name: string; path: string }
-  | { kind: "ended"; name: string; path: string; hasFailed?: boolean };
+  | { kind: "ended"; name: string; path: string; hasFailed?: boolean }
+  | { kind: "not-started"; name: string };
 
 /** Returns the round that this process runs, if any. It is cancelled when its input ends. */
 export function joinRound(): Round | undefined {
@@ -34,6 +39,7 @@ export function joinRound(): Round | undefined {
     interruptAll();
   };
   onInterrupt(cancel);
+  outlastInterrupts(); // the watch kills a round that takes too long
   process.stdin.on("end", cancel).resume();
   return JSON.parse(text);
 }

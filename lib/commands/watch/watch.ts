@@ -5,7 +5,10 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { createRunFolder, removeRunFolder } from "../../process/run_folder.ts";
-import { interruptibly } from "../../process/system/interrupt.ts";
+import {
+  interruptibly,
+  outlastInterrupts,
+} from "../../process/system/interrupt.ts";
 import { removeStored } from "../../report/store/store.ts";
 import { shownPath } from "../../runtimes/shared/toolchain.ts";
 import { UsageError } from "../../util/command_line.ts";
@@ -39,6 +42,7 @@ export async function watch(
   if (save) {
     throw new UsageError("use --save first, and then --watch without it");
   }
+  outlastInterrupts(); // a second Ctrl-C must not skip the clean-up
   const folder = createRunFolder();
   const state = new Watch(self, join(folder, "journal"));
   const own = withoutSwitch(args, "--watch");
@@ -117,6 +121,10 @@ class Watch {
     const stored = new Set(this.#kept.values());
     const programs = new Set<string>();
     for (const event of events) {
+      if (event.kind === "not-started") {
+        this.#failed.add(event.name);
+        continue;
+      }
       (event.kind === "program" ? programs : stored).add(event.path);
       if (event.kind !== "ended") continue;
       this.#kept.set(event.name, event.path);

@@ -19,6 +19,11 @@ export function onInterrupt(listener: () => void): () => void {
   };
 }
 
+/** Keeps repeated signals from ending this process, which must then end itself in time. */
+export function outlastInterrupts(): void {
+  for (const signal of SIGNALS) process.on(signal, () => {});
+}
+
 /**
  * Runs a function whose `signal` aborts when the user interrupts.
  *

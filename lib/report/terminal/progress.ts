@@ -8,11 +8,12 @@ const FAULTS: Readonly<Record<string, string>> = {
   pause: "nodes paused",
 };
 
-/** Describes the phase of a test, and its active faults. */
+/** Describes the phase of a test, and a malformed reply or else its active faults. */
 export function progressText(
-  { nowMs, requests, faults, recoveryLeftMs }: Omit<TestProgress, "messages">,
+  progress: Omit<TestProgress, "messages">,
   limitMs: number,
 ): string {
+  const { nowMs, requests, faults, recoveryLeftMs, malformed } = progress;
   if (nowMs === 0 && requests === 0) return "starting the nodes";
   const count = plural(requests, "request");
   const phase = recoveryLeftMs !== undefined
@@ -20,5 +21,9 @@ export function progressText(
     : nowMs > limitMs
     ? `${count}, waiting for the last replies`
     : `${Math.floor(nowMs / 1000)} of ${limitMs / 1000} s, ${count}`;
+  // Such a reply rarely stops a test, as enough others may be right. The user needn't wait, though.
+  if (malformed) {
+    return `${phase}, malformed reply to "${malformed.type}": ${malformed.detail}`;
+  }
   return [phase, ...faults.map((kind) => FAULTS[kind] ?? kind)].join(", ");
 }

@@ -1,0 +1,32 @@
+/** Prints the failures in a watch's table that the user has probably just caused, without waiting for the other rows. */
+import { type EndedRow, type Row, sectionOf } from "../challenges/table.ts";
+import { record, type Round } from "./round.ts";
+
+/**
+ * Prints the first row whose program can't be built or started. Returns a
+ * function that prints the first new failure of a test, once there is one.
+ */
+export function failurePrinter(
+  rows: readonly Row[],
+  round: Round,
+  gyre: string | undefined,
+): () => void {
+  const print = (row: Row) => {
+    row.isPrinted = true;
+    console.log(`${sectionOf(row as EndedRow, gyre)}\n`);
+  };
+  const hasFailed = ({ result }: Row) =>
+    result?.grade === "invalid" || result?.grade === "failed";
+  const unstarted = rows.filter((row) => row.verdict && hasFailed(row));
+  for (const { id } of unstarted) {
+    record(round, { kind: "not-started", name: id });
+  }
+  unstarted.slice(0, 1).forEach(print);
+  const others = rows.filter((row) =>
+    !unstarted.includes(row) && !round.failed.includes(row.id)
+  );
+  return () => {
+    if (others.some(({ isPrinted }) => isPrinted)) return;
+    others.filter(hasFailed).slice(0, 1).forEach(print);
+  };
+}
