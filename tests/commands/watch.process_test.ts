@@ -5,10 +5,11 @@ import { existsSync, mkdirSync, readdirSync, truncateSync } from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { Sources } from "../../lib/commands/watch/sources.ts";
+import { lackOfNative } from "../../lib/process/native/open.ts";
 import { storeSizeLines } from "../../lib/report/store/size.ts";
 import { storedRuns } from "../../lib/report/store/store.ts";
 import { orElse } from "../../lib/util/or_else.ts";
-import { test } from "../support/permissions.ts";
+import { hasPermissions, test } from "../support/permissions.ts";
 import { inFolder } from "./folder.ts";
 import {
   DUPLICATE_IDS,
@@ -190,6 +191,28 @@ test({
       Deno.removeSync(join(cwd, "unique-ids.js"));
       doesNotMatch(await watch.until(/== 2\n.*does not exist/), /1: passed/);
     }),
+});
+
+test({
+  name:
+    "watch: it uses virtual time, unless the program needs the real network",
+  ignore: !hasPermissions || await lackOfNative() !== undefined,
+  async fn() {
+    using server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+    const connecting = nodeWith(
+      `await Deno.connect(${
+        JSON.stringify(server.addr)
+      }).then(() => ({ echo: body.echo }), () => new Promise((done) => setTimeout(done, 1e6)))`,
+    );
+    await inFolder({ "deno.json": "{}", "echo.js": ECHO }, async (cwd) => {
+      await using watch = startWatch(cwd, "test 1 --watch --time-limit 0.3");
+      match(await watch.until(IDLE), /in virtual time[^]*passed[^]*--date/);
+      save(join(cwd, "echo.js"), connecting);
+      const text = await watch.until(IDLE);
+      match(text, /so it runs in real time\.\nChallenge 1, echo: passed/);
+      doesNotMatch(text, /--date/);
+    });
+  },
 });
 
 test({
