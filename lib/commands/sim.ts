@@ -2,7 +2,6 @@
 import process from "node:process";
 import { diagnose } from "../diagnosis/diagnose.ts";
 import { type Invocation, invocationOf } from "../report/pages/first_screen.ts";
-import { isFile } from "../runtimes/shared/folders.ts";
 import { NodeEngine } from "../search/nodes/engine.ts";
 import { prepareNode } from "../search/nodes/prepare.ts";
 import type { Task as NodeTask } from "../search/nodes/tasks.ts";
@@ -15,18 +14,11 @@ import { realTimeLine } from "../search/words.ts";
 import { Workers } from "../search/workers.ts";
 import { UsageError, withTrait } from "../util/command_line.ts";
 import { onAbort } from "../util/on_abort.ts";
-import { isChallengeWord } from "./challenges/arguments.ts";
 import type { RunContext, TaskResult } from "./challenges/command.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
 import { linesStep, type Repeater } from "./lines_step.ts";
-import { FILE_NAME } from "./saved/file.ts";
-import {
-  argumentsWith,
-  type Parsed,
-  SIM,
-  type SimRequest,
-} from "./sim/flags.ts";
+import { argumentsWith, needsBin, SIM, type SimRequest } from "./sim/flags.ts";
 import { nodeSearchOf } from "./sim/node_options.ts";
 import { forProgram, type Prepared } from "./sim/program_search.ts";
 import { typedCommand } from "./typed_command.ts";
@@ -85,15 +77,6 @@ export function sim(
     run: (options, context) =>
       search(options, typedCommand(typed, process), context),
   }, isHelp ? ["--help"] : args);
-}
-
-/** Without a challenge, Gyre's own nodes run, unless `gyre.json` has programs. */
-export function needsBin({ given, positionals }: Parsed): boolean {
-  if (given.includes("node")) return false;
-  if (positionals.some(isChallengeWord)) return true;
-  return !given.includes("workload") &&
-    withTrait(SIM.flags, "not-with-bin", given).length === 0 &&
-    isFile(FILE_NAME);
 }
 
 async function forNodes(request: SimRequest): Promise<Prepared> {

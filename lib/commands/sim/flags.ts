@@ -1,6 +1,7 @@
 /** The flags of `gyre sim`, for both engines. */
 import { LOG_LEVELS } from "../../node/options.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
+import { isFile } from "../../runtimes/shared/folders.ts";
 import type { SearchPlan } from "../../search/plan.ts";
 import { FAULT_KINDS } from "../../sim/mod.ts";
 import { SCENARIOS } from "../../sim/scenarios/scenarios.ts";
@@ -16,8 +17,10 @@ import {
   withTrait,
 } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
+import { isChallengeWord } from "../challenges/arguments.ts";
 import type { Request } from "../challenges/command.ts";
 import { COMMANDS } from "../commands.ts";
+import { FILE_NAME } from "../saved/file.ts";
 import { TEST, type TestTrait } from "../test_flags.ts";
 
 /** The limits of a search, unless the user sets one. */
@@ -293,6 +296,15 @@ export const SIM: CommandLine<typeof FLAGS> = {
   positionals: true,
   repeats: true,
 };
+
+/** Without a challenge, Gyre's own nodes run, unless `gyre.json` has programs. */
+export function needsBin({ given, positionals }: Parsed): boolean {
+  if (given.includes("node")) return false;
+  if (positionals.some(isChallengeWord)) return true;
+  return !given.includes("workload") &&
+    withTrait(SIM.flags, "not-with-bin", given).length === 0 &&
+    isFile(FILE_NAME);
+}
 
 /** Returns the seeds that the flags ask for. */
 export function seedsOf(
