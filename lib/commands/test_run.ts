@@ -67,8 +67,7 @@ export async function runTest(
   const wasFreeBefore = await isFree();
   const machine = await openMachine({ ...options, core: context.core });
   const { directory, shown } = createStore(options.workload);
-  const name = grading.challenge?.id ?? options.workload;
-  record(round, { kind: "began", name, path: directory });
+  record(round, { kind: "began", path: directory });
   const logs = new TimedLogs();
   const result = await play(options, machine, directory, logs, context);
   // A watch removes a cancelled run anyway.
@@ -113,6 +112,7 @@ export async function runTest(
     await saveTest(directory, ended);
     return context.isRow ? directory : shown();
   });
+  const name = grading.challenge?.id ?? options.workload;
   const hasFailed = shadeOf(summary) !== "valid";
   record(round, { kind: "ended", name, path: directory, hasFailed });
   const isDoubtful = !options.pace && grade !== "interrupted" &&

@@ -48,7 +48,7 @@ export function provenFailures(
   const ended = history.filter((entry) => !isOpen(entry));
   const proven = [
     ...workload.check(history).filter((finding) =>
-      finding.outcome === "fail" && !workload.isProvisional?.(finding, history)
+      !workload.isProvisional?.(finding, history)
     ),
     // Enough later successes would meet any lower demand.
     ...availability === 1 ? [checkAvailability(ended, availability)] : [],

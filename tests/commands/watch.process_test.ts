@@ -22,6 +22,11 @@ import {
 
 const isWindows = Deno.build.os === "windows";
 const IDLE = /watching \d+ files/;
+const SOLUTIONS = {
+  "deno.json": "{}",
+  "echo.js": ECHO,
+  "unique-ids.js": DUPLICATE_IDS,
+};
 
 /** Saves a file as many editors do: they write a new one, and rename it. */
 function save(path: string, text: string): void {
@@ -94,11 +99,7 @@ test({
     "watch: a failure runs first with its seed, and only the latest runs stay",
   ignore: isWindows,
   fn: () =>
-    inFolder({
-      "deno.json": "{}",
-      "echo.js": ECHO,
-      "unique-ids.js": DUPLICATE_IDS,
-    }, async (cwd) => {
+    inFolder(SOLUTIONS, async (cwd) => {
       const brief = "--time-limit 0.3 --rate 50";
       await gyreIn(cwd, `test 1 ${brief}`);
       const [other] = storedRuns(join(cwd, "store"));
@@ -177,9 +178,7 @@ test({
   ignore: isWindows,
   fn: () =>
     inFolder({
-      "deno.json": "{}",
-      "echo.js": ECHO,
-      "unique-ids.js": DUPLICATE_IDS,
+      ...SOLUTIONS,
       "gyre.json":
         '{"challenges": {"2": {"bin": "unique-ids.js"}, "1": {"bin": "echo.js"}}}',
     }, async (cwd) => {

@@ -121,7 +121,7 @@ export function withProgram<T extends Flags>(
 ): Request<T> {
   const { parsed, args } = request;
   if (!parsed.given.includes("bin")) return request;
-  const end = [...args, "--"].indexOf("--");
+  const end = endOfOptions(args);
   const options = args.slice(0, end).map((arg, i) => {
     if (args[i - 1] === "--bin") return bin;
     return arg.startsWith("--bin=") ? `--bin=${bin}` : arg;
@@ -167,17 +167,22 @@ export function withFlags<T extends Flags>(
   };
 }
 
+/** Returns the position of `--`, or else the number of arguments. */
+export function endOfOptions(args: readonly string[]): number {
+  return [...args, "--"].indexOf("--");
+}
+
 /** Adds arguments before those for the program. */
 export function withArguments(
   args: readonly string[],
   added: readonly string[],
 ): string[] {
-  return args.toSpliced([...args, "--"].indexOf("--"), 0, ...added);
+  return args.toSpliced(endOfOptions(args), 0, ...added);
 }
 
 /** Removes a flag without a value, unless it is for the program. */
 export function withoutSwitch(args: readonly string[], flag: string): string[] {
-  const end = [...args, "--"].indexOf("--");
+  const end = endOfOptions(args);
   return args.filter((arg, i) => i >= end || arg !== flag);
 }
 
@@ -186,7 +191,7 @@ export function withSeed(
   args: readonly string[],
   { seed, date }: { seed: number; date?: string | undefined },
 ): string {
-  const end = [...args, "--"].indexOf("--");
+  const end = endOfOptions(args);
   const given = args.slice(0, end).map((word) => word.split("=")[0]);
   const added = Object.entries({ "--seed": seed, "--date": date })
     .filter(([flag, value]) => value !== undefined && !given.includes(flag));

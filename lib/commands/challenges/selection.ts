@@ -14,6 +14,7 @@ import type { Entry } from "../saved/entry.ts";
 import { readSaved, type SavedFile, savedPathFor } from "../saved/file.ts";
 import { savedPrograms } from "../saved/requests.ts";
 import {
+  endOfOptions,
   isChallengeWord,
   leadingChallenges,
   requestOf,
@@ -94,7 +95,7 @@ function withDefaults<T extends Flags, Options>(
   const stray = positionals.find((word) => !isChallengeWord(word));
   if (stray !== undefined && bin.length > 0) throw strayWord(stray);
   if (given.includes("workload")) return withArguments(args, bin);
-  const end = [...args, "--"].indexOf("--");
+  const end = endOfOptions(args);
   const takesValue = (arg = "") =>
     Object.entries(line.flags).some(([name, { value, short }]) =>
       value !== undefined && (arg === `--${name}` || arg === `-${short}`)

@@ -17,7 +17,7 @@ import {
   withTrait,
 } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
-import { isChallengeWord } from "../challenges/arguments.ts";
+import { endOfOptions, isChallengeWord } from "../challenges/arguments.ts";
 import type { Request } from "../challenges/command.ts";
 import { COMMANDS } from "../commands.ts";
 import { FILE_NAME } from "../saved/file.ts";
@@ -336,7 +336,7 @@ export function argumentsWith(
   args: readonly string[],
   flags: Readonly<Record<string, string | undefined>>,
 ): string {
-  const end = args.includes("--") ? args.indexOf("--") : args.length;
+  const end = endOfOptions(args);
   const isReplaced = (arg = "") =>
     arg.startsWith("--") && Object.hasOwn(flags, arg.slice(2));
   const isValue = (i: number) =>

@@ -24,7 +24,7 @@ export interface Round {
 /** `name` is a challenge, a workload, or "table". */
 export type RoundEvent =
   | { kind: "program"; path: string }
-  | { kind: "began"; name: string; path: string }
+  | { kind: "began"; path: string }
   | { kind: "ended"; name: string; path: string; hasFailed?: boolean }
   | { kind: "not-started"; name: string };
 

@@ -119,19 +119,24 @@ class Watch {
   /** Notes a round's programs and failures, and removes the runs that are cancelled or superseded. */
   #learn(events: readonly RoundEvent[], startMs: number): void {
     const stored = new Set(this.#kept.values());
-    const programs = new Set<string>();
     for (const event of events) {
-      if (event.kind === "not-started") {
-        this.#failed.add(event.name);
-        continue;
+      switch (event.kind) {
+        case "program":
+          this.#sources.add(event.path, startMs);
+          break;
+        case "not-started":
+          this.#failed.add(event.name);
+          break;
+        case "began":
+          stored.add(event.path);
+          break;
+        case "ended":
+          stored.add(event.path);
+          this.#kept.set(event.name, event.path);
+          if (event.hasFailed) this.#failed.add(event.name);
+          else this.#failed.delete(event.name);
       }
-      (event.kind === "program" ? programs : stored).add(event.path);
-      if (event.kind !== "ended") continue;
-      this.#kept.set(event.name, event.path);
-      if (event.hasFailed) this.#failed.add(event.name);
-      else this.#failed.delete(event.name);
     }
-    for (const path of programs) this.#sources.add(path, startMs);
     for (const path of this.#kept.values()) stored.delete(path);
     for (const path of stored) removeStored(path);
   }
