@@ -77,6 +77,7 @@ test("watch: only source files count, however they are saved", () =>
     sources.add(join(cwd, "cmd/a"), Infinity);
     const ignored = [
       ...["node", "node.log", "state.json", "go.sum", "cmd/a/.main.go.swp"],
+      "target/generated.rs",
       ...["cmd/a/.#main.go", "target/debug/build/out.rs", "dist/main.js"],
       ...["__pycache__/a.pyc", "store/echo/20261231T093010.565Z/a.js", "a.jar"],
     ];
