@@ -14,7 +14,7 @@ import { diagnose, type Diagnosed } from "../lib/diagnosis/diagnose.ts";
 import { maelstromServices } from "../lib/maelstrom/services.ts";
 import { createWorkload, WORKLOAD_NAMES } from "../lib/maelstrom/workloads.ts";
 import { reportPage } from "../lib/report/pages/report_page.ts";
-import { verdictLines } from "../lib/report/text/verdict.ts";
+import { verdictLines } from "../tests/support/verdict_lines.ts";
 import type { Message } from "../lib/rpc/message.ts";
 import {
   checkHistory,
@@ -232,7 +232,7 @@ async function run(
   let summary: Diagnosed;
   steps["verdict"] = () => {
     summary = diagnose(result(), options, grading, loadMs);
-    verdict = verdictLines(summary, options.nodeIds);
+    verdict = verdictLines(summary, { result: result(), options });
   };
   steps["report"] = () =>
     reportPage(result(), {

@@ -52,7 +52,9 @@ export function checkCounter(
   for (const { read, name } of readsOf(history)) {
     const { result, final, completedAt } = read;
     if (!Number.isSafeInteger(result)) {
-      problems.push(malformedRead(read, name, "an integer"));
+      const isHuge = typeof result === "bigint" || Number.isInteger(result);
+      const expected = isHuge ? "a possible sum" : "an integer";
+      problems.push(malformedRead(read, name, expected));
       continue;
     }
     /** Reports this read, with the values that its result contradicts. */

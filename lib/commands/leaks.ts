@@ -148,7 +148,7 @@ async function prepare(
   { warn, build, gyre }: Workshop,
 ): Promise<Task<Experiment>> {
   const { parsed, args } = request;
-  const invocation = invocationOf(gyre, parsed.values.bin, parsed.values.env);
+  const invocation = invocationOf(gyre, parsed.values.bin, parsed.values);
   const flags = { ...givenValues(parsed), "virtual-time": true };
   const { source, challenge, hasDefaultWorkload, options, warnings } =
     testCommandOf(flags, request);

@@ -1,19 +1,28 @@
 /** The step after the verdict of `gyre test` or `gyre sim`, which adds the lines of the user's code. */
+import { join, relative } from "node:path";
+import { leadOf } from "../inspect/lead.ts";
 import {
   type FailedRun,
   findLines,
   lackOfObserver,
 } from "../lines/find_lines.ts";
 import type { Machine } from "../process/machine.ts";
-import { type EndedTest, saveLines } from "../report/store/save.ts";
+import type { FoundLines } from "../report/evidence/told_run.ts";
+import { REPEAT_FILE } from "../report/store/messages_file.ts";
+import {
+  type EndedTest,
+  saveLines,
+  storyOf,
+  textOf,
+} from "../report/store/save.ts";
+import type { Lead } from "../report/terminal/command_result.ts";
 import { progressText } from "../report/terminal/progress.ts";
-import { isWorthAdding, placeLines } from "../report/text/place_lines.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { TestRun } from "../runner/run.ts";
 import { sourceAt } from "../runtimes/source.ts";
 import { build } from "./build.ts";
-import type { RunContext, TaskResult } from "./challenges/command.ts";
+import type { Finished, RunContext, TaskResult } from "./challenges/command.ts";
 import { USUAL_PACE } from "./test_options.ts";
 
 /** The time between updates of the progress line, in ms. */
@@ -31,27 +40,29 @@ export interface Repeater extends Pick<FailedRun, "grade"> {
     machine: Machine,
     watch: (test: TestRun) => void,
   ): Promise<TestResult>;
-  /** Returns the output of `--json`, given the new results and the text of their lines. */
-  jsonWith(stored: EndedTest["stored"], text: readonly string[]): object;
+  /** Returns the output of `--json`, given the new results. */
+  jsonWith(stored: EndedTest["stored"]): object;
 }
 
-/** Returns the step for a stored test, if it needs one. A row of a table only gets the command for it. */
+/** Returns the step for a stored test. A row of a table only gets the command for it. */
 export async function linesStep(
   directory: string,
   test: EndedTest,
   repeater: Repeater,
   { isPrinted, signal }: RunContext,
-): Promise<Pick<TaskResult<never>, "addLines" | "forLines">> {
-  const { options: { bin, named }, stored: { diagnosis } } = test;
-  if (!named || signal.aborted || !diagnosis.needsLines) return {};
+): Promise<Pick<TaskResult<never>, "telling" | "forLines">> {
+  const { options: { bin, named }, stored, frame: { opening } } = test;
+  const needsLines = named && !signal.aborted && stored.diagnosis.needsLines;
   if (isPrinted) {
-    return {
-      addLines: (context) => addLines(directory, test, repeater, context),
-    };
+    const finish = (context: RunContext) =>
+      needsLines
+        ? addLines(directory, test, repeater, context)
+        : Promise.resolve({ story: storyOf(test, stored) });
+    return { telling: { opening, finish } };
   }
-  return await lackOfObserver(bin, sourceAt(named.bin))
-    ? {}
-    : { forLines: repeater.args };
+  return needsLines && !await lackOfObserver(bin, sourceAt(named.bin))
+    ? { forLines: repeater.args }
+    : {};
 }
 
 async function addLines(
@@ -59,7 +70,7 @@ async function addLines(
   test: EndedTest,
   { play, grade, jsonWith, isWatched }: Repeater,
   { signal, progress, note }: RunContext,
-): Promise<{ text: string[]; json: object }> {
+): Promise<Finished> {
   const { options, result, stored: summary } = test;
   let describe = () => "starting";
   const skip = isWatched ? "" : " (Ctrl-C skips this)";
@@ -84,15 +95,32 @@ async function addLines(
     return build(source, "lines", () => {});
   }, signal);
   clearInterval(timer);
-  const { lines } = found;
-  const text = isWorthAdding(lines, result) ? placeLines(lines) : [];
-  const stored = { ...summary, text: [...summary.text, ...text], lines };
-  const verdict = [...test.verdict ?? summary.text, ...text];
-  const withLines = { ...test, stored, verdict };
+  const text = textOf(test, summary, found);
+  const stored = { ...summary, text, lines: found.lines };
+  let { lead } = test;
   try {
-    if (!signal.aborted) await saveLines(directory, withLines, found);
+    if (!signal.aborted) {
+      lead = leadAfter(found, directory, test);
+      await saveLines(directory, { ...test, stored, lead }, found);
+    }
   } catch (error) {
+    lead = test.lead;
     note(`The lines can't be stored: ${(error as Error).message}`);
   }
-  return { text, json: jsonWith(stored, text) };
+  return { story: storyOf(test, summary, found), json: jsonWith(stored), lead };
+}
+
+/** Points the suggested commands to the repeat, if the story is about that. */
+function leadAfter(
+  { other }: FoundLines,
+  directory: string,
+  { lead, options }: EndedTest,
+): Lead | undefined {
+  return lead && other
+    ? {
+      ...lead,
+      ...leadOf(other.result, options, other),
+      run: relative("", join(directory, REPEAT_FILE)),
+    }
+    : lead;
 }

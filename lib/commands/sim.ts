@@ -62,8 +62,12 @@ export function sim(
     gyre,
     needsBin,
     async prepare(request, workshop) {
-      const { bin, node, env } = request.parsed.values;
-      const invocation = invocationOf(workshop.gyre, bin ?? node, env);
+      const { values } = request.parsed;
+      const invocation = invocationOf(
+        workshop.gyre,
+        values.bin ?? values.node,
+        values,
+      );
       const prepared = request.parsed.given.includes("bin")
         ? await forProgram(request, workshop)
         : await forNodes(request);
@@ -169,7 +173,7 @@ function progressOf({ progress, note }: RunContext): (text: string) => void {
 
 function repeaterOf(
   { test, demands }: RunRecord,
-  { json, lines: verdict }: SearchResult,
+  { json, lines, headline = 0 }: SearchResult,
   args: string,
 ): Repeater {
   return {
@@ -177,9 +181,13 @@ function repeaterOf(
     play: async (options, machine, watch) =>
       (await playRun(options as ScriptedRun, demands, machine, watch)).result,
     grade: (repeat) => diagnose(repeat, test.options, SHORT_GRADING, 0),
-    jsonWith: (stored, text) => ({
+    jsonWith: (stored) => ({
       ...json,
-      text: json.text.toSpliced(verdict.length, 0, ...text),
+      text: json.text.toSpliced(
+        headline,
+        lines.length - headline,
+        ...stored.text,
+      ),
       run: { ...json.run, ...stored },
     }),
   };

@@ -87,7 +87,7 @@ async function prepare(
     : typed;
   record(round, { kind: "program", path: values.bin! });
   const { parsed, args } = request;
-  const invocation = invocationOf(gyre, parsed.values.bin, parsed.values.env);
+  const invocation = invocationOf(gyre, parsed.values.bin, parsed.values);
   if (parsed.values.date !== undefined && !parsed.values["virtual-time"]) {
     throw new UsageError("--date needs --virtual-time");
   }

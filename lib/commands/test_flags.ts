@@ -260,7 +260,8 @@ const FLAGS = {
     traits: ["neutral"],
   },
   verbose: {
-    help: "below a table, print the details of all challenges",
+    help:
+      "print all problems, lines and commands of a failure; below a table, the details of all challenges",
     traits: ["neutral"],
   },
   username: { ...IGNORED, value: "NAME" },

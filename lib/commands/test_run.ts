@@ -12,7 +12,7 @@ import { staysFree } from "../process/capacity.ts";
 import type { Machine } from "../process/machine.ts";
 import { openMachine } from "../process/open_machine.ts";
 import type { Invocation } from "../report/pages/first_screen.ts";
-import { saveTest } from "../report/store/save.ts";
+import { saveTest, textOf } from "../report/store/save.ts";
 import { createStore, isDiskFull, lastRun } from "../report/store/store.ts";
 import { countFrom, TimedLogs } from "../report/store/timed_logs.ts";
 import { NOT_RUN, withStore } from "../report/terminal/command_result.ts";
@@ -20,7 +20,7 @@ import { progressText } from "../report/terminal/progress.ts";
 import {
   shortVerdict,
   uncheckedLines,
-  verdictLines,
+  verdictFrame,
 } from "../report/text/verdict.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -83,7 +83,9 @@ export async function runTest(
   const ms = performance.now() - start;
   const wasFree = wasFreeBefore && await isFree();
   const summary = diagnose(result, options, { ...grading, wasFree }, ms);
-  const lines = verdictLines(summary, options.nodeIds, lastRun(summary));
+  const frame = verdictFrame(summary, options.nodeIds, lastRun(summary));
+  const run = { result, options, logs, invocation, frame };
+  const lines = textOf(run, summary);
   const { program, gyre } = invocation;
   const stored = { kind: "test" as const, program, ...summary, text: lines };
   const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
@@ -97,7 +99,7 @@ export async function runTest(
     ...canShrink(result, options) && { sim, run: directory },
   };
   const repeat = `${gyre} test ${withSeed(grading.args, summary)}`;
-  const ended = { stored, result, options, logs, invocation, repeat, lead };
+  const ended = { ...run, stored, repeat, lead };
   const verdict = await withStore({
     grade,
     shade: shadeOf(summary),

@@ -18,6 +18,7 @@ import {
   subjectOf,
   valuesOf,
 } from "./messages/subject.ts";
+import { NO_TRAIL, type Trail, trailOf } from "./trail/trail.ts";
 
 /** The largest number of a problem's operations that are examined. */
 const MAX_FAILED = 3;
@@ -29,6 +30,8 @@ export interface Case extends Subject {
   causes: readonly AnyCause[];
   /** The first cause that concerns the failed operations. A crash or wrong output matters more than any. */
   main: AnyCause | undefined;
+  /** The messages that led to a wrong result. It is empty if a cause explains that. */
+  trail: Trail;
 }
 
 export function caseOf(result: TestResult): Case {
@@ -49,7 +52,11 @@ export function caseOf(result: TestResult): Case {
   };
   const numbers = problem.operations?.slice(0, MAX_FAILED);
   const operations = entriesOf(history, numbers);
-  return { ...subject, problem, operations, result, causes, main };
+  const run = { ...subject, problem, operations };
+  const isExplained = result.outcome === "valid" || isOutweighed ||
+    main && ALL_RULES[main.kind].label === "Cause" && !main.isFact;
+  const trail = isExplained ? NO_TRAIL : trailOf(run);
+  return { ...run, result, causes, main, trail };
 }
 
 function causesOf(result: TestResult, subject: Subject): AnyCause[] {

@@ -16,11 +16,12 @@ import { blameOf } from "./blame.ts";
 import { type Case, caseOf } from "./case.ts";
 import { cautionsOf, hint, hintsOf, replicationHints } from "./hints.ts";
 import { marksOf, MAX_OPERATIONS, slowestMarks } from "./marks.ts";
+import { wrongValuesOf } from "./messages/focus.ts";
 import { failureNotes } from "./notes.ts";
 import { hasLines, type Symptoms, symptomsOf } from "./symptoms.ts";
 import { missedCases, shortfallText, shownText } from "./words/gap_words.ts";
 import type { Note } from "./words/note.ts";
-import { problemLines } from "./words/problem_words.ts";
+import { problemWords } from "./words/problem_words.ts";
 
 export interface Diagnosis extends Clues {
   /** The outcome that the exit code shows. */
@@ -31,6 +32,10 @@ export interface Diagnosis extends Clues {
   shown: string | undefined;
   /** The further lines about the problems. */
   problems: readonly string[];
+  /** The first of those lines, which belong to the headline's problem. */
+  details: readonly string[];
+  /** The number of other problems. */
+  otherProblems: number;
   /** The first of the notes that proves a cause, and the first that gives a fix. */
   cause: Pick<Note, "kind" | "text"> | undefined;
   fix: Diagnosis["cause"];
@@ -50,6 +55,8 @@ interface Clues {
   marks: readonly Mark[];
   /** The keys and values that it concerns. */
   values: readonly unknown[];
+  /** The only key whose data matters in a long message. A value that nobody sent may stem from any key. */
+  key: unknown;
   /** The node whose stacks show it. */
   stacksOf: string | undefined;
   blame: Blame | undefined;
@@ -87,9 +94,9 @@ export function diagnose(
   const shown = isValid
     ? shownText(summary.gap, claim || "no check has failed")
     : undefined;
-  const [headline = "", ...problems] = isValid
-    ? [summary.passed ? shown! : shortfallText(summary)]
-    : problemLines(result);
+  const { first: [headline = "", ...details], others = [], count = 0 } = isValid
+    ? { first: [summary.passed ? shown! : shortfallText(summary)] }
+    : problemWords(result);
   const [cause, fix] = ["Cause", "Fix"].map((wanted) => {
     const note = notes.find(({ label }) => label === wanted);
     return note && { kind: note.kind!, text: note.text };
@@ -101,7 +108,14 @@ export function diagnose(
       ? notes.map(({ text, rows = [] }) => [text, ...rows].join("\n"))
       : [],
     diagnosis: {
-      ...{ grade: gradeOf(summary), headline, problems, cause, fix, notes },
+      grade: gradeOf(summary),
+      headline,
+      problems: [...details, ...others],
+      details,
+      otherProblems: count,
+      cause,
+      fix,
+      notes,
       shown,
       nodeError: summary.passed ? undefined : nodeErrorOf(result),
       unchecked: isValid
@@ -130,12 +144,14 @@ function cluesOf(run: Case, summary: Summary): Clues {
   const involved = [...new Set(all)].slice(0, MAX_OPERATIONS);
   const slowest = symptoms?.isSlow && summary.traffic?.slowest;
   const { values = [], keys = [] } = run.problem;
+  const wrong = values.some(Array.isArray) ? wrongValuesOf(run) : values;
   return {
     operations: involved.map(({ index }) => index),
     marks: slowest
       ? slowestMarks(slowest)
       : marksOf({ ...run, cause, blame, involved }),
-    values: [...values.slice(0, 3), ...keys.slice(0, 1)],
+    values: [...wrong.slice(0, 3), ...keys.slice(0, 1)],
+    key: run.problem.kind === "unsent-value" ? undefined : keys[0],
     stacksOf: (result.outcome === "valid" ? unanswered : firstStuck(result))
       ?.node,
     ...{ blame, filter, symptoms },

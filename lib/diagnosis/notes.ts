@@ -9,10 +9,10 @@ import { firstStuck } from "./analysis/stuck.ts";
 import type { Case } from "./case.ts";
 import { ALL_RULES } from "./causes/programs.ts";
 import type { AnyCause } from "./detectors/cause.ts";
-import { evidenceLines } from "./words/evidence_lines.ts";
+import type { Trail } from "./trail/trail.ts";
 import { fixNotes, fixText } from "./words/fix_words.ts";
 import type { Note } from "./words/note.ts";
-import { preciseSeconds, seconds, textOf } from "./words/phrases.ts";
+import { preciseSeconds, seconds, textOf, typeText } from "./words/phrases.ts";
 import { switchNote } from "./words/switch_lines.ts";
 import {
   raceLines,
@@ -32,10 +32,9 @@ export function failureNotes(run: Case, bin: string): Note[] {
   const { result, causes } = run;
   const { threadSwitch, looping } = result;
   const stacks = firstStuck(result);
-  // Bare evidence must come directly below the problem that it illustrates.
-  const rank = ({ kind }: AnyCause) =>
-    ALL_RULES[kind].label === "Hint" ? 2 : ALL_RULES[kind].label ? 1 : 0;
+  const rank = ({ kind }: AnyCause) => Number(ALL_RULES[kind].label === "Hint");
   return [
+    ...lossNotes(run.trail),
     ...causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) =>
       causeNotes(cause, result)
     ),
@@ -52,14 +51,12 @@ export function failureNotes(run: Case, bin: string): Note[] {
 export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
   const { kind, isFact, remedy } = cause;
   const { label, words } = ALL_RULES[kind];
-  // A short run has a whole timeline in place of the evidence.
-  const evidence = result && !result.isShort ? evidenceLines(cause) : [];
-  const timeOf = result?.isShort ? preciseSeconds : seconds;
-  if (label === undefined) return [{ kind, text: "", evidence }];
+  const timeOf = result ? preciseSeconds : seconds;
+  if (label === undefined) return [];
   if (label === "Hint") return [hintOf(cause)];
   const text = `${textOf(words(cause), timeOf)}.`;
   return [
-    { label: isFact ? "Seen" : label, kind, text, evidence },
+    { label: isFact ? "Seen" : label, kind, text },
     ...fixNotes(remedy, result?.causes !== undefined),
   ];
 }
@@ -70,6 +67,19 @@ export function hintOf(cause: AnyCause): Note {
   const sentence = textOf(ALL_RULES[kind].words(cause), seconds);
   const fix = remedy ? ` Fix: ${fixText(remedy)}.` : "";
   return { label: "Hint", kind, text: `${sentence}.${fix}` };
+}
+
+/** States that messages to the node were lost for good. */
+function lossNotes({ losses }: Trail): Note[] {
+  if (!losses?.isFinal) return [];
+  const { messages: { 0: first, length }, sum } = losses;
+  const what = `${typeText(first)} message`;
+  const [lost, whose] = length === 1
+    ? [`a ${what} to ${first!.dest} was`, "Its amount is"]
+    : [`${length} ${what}s to ${first!.dest} were`, "Their amounts add up to"];
+  const amount = sum ? ` ${whose} the missing ${sum}.` : "";
+  const text = `${lost} lost, and never sent again.${amount}`;
+  return [{ label: "Seen", kind: "lost-inputs", text }];
 }
 
 /** Names a pitfall of the program's own language. */

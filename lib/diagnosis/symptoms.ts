@@ -14,7 +14,6 @@ const OMISSIONS: readonly (FindingKind | undefined)[] = [
   "missing-values",
   "kept-callback",
   "wrong-sum",
-  "disagreement",
   "stale-read",
   "none-succeeded",
 ];
@@ -26,7 +25,7 @@ export interface Symptoms {
   unexplainedKey?: string;
   /** Whether the nodes sent too many messages. */
   isFlood?: boolean;
-  /** Whether something has failed to happen. */
+  /** Whether something may have failed to happen, such as a retry, or the check that ends a flood. */
   isOmission?: boolean;
   /** Whether that is the removal of a callback. */
   keepsCallback?: boolean;
@@ -55,7 +54,7 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
     outcome !== "valid" && code === "frequent" ||
     isCutShort && run.table.perRequest >= STORM_PER_REQUEST
   ) {
-    return { key: "flood", isFlood: true };
+    return { key: "flood", isFlood: true, isOmission: true };
   }
   if (faults.length > 0) return { key: natureOf(result) };
   if (isCutShort && looping) return { key: "silence", silent: looping };

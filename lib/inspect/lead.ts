@@ -23,7 +23,7 @@ const MAX_LINES = 70;
 export function leadOf(
   result: TestResult,
   { nodeIds, named }: TestOptions,
-  { diagnosis: { blame, filter } }: Diagnosed,
+  { diagnosis: { blame, filter } }: Pick<Diagnosed, "diagnosis">,
   logs: TimedLogs = new TimedLogs(),
 ): Lead {
   const centreMs = blame?.atMs ?? 0;

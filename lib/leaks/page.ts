@@ -1,5 +1,5 @@
 /** The report of `gyre leaks`. */
-import { Excerpts, type Mark } from "../report/pages/excerpts.ts";
+import { Excerpts } from "../report/pages/excerpts.ts";
 import {
   folded,
   type Invocation,
@@ -11,7 +11,7 @@ import {
 } from "../report/pages/first_screen.ts";
 import { type Content, Html, markup } from "../report/pages/html.ts";
 import { loadFormatter } from "../report/pages/load_formatter.ts";
-import { errorMarks } from "../report/pages/marks.ts";
+import { errorMarks, type Mark } from "../report/evidence/code_marks.ts";
 import { LEAK_GRADES, type StoredLeaks } from "../report/store/store.ts";
 import type { Note } from "../diagnosis/words/note.ts";
 import type { TestOptions } from "../runner/options.ts";

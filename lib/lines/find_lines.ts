@@ -1,30 +1,26 @@
 /** Repeats a failed run to find the lines of the user's code behind it. That takes at most two runs and one build. */
 import { readFileSync } from "node:fs";
-import type {
-  FoundLines,
-  Lack,
-  Senders,
-  SourceLines,
-} from "../diagnosis/analysis/source_lines.ts";
+import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import { FLOOD_RULES } from "../diagnosis/causes/floods.ts";
-import type { Diagnosed, Diagnosis } from "../diagnosis/diagnose.ts";
+import type { Diagnosed } from "../diagnosis/diagnose.ts";
 import { areAlike } from "../diagnosis/symptoms.ts";
 import type { Machine } from "../process/machine.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { firstLine, isWebAssembly } from "../process/program_file.ts";
+import type { FoundLines } from "../report/evidence/told_run.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Runtime, Source } from "../runtimes/runtime.ts";
 import { programFile, runtimeOf, RUNTIMES } from "../runtimes/runtimes.ts";
+import type { Place } from "../runtimes/shared/place.ts";
 import {
   InterruptedBuild,
   UnbuiltProgram,
 } from "../runtimes/shared/toolchain.ts";
 import { neverRan } from "./never_ran.ts";
-import { type ObservedRun, observedRun } from "./observed_run.ts";
-import { placesOf, quoter } from "./places.ts";
+import { observedRun } from "./observed_run.ts";
+import { type Places, placesOf, quoter, type Repeat } from "./places.ts";
 import { matchMessages } from "./same_run.ts";
-import { SenderIndex } from "./senders.ts";
 
 /** A repeat may take this many times as long as the failed run, or else this many ms. */
 const TIME_LIMIT = { factor: 5, leastMs: 60_000 };
@@ -98,38 +94,37 @@ export async function findLines(
       buildsFirst ? await build(source) : options.bin,
       signal,
     );
-    const index = new SenderIndex(first);
+    const places = placesOf(first);
+    found = inFailedRun(failed, first, places);
     const { isOmission, keepsCallback } = first.diagnosis.symptoms!;
-    found = inFailedRun(failed.result, first, placesOf(first, index));
-    if (!isOmission) return found;
+    // Without a function of the story, no block could be tied to it.
+    const isTied = keepsCallback || blamedIn(first, places).length > 0;
+    if (!isOmission || !isTied) return found;
 
     const counted = source && !buildsFirst
       ? await repeat(failed, await build(source), signal)
       : first;
-    const { lines } = found;
-    const blamed = [
-      ...[...lines.sent, ...lines.stuck].flatMap(({ stack }) => stack),
-      ...(failed.result.stacks ?? []).flatMap(({ waits }) =>
-        waits.map(({ frame }) => frame)
-      ),
-    ];
+    const all = counted === first ? places : placesOf(counted);
     const blocks = neverRan(counted, options, {
-      blamed,
-      helperFiles: index.helperFiles(),
+      blamed: blamedIn(counted, all),
+      helperFiles: all.helperFiles,
       keepsCallback,
     });
-    if (!blocks && !source && runtimes.every(({ compiler }) => compiler)) {
-      throw new NoLines({ kind: "source" });
+    if (!blocks) {
+      const reason = counted.processes[0]?.report?.needsTool;
+      if (reason) throw new NoLines({ kind: "tool", reason });
+      if (!source && runtimes.every(({ compiler }) => compiler)) {
+        throw new NoLines({ kind: "source" });
+      }
     }
+    if (!blocks?.length) return found;
     const quote = quoter(counted);
-    lines.neverRan = (blocks ?? []).map((block) => ({
+    all.lines.neverRan = blocks.map((block) => ({
       ...quote(block),
       opener: block.opener && quote(block.opener),
     }));
-    if (
-      lines.neverRan.length > 0 && !matchMessages(failed.result, counted.result)
-    ) lines.fromOtherRun ??= "never-ran";
-    return found;
+    // The other build may have run differently, so all lines come from its run.
+    return inFailedRun(failed, counted, all);
   } catch (error) {
     return { ...found, lines: { ...found.lines, lack: lackAfter(error) } };
   }
@@ -140,7 +135,7 @@ async function repeat(
   { options, summary, source, play, grade }: FailedRun,
   bin: string,
   interruption: AbortSignal,
-): Promise<ObservedRun & { diagnosis: Diagnosis }> {
+): Promise<Repeat> {
   const timeout = AbortSignal.timeout(
     Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * summary.durationMs),
   );
@@ -184,14 +179,39 @@ async function repeat(
   return { ...run, diagnosis };
 }
 
-/** Gives the messages of a repeat the numbers that they have in the failed run, if the two are the same. */
+/** Returns the places that a repeat's story names. */
+function blamedIn({ result }: Repeat, { lines, shared }: Places): Place[] {
+  const { sent, stuck, frequent } = lines;
+  return [
+    ...[...sent, ...stuck, ...frequent.slice(0, 1)].flatMap(({ stack }) =>
+      stack
+    ),
+    ...shared,
+    ...(result.stacks ?? []).flatMap(({ waits }) =>
+      waits.map(({ frame }) => frame)
+    ),
+  ];
+}
+
+/**
+ * Gives the messages of a repeat the numbers that they have in the failed run, if the two are the same.
+ * Otherwise, the repeat takes that run's place in the story, if it has more to say.
+ *
+ * @throws {NoLines} Only the failed run proves a cause.
+ */
 function inFailedRun(
-  failed: TestResult,
-  other: NonNullable<FoundLines["other"]>,
-  { lines, senders }: { lines: SourceLines; senders: Senders },
+  failed: FailedRun,
+  { result, diagnosis }: Repeat,
+  { lines, senders }: Places,
 ): FoundLines {
-  const numbers = matchMessages(failed, other.result);
+  const numbers = matchMessages(failed.result, result);
   if (numbers === undefined) {
+    if (failed.summary.diagnosis.cause && !diagnosis.cause) {
+      throw new NoLines({ kind: "no-cause" });
+    }
+    const { sent, frequent, stuck, neverRan } = lines;
+    if ([sent, frequent, stuck, neverRan].flat().length === 0) return { lines };
+    const other = { result, diagnosis };
     return { lines: { ...lines, fromOtherRun: "all" }, senders, other };
   }
   const sent = lines.sent.map((one) =>

@@ -1,4 +1,4 @@
-/** Chooses the blocks that never ran which are worth a look. */
+/** Chooses the blocks that never ran in a function of a failure's story, or in one that it calls. */
 import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
 import type { TestOptions } from "../runner/options.ts";
@@ -27,13 +27,10 @@ const FUNCTION_NAMES = /\b(?!(func|function|async)\b)\w+(?=\()/g;
 /** Matches the words of code that removes callbacks, or that starts such code. */
 const REAPING = /\b(del|delete|pop|remove|retain|(reap|sweep|expir)\w*)\b/i;
 
-/** The ranks of blocks, the most telling first. */
-const RANK = {
-  inBlamedFunction: 0,
-  inItsCallee: 1,
-  inOtherFunction: 2,
-  wholeFunction: 3,
-};
+interface Located {
+  block: Block;
+  outline: Outline;
+}
 
 export interface Interests {
   /** The places that the verdict names. */
@@ -44,7 +41,7 @@ export interface Interests {
   keepsCallback?: boolean | undefined;
 }
 
-/** Returns the blocks of as many ranks as fit; `undefined` unless all processes have counted their lines. */
+/** Returns the nearest blocks, unless they are too many to tell anything; `undefined` unless all processes have counted their lines. */
 export function neverRan(
   { processes, result }: ObservedRun,
   options: TestOptions,
@@ -74,18 +71,27 @@ export function neverRan(
     keepsCallback && reaps(block, outline) ? block : []
   );
   if (reaping.length > 0) return reaping.slice(0, MAX_BLOCKS);
-  const ranked = blocks.filter(({ block, outline }) =>
+  const ordinary = blocks.filter(({ block, outline }) =>
     !helperFiles.includes(block.file) &&
     !handlesError(block, outline, observer) &&
     !foreign.test(wordsOf(block, outline))
-  ).map(({ block, outline }) => {
-    const starts = blamed.filter(({ file }) => file === block.file)
-      .map(({ line }) => outline.functionsAround(line!)[0] ?? 0);
-    return { block, rank: rankOf(block, outline, starts, callees) };
-  }).filter(({ rank }) => !keepsCallback || rank === RANK.wholeFunction)
-    .sort((a, b) => a.rank - b.rank);
-  const tooMany = ranked[MAX_BLOCKS]?.rank ?? Infinity;
-  return ranked.filter(({ rank }) => rank < tooMany).map(({ block }) => block);
+  );
+  if (keepsCallback) return fitting([ordinary.filter(isWholeFunction)]);
+  const own = ordinary.filter((one) => isInBlamed(one, blamed));
+  const called = ordinary.filter((one) =>
+    !own.includes(one) && callees.has(functionNameOf(one))
+  );
+  return fitting([own, called]);
+}
+
+/** Returns the blocks of the first groups that fit as a whole. */
+function fitting(groups: readonly (readonly Located[])[]): Block[] {
+  const blocks: Block[] = [];
+  for (const group of groups) {
+    if (blocks.length + group.length > MAX_BLOCKS) break;
+    blocks.push(...group.map(({ block }) => block));
+  }
+  return blocks;
 }
 
 /** @param counts Those of one file, from each process. */
@@ -153,20 +159,25 @@ function endsProgram({ line, opener }: Block, outline: Outline): boolean {
       ));
 }
 
-/** @param blamed The first lines of the blamed functions. 0 stands for the code outside of functions. */
-function rankOf(
-  { line, opener }: Block,
-  outline: Outline,
-  blamed: readonly number[],
-  callees: ReadonlySet<string>,
-): number {
-  const [start = 0, ...outer] = outline.functionsAround(line);
-  if ([start, ...outer].some((one) => blamed.includes(one))) {
-    return RANK.inBlamedFunction;
-  }
-  if (opener?.line === start) return RANK.wholeFunction;
-  const [name = ""] = outline.text(start).match(FUNCTION_NAMES) ?? [];
-  return callees.has(name) ? RANK.inItsCallee : RANK.inOtherFunction;
+function isInBlamed(
+  { block, outline }: Located,
+  blamed: readonly Place[],
+): boolean {
+  // 0 stands for the code outside of functions.
+  const [start = 0, ...outer] = outline.functionsAround(block.line);
+  return blamed.some(({ file, line }) =>
+    file === block.file &&
+    [start, ...outer].includes(outline.functionsAround(line!)[0] ?? 0)
+  );
+}
+
+function isWholeFunction({ block, outline }: Located): boolean {
+  return block.opener?.line === (outline.functionsAround(block.line)[0] ?? 0);
+}
+
+function functionNameOf({ block, outline }: Located): string {
+  const [start = 0] = outline.functionsAround(block.line);
+  return outline.text(start).match(FUNCTION_NAMES)?.[0] ?? "";
 }
 
 /** Returns the names of the functions that the function around a line calls. */

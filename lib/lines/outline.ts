@@ -36,6 +36,18 @@ export class Outline {
     return line;
   }
 
+  /** Returns the first line of the chain of calls that a line such as `.await` continues. */
+  chainStart(line: number): number {
+    let start = line;
+    // The chain is indented, unless it follows the arguments of a long call.
+    while (
+      start > 1 &&
+      (/^([.)\]}]|$)/.test(this.text(start)) ||
+        this.#depth(start) > this.#depth(line))
+    ) start--;
+    return start;
+  }
+
   /** Returns the lines with code from a line to the end of its block. */
   rest(first: number): number[] {
     const lines: number[] = [];

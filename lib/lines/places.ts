@@ -16,20 +16,34 @@ import type { Stack } from "../runtimes/shared/observer.ts";
 import type { Place } from "../runtimes/shared/place.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import { Outline } from "./outline.ts";
-import { keyOf, type SenderIndex } from "./senders.ts";
+import { keyOf, SenderIndex } from "./senders.ts";
 
 /** A line with a smaller share of the messages is not worth counting. */
 const MIN_SHARE = 0.02;
 
-export function placesOf(
-  run: ObservedRun & { diagnosis: Diagnosis },
-  index: SenderIndex,
-): { lines: SourceLines; senders: Senders } {
+export interface Repeat extends ObservedRun {
+  diagnosis: Diagnosis;
+}
+
+export interface Places {
+  lines: SourceLines;
+  senders: Senders;
+  /** The calls through which the story's messages were sent, if they have no line of their own. */
+  shared: Stack;
+  /** The files that only pass on messages. */
+  helperFiles: readonly string[];
+}
+
+export function placesOf(run: Repeat): Places {
+  const index = new SenderIndex(run);
   const { isFlood, isSlow, silent } = run.diagnosis.symptoms!;
   const quote = quoter(run);
   const quoted = <T extends { stack: Stack }>(one: T): T => ({
     ...one,
-    stack: one.stack.map(quote),
+    stack: one.stack.map((place) => ({
+      ...quote(place),
+      ...index.isShared(place) && { isShared: true },
+    })),
   });
   const [fault] = isSlow ? [] : run.result.faults;
   const sent: SentBy[] = fault
@@ -39,6 +53,10 @@ export function placesOf(
       const stack = index.ofMessage(m);
       return { role, m, src, dest, type: labelOf(body), operation, stack };
     });
+  // A line that sends all replies says less than any other.
+  const rank = ({ stack }: SentBy) =>
+    Number(stack.length > 0 && index.isShared(stack[0]!));
+  sent.sort((a, b) => rank(a) - rank(b));
   const { stacks, byMessage } = index.all();
   return {
     lines: {
@@ -50,6 +68,10 @@ export function placesOf(
       neverRan: [],
     },
     senders: { stacks: stacks.map((stack) => stack.map(quote)), byMessage },
+    shared: sent.flatMap(({ m, stack }) =>
+      m === undefined || stack.length > 0 ? [] : index.wholeOf(m)
+    ),
+    helperFiles: index.helperFiles(),
   };
 }
 
@@ -61,19 +83,21 @@ export function quoter(
     ...processes.map(({ report }) => report?.builtMs ?? Infinity),
   );
   return (place) => {
-    const code = codeAt(place);
-    return code && statSync(place.file!).mtimeMs <= builtMs
-      ? { ...place, code }
+    const quote = quoteAt(place);
+    return quote.code && statSync(place.file!).mtimeMs <= builtMs
+      ? { ...place, ...quote }
       : place;
   };
 }
 
-/** A line such as `.await;` says little without the start of its statement. */
-function codeAt({ file = "", line = 0 }: Place): string | undefined {
+/** A line such as `.await;` says little, so its quote starts with the call before it. */
+function quoteAt(
+  { file = "", line = 0 }: Place,
+): Pick<Place, "code" | "firstLine"> {
   const code = sourceLine(file, line);
-  if (!code?.startsWith(".")) return code;
-  const start = sourceLine(file, new Outline(textOf(file)).parent(line));
-  return `${start ?? ""} … ${code}`;
+  if (!code?.startsWith(".")) return { code };
+  const firstLine = new Outline(textOf(file)).chainStart(line);
+  return { code: sourceLine(file, firstLine, line), firstLine };
 }
 
 function stuckAt({ result, processes }: ObservedRun, node: string): StuckAt[] {

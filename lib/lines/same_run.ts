@@ -3,9 +3,12 @@ import type { SentMessage } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { groupBy } from "../util/group_by.ts";
 
+const IDS = /"(msg_id|in_reply_to)": ?\d+/g;
+
 /**
  * Compares two runs. They are the same if everybody sent the same messages in the same
- * order, and the same ones were lost. Their times may differ.
+ * order, and the same ones were lost. Their times may differ, and so may their ids:
+ * Gyre's library starts at a random `msg_id`, and an observer changes a runtime's random numbers.
  *
  * @returns For each message of the first run, its number in the second; `undefined` if the runs differ.
  */
@@ -21,7 +24,7 @@ export function matchMessages(
   const numbers = ours.map(({ src }) => bySender.get(src)?.pop() ?? -1);
   // The network numbers all messages, and that id comes first.
   const contentOf = ({ line, lost }: SentMessage) =>
-    lost + line.slice(line.indexOf('"src"'));
+    lost + line.slice(line.indexOf('"src"')).replace(IDS, "");
   return numbers.every((m, i) =>
       m !== -1 && contentOf(ours[i]!) === contentOf(theirs[m]!)
     )

@@ -70,8 +70,24 @@ export class SenderIndex {
     return this.#at(this.#messages[m]?.printed ?? -1);
   }
 
+  /** Returns all calls that sent a message, even those that every message shares. */
+  wholeOf(m: number): Stack {
+    return this.#stacks[this.#messages[m]?.printed ?? -1] ?? [];
+  }
+
   ofFault(fault: Fault): Stack {
-    return this.#at(this.#positionOf(fault));
+    const position = this.#positionOf(fault);
+    const { process, text } = this.#printed[position] ?? {};
+    // A library may have repeated a reply that the user's code had sent.
+    const earlier = this.#printed.findIndex((one) =>
+      one.process === process && one.text === text
+    );
+    return this.#at(this.#stacks[position]?.length ? position : earlier);
+  }
+
+  /** Whether several types of messages were sent through a place. */
+  isShared(place: Place): boolean {
+    return this.#typesOf(place).size > 1;
   }
 
   /** Returns the files that only pass on the messages of other files, as a copied library does. */

@@ -58,7 +58,9 @@ export class VirtualProcess implements NodeProcess {
   readonly #options: ProcessOptions;
   readonly #time: TestTime;
   readonly #busyMs: number;
-  readonly #random: Random;
+  /** Gives the delays of inputs. An observer changes how often the guest runs, so the clock has its own stream. */
+  readonly #pace: Random;
+  readonly #clockSteps: Random;
   readonly #clock: NodeClock;
   readonly #output: ProcessOutput;
   readonly #refusals = new Refusals();
@@ -88,7 +90,8 @@ export class VirtualProcess implements NodeProcess {
     this.#time = time;
     this.#clock = new NodeClock(startMs);
     this.#busyMs = busyMs;
-    this.#random = random("pace");
+    this.#pace = random("pace");
+    this.#clockSteps = random("clock");
     this.#guest = guests.create(options, {
       clock: this.#clock,
       index,
@@ -114,7 +117,7 @@ export class VirtualProcess implements NodeProcess {
     });
     this.#watch = new LoopWatch(this.#guest, options);
     this.#output = new ProcessOutput(options, { batchesLog: true });
-    this.#runAt(time.nowUs() + this.#random.int(MAX_START_US));
+    this.#runAt(time.nowUs() + this.#pace.int(MAX_START_US));
   }
 
   get log(): readonly string[] {
@@ -204,7 +207,7 @@ export class VirtualProcess implements NodeProcess {
 
   #expectInput(): void {
     if (this.#inputUs !== Infinity) return;
-    const busyUs = this.#busyMs * 1000 * this.#random.exponential();
+    const busyUs = this.#busyMs * 1000 * this.#pace.exponential();
     this.#inputUs = this.#time.nowUs() + Math.ceil(busyUs);
     this.#runAt(this.#inputUs);
   }
@@ -221,7 +224,7 @@ export class VirtualProcess implements NodeProcess {
     this.#next = undefined;
     if (this.#isPaused) return;
     const nowUs = this.#time.nowUs();
-    this.#clock.advanceTo(nowUs, this.#random.int(1000));
+    this.#clock.advanceTo(nowUs, this.#clockSteps.int(1000));
     const { onRun } = this.#options;
     const startMs = onRun ? performance.now() : 0;
     const hasInput = this.#inputUs <= nowUs;

@@ -4,19 +4,16 @@ import { join } from "node:path";
 import { diagnose, type Diagnosis } from "../diagnosis/diagnose.ts";
 import type { Grading } from "../diagnosis/analysis/summary.ts";
 import { leadOf } from "../inspect/lead.ts";
-import { type EndedTest, saveTest } from "../report/store/save.ts";
+import { type EndedTest, saveTest, textOf } from "../report/store/save.ts";
 import {
   createStore,
   type Store,
   type StoredResults,
 } from "../report/store/store.ts";
 import { TimedLogs } from "../report/store/timed_logs.ts";
+import type { Frame } from "../report/text/frame.ts";
 import type { SearchedChallenge } from "./beyond_challenge.ts";
 import type { Played } from "./engine.ts";
-
-/** The largest number of lines of a timeline in the terminal, and in the report. */
-const TERMINAL_STEPS = 30;
-const REPORT_STEPS = 300;
 
 /** The limits of a challenge don't apply to a short run. */
 export const SHORT_GRADING: Grading = {
@@ -34,8 +31,7 @@ export interface SearchFacts
   flags: Record<string, string | undefined>;
   challenge: SearchedChallenge | undefined;
   elapsedMs: number;
-  /** Returns the verdict, with a timeline of at most `steps` lines. */
-  linesOf(diagnosis: Diagnosis, steps: number): string[];
+  frameOf(diagnosis: Diagnosis): Frame;
 }
 
 /** A run that is ready to be stored. Its verdict can be printed even if `save` fails. */
@@ -48,11 +44,14 @@ export interface RunRecord extends Pick<SearchFacts, "flags"> {
 
 export function recordOf(
   run: Played,
-  { command, challenge: chosen, elapsedMs, linesOf, ...facts }: SearchFacts,
+  { command, challenge: chosen, elapsedMs, frameOf, ...facts }: SearchFacts,
 ): RunRecord {
   const { seed, options, result } = run;
   const summary = diagnose(result, options, SHORT_GRADING, elapsedMs);
-  const text = linesOf(summary.diagnosis, TERMINAL_STEPS);
+  const frame = frameOf(summary.diagnosis);
+  const logs = new TimedLogs(run.logs);
+  const ended = { ...facts, frame, result, options, logs };
+  const text = textOf(ended, summary);
   const challenge = chosen && { id: chosen.id, changed: chosen.changed };
   const results: EndedTest["stored"] = {
     kind: "sim",
@@ -60,16 +59,11 @@ export function recordOf(
     ...summary,
     ...{ command, seed, challenge, text },
   };
-  const logs = new TimedLogs(run.logs);
   const test = {
-    ...facts,
+    ...ended,
     lead: summary.passed ? undefined : leadOf(result, options, summary, logs),
     repeat: command,
     stored: results,
-    result,
-    options,
-    logs,
-    verdict: linesOf(summary.diagnosis, REPORT_STEPS),
   };
   return {
     flags: facts.flags,

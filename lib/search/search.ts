@@ -19,10 +19,10 @@ import { MAX_RUNS } from "./real_time/engine.ts";
 import { recordOf, type RunRecord, type SearchFacts } from "./record.ts";
 import { Seeds } from "./seeds.ts";
 import {
-  failureLines,
+  failureFrame,
   failureRemarks,
+  noVerdictFrame,
   noVerdictLine,
-  noVerdictLines,
   noWriteText,
   passLines,
   progressText,
@@ -204,7 +204,10 @@ export class Search {
     this.#unchecked = uncheckedOf(last, this.#seeds, this.#plan);
     if (this.#plan.seeds !== 1) return this.#conclude(lines);
     const unchecked = ["other seeds (use --seeds)", ...this.#unchecked ?? []];
-    this.#show(last, { linesOf: () => lines, unchecked });
+    this.#show(last, {
+      frameOf: () => ({ opening: lines, isComplete: true }),
+      unchecked,
+    });
   }
 
   #noWrite(last: Played): void {
@@ -213,12 +216,12 @@ export class Search {
       ...last,
       result: { ...last.result, outcome: "unknown", failure },
     };
-    this.#show(run, { linesOf: noVerdictLines.bind(null, run) });
+    this.#show(run, { frameOf: noVerdictFrame.bind(null, run) });
   }
 
   #noVerdict(run: Played): void {
     if (!isWorthShowing(run.result)) this.#conclude([noVerdictLine(run)]);
-    else this.#show(run, { linesOf: noVerdictLines.bind(null, run) });
+    else this.#show(run, { frameOf: noVerdictFrame.bind(null, run) });
   }
 
   async #failed(found: Played): Promise<void> {
@@ -237,7 +240,7 @@ export class Search {
     const beyond = shrinks ? await this.#beyondChallenge(small) : [];
     const failure = { found, small, shown, isCutShort, again, beyond };
     this.#show(shown, {
-      linesOf: failureLines.bind(null, failure, this.#seeds, this.#plan),
+      frameOf: failureFrame.bind(null, failure, this.#seeds, this.#plan),
       remarks: failureRemarks(failure, this.#seeds),
     });
   }
@@ -291,7 +294,7 @@ export class Search {
   /** Makes a run the result, which will be stored with the command that repeats it. */
   #show(
     run: Played,
-    words: Pick<SearchFacts, "linesOf" | "remarks" | "unchecked">,
+    words: Pick<SearchFacts, "frameOf" | "remarks" | "unchecked">,
   ): void {
     const { engine, commandWith, invocation } = this.#context;
     const flags = {

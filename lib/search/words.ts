@@ -6,11 +6,12 @@ import { noteLines } from "../diagnosis/words/note.ts";
 import { raceLines } from "../diagnosis/words/thread_lines.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { blindSpotLine, blindSpotsOf } from "../report/text/blind_spots.ts";
+import type { Frame } from "../report/text/frame.ts";
 import {
   changeLines,
   differenceLines,
   problemText,
-  runLines,
+  runFrame,
 } from "../report/text/short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
@@ -131,36 +132,33 @@ export function noVerdictLine({ seed, result }: Played): string {
   return `No verdict for seed ${seed}: ${problemText(result)}.`;
 }
 
-/** Describes a run without a verdict, with a timeline of at most `steps` lines. */
-export function noVerdictLines(
-  run: Played,
-  diagnosis: Diagnosis,
-  steps: number,
-): string[] {
-  return [noVerdictLine(run), ...runLines(run, diagnosis, steps)];
+export function noVerdictFrame(run: Played, diagnosis: Diagnosis): Frame {
+  return { opening: [noVerdictLine(run)], ...runFrame(run, diagnosis) };
 }
 
-/** Describes a failure, with a timeline of at most `steps` lines. */
-export function failureLines(
+export function failureFrame(
   failure: Failure,
   seeds: Seeds,
   plan: SearchPlan,
   diagnosis: Diagnosis,
-  steps: number,
-): string[] {
+): Frame {
   const { found, small, shown } = failure;
   const total = plan.firstSeed === 1 && !small.demands.onlyRaces
     ? ofTotal(plan)
     : "";
   const title = small.cut === found.cut ? undefined : "Smallest failing run";
-  return [
-    `Seed ${small.seed}${total} fails: ${diagnosis.headline}.`,
-    ...small.hangs ? [] : [
-      ...runLines(shown, diagnosis, steps, title),
-      ...raceLines({ races: otherRaces(shown, seeds) }),
-    ],
-    ...failureRemarks(failure, seeds),
-  ];
+  const opening = [`Seed ${small.seed}${total} fails: ${diagnosis.headline}.`];
+  const remarks = failureRemarks(failure, seeds);
+  if (small.hangs) {
+    return { opening: [...opening, ...remarks], isComplete: true };
+  }
+  const frame = runFrame(shown, diagnosis, title);
+  const races = raceLines({ races: otherRaces(shown, seeds) });
+  return {
+    ...frame,
+    opening,
+    remarks: [...frame.remarks, ...races, ...remarks],
+  };
 }
 
 /** Returns the facts about a failure that come from the search's other runs. */

@@ -55,7 +55,9 @@ test("custom workload: a lock service without mutual exclusion fails, also after
   );
   const [, shrunk] = stdout.split("\nSmallest failing run: ");
   assert(
-    /c\d sent acquire \{"lock":"lock \d"\} to n\d, .*: "c\d \d+"/.test(shrunk!),
+    /c\d → n\d +acquire lock "lock \d"[^]*acquire_ok token "c\d \d+"/.test(
+      shrunk!,
+    ),
     shrunk,
   );
   const [, again] = /Repeat: .* sim --node \S+ (.*)$/m.exec(shrunk!)!;

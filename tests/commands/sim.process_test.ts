@@ -695,12 +695,12 @@ test("sim: --node takes -w, and a challenge with Maelstrom's checks and faults",
   const { code, stdout } = await sim("3c", "--node", tellsOnce);
   assertEquals(code, 1);
   assert(
-    /^Seed \d+ fails: n\d is missing 1 of 1 .*\nSmallest failing run: \d nodes, 1 request, 1 fault\n/
+    /^Seed \d+ fails: n\d is missing 1 of 1 .*\n\nCause: .*\n\nSmallest failing run: \d nodes, 1 request, 1 fault\n/
       .test(stdout),
     stdout,
   );
   assert(
-    /sent tell \{"message":\d+\} to n\d, lost \(partition\)/.test(stdout),
+    /n\d → n\d +tell message \d+ +← lost/.test(stdout),
     stdout,
   );
   assertStringIncludes(

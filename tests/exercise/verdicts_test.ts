@@ -43,7 +43,7 @@ const textOf = async (program: FakeProgram) =>
 Deno.test("callbacks: a reaper whose thread has died has stopped, and the verdict shows its exception", async () =>
   match(
     await textOf(solution(2000, 7)),
-    /^Invalid: \d\d callbacks are still pending after 3.0 s: reaping has stopped.*\nSeen: the RPC .*its callback, or an earlier one,.*\n.*\n.*\nSeen: a thread or task of n1 had an uncaught error or a panic at 3\.\d\d s: KeyError: 3 \(a\.py:7\)\n/,
+    /^Invalid: \d\d callbacks are still pending after 3.0 s: reaping has stopped.*\n\nSeen: the RPC .*its callback, or an earlier one,.*\nSeen: a thread or task of n1 had an uncaught error or a panic at 3\.\d\d s: KeyError: 3 \(a\.py:7\)\n/,
   ));
 
 Deno.test("callbacks: a reaper that goes on with a long threshold is only late", async () => {
@@ -61,7 +61,7 @@ Deno.test("callbacks: a pass names what no count can show", async () =>
 Deno.test("callbacks: the verdict shows an RPC that stayed, and its age", async () =>
   match(
     await textOf(solution(Infinity)),
-    /\nSeen: the RPC with the 'msg_id' 1 got no reply, and n1 still counted its callback 10\.01 s after sending it\.\n +0\.00 s +n1 sent echo .* to n3\n/,
+    /\nSeen: the RPC with the 'msg_id' 1 got no reply, and n1 still counted its callback 10\.0\d\d s after sending it\.\n\n +> +0\.00\d s +n1 → n3 +echo .*its callback stays\n/,
   ));
 
 /** A correct solution, except for its nth `pending_count`. */
@@ -83,7 +83,7 @@ const SLIPS: [RegExp, (node: FakeNode) => Fields | void][] = [
   ],
   [/count/, () => ({ count: "0" })],
   [
-    /print logs to stderr\.\n {2}reaped 2\n\d+ requests/,
+    /print logs to stderr\.\n {2}reaped 2\n\n/,
     (node) => node.options.onLine("reaped 2"),
   ],
   [

@@ -25,6 +25,7 @@ export function falseEvidence(run: StoredRun): string[] {
   return [
     ...falseMarks(run),
     ...falseSentences(run),
+    ...falseRows(run),
     ...repetitions(run).map((text) => `printed twice: ${text}`),
     ...Object.entries(LANGUAGES)
       .filter(([extensions]) => !extensions.split(" ").includes(extension))
@@ -51,7 +52,7 @@ function falseMarks(
       "is not marked in the diagnosis": !diagnosis.marks.some((one) =>
         one.m === m
       ),
-      "was not lost": role === "lost" && !lost,
+      "was not lost": (role === "lost" || role === "missed") && !lost,
       "never arrived": role === "carrier" && arrived.length === 0,
       "lacks the value": (role === "lost" || role === "carrier") &&
         !carries(message, diagnosis.values[0]),
@@ -65,6 +66,40 @@ function falseMarks(
       `message ${m} (${role}) ${text}`
     );
   });
+}
+
+/** The timeline and the report's diagram show exactly the marked messages. */
+function falseRows({ results, messages, printed, page }: StoredRun): string[] {
+  const rows = [
+    ...printed.matchAll(/^ {2}[ >] .{6,9} (\S+) → (\S+) +(\S+?):?(?: |$)/gm),
+  ]
+    .map(([, ...row]) => row.join(" "));
+  if (rows.length === 0) return [];
+  const wide = printed.match(/^ {2}[ >] .{6,9} \S+ → .*|^ {2}[ >] +\d+ \|.*/gm)!
+    .filter(({ length }) => length > 100);
+  const marked = results.diagnosis.marks.map(({ m }) => m).sort((a, b) =>
+    a - b
+  );
+  const drawn = [...page.matchAll(/name="shown" value="(\d+)"/g)].map(([, m]) =>
+    +m!
+  );
+  const textOf = ({ src, dest, body }: StoredMessage) =>
+    `${src} ${dest} ${body.type ?? "(no"}`;
+  const own = messages.filter(({ m }) => marked.includes(m));
+  const countIn = (texts: string[], text: string) =>
+    texts.filter((one) => one === text).length;
+  // A reply may share the row of its request.
+  const requests = own.filter(({ body }) => !body.in_reply_to).map(textOf);
+  return [
+    ...wide.map((row) => `the row "${row}" is too wide`),
+    ...`${drawn}` === `${marked}`
+      ? []
+      : [`the report draws ${drawn}, not ${marked}`],
+    ...rows.filter((row) => countIn(rows, row) > countIn(own.map(textOf), row))
+      .map((row) => `the row "${row}" is no marked message`),
+    ...requests.filter((text) => countIn(requests, text) > countIn(rows, text))
+      .map((text) => `"${text}" has no row`),
+  ];
 }
 
 function falseSentences(run: StoredRun): string[] {
@@ -100,6 +135,30 @@ function falseSentences(run: StoredRun): string[] {
       (seconds, src, type, dest) =>
         between(src, type, dest).some(({ t, arrived }) =>
           [t, ...arrived].some((ms) => isRounded(seconds, ms / 1000))
+        ),
+    ],
+    [
+      /Seen: # "(\w+)" messages to (\w+) were lost, and never sent again/,
+      (count, type, dest) =>
+        +count <=
+          messages.filter((one) =>
+            one.dest === dest && one.body.type === type && one.lost
+          ).length,
+    ],
+    [
+      /add_ok +← the stored sum changed by #/,
+      (amount) =>
+        messages.some(({ body }) => +body.to! - +body.from! === +amount),
+    ],
+    [
+      /read_ok value # +← only # had been added/,
+      (result, most) =>
+        history.some((read) =>
+          read.result === +result &&
+          +most ===
+            history.filter(({ f, invokedAt }) =>
+              f === "add" && invokedAt <= read.completedAt
+            ).reduce((sum, { value }) => sum + Number(value), 0)
         ),
     ],
     [

@@ -1,5 +1,5 @@
 /** Checks all that users read about the gallery's nodes. */
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { ALL_RULES } from "../../lib/diagnosis/causes/programs.ts";
 import { WORKLOAD_NAMES } from "../../lib/maelstrom/workloads.ts";
 import { seed } from "../support/form.ts";
@@ -10,12 +10,24 @@ import { startGyre } from "./gyre.ts";
 import { hasMatched } from "./stored_run.ts";
 import { assertBugNamed, assertExpected } from "./transcript.ts";
 
+function heightOf(text: string): number {
+  return text.trimEnd().split("\n")
+    .reduce(
+      (rows, { length }) => rows + Math.max(1, Math.ceil(length / 100)),
+      0,
+    );
+}
+
 test("gallery", async (t) => {
   await using gyre = startGyre();
   const missing = new Set<unknown>([
-    ...Object.keys(ALL_RULES),
+    ...Object.entries(ALL_RULES).flatMap(([kind, { label }]) =>
+      label ? kind : []
+    ),
+    "lost-inputs",
     ...WORKLOAD_NAMES,
   ]);
+  const heights: number[] = [];
   for (const entry of entriesIn("entries")) {
     await t.step(entry.name, async (t) => {
       const played = await play(gyre, entry);
@@ -23,6 +35,11 @@ test("gallery", async (t) => {
         missing.delete(workload);
         for (const { kind } of diagnosis.notes) missing.delete(kind);
       }
+      heights.push(
+        ...played.runs.flatMap(({ printed, results }) =>
+          results.passed ? [] : heightOf(printed)
+        ),
+      );
       await t.step("figures and evidence", async () => {
         assertProperties(played);
         if (seed !== 1) {
@@ -34,6 +51,17 @@ test("gallery", async (t) => {
       await assertRepaired(gyre, entry);
     });
   }
+  await t.step({
+    name: "nine of ten failures fit a screen of 100 × 30",
+    ignore: variable("GYRE_ENTRY") !== undefined,
+    fn() {
+      const tall = heights.filter((rows) => rows > 30);
+      assert(
+        tall.length <= heights.length / 10,
+        `${tall} of ${heights.length}`,
+      );
+    },
+  });
   await t.step({
     name: "each kind of cause, workload and checked sentence has an entry",
     ignore: variable("GYRE_ENTRY") !== undefined,

@@ -7,7 +7,7 @@ import { assertBugNamed, assertExpected } from "./transcript.ts";
 /** Removes the parts that depend on the version of a runtime. */
 function portable(transcript: string): string {
   return transcript
-    .replace(/^These lines come from another run\b.*\n/gm, "")
+    .replace(/^ {2}([ >]) +(\d+\.\d+ s)? +(?=\S+ → |until )/gm, "  $1 ")
     .replace(/ +\d+(\.\d+)? s\b/g, " $N s")
     .replace(/--(from|to) [\d.]+/g, "--$1 $N");
 }

@@ -61,10 +61,11 @@ export function assertExpected({ path }: Entry, transcript: string): void {
 /** `GYRE_UPDATE` has no effect here, so that no line is lost by accident. */
 export function assertBugNamed({ name, bug }: Entry, transcript: string): void {
   if (bug === undefined) return;
-  const places = transcript.matchAll(RegExp(`${name}:(\\d+)(?:-(\\d+))?`, "g"));
-  const isNamed = [...places].some(([, from, to = from]) =>
-    Number(from) <= bug.line && bug.line <= Number(to)
+  const excerpts = transcript.match(
+    RegExp(`^  ${name}:.*(\\n  [ >] +\\d* \\|.*)*`, "gm"),
   );
+  const isNamed = RegExp(`${name}:${bug.line}\\b`).test(transcript) ||
+    RegExp(`^  > +${bug.line} \\|`, "m").test(excerpts?.join("\n") ?? "");
   assertEquals(
     isNamed,
     bug.isNamed,

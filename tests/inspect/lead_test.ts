@@ -60,6 +60,7 @@ Deno.test("lead: a value that has arrived leads to its receiver", async () => {
     leadLines(
       { lead: { ...lead, sim: ["3b"] }, directory: "store/a/1" },
       "gyre",
+      true,
     ).join("\n"),
     /: gyre sim 3b\nMessages and logs: gyre show store\/a\/1 --node n2 --value .* Debug: gyre replay n2 store\/a\/1$/,
   );

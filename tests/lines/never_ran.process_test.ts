@@ -46,10 +46,14 @@ test("never ran: a block that any node ran, or may have run, is not named", () =
     "f",
     "   if isLeader {\n1    lead()\n   }",
     branches("a"),
+    ">  reply()",
   );
   assertEquals(chosen(source), ["a"]);
   assertEquals(chosen(source, true), undefined);
-  assertEquals(chosen(func("f", "-  for x {\n     y()\n   }")), []);
+  assertEquals(
+    chosen(func("f", "-  for x {\n     y()\n   }", ">  reply()")),
+    [],
+  );
 });
 
 test("never ran: errors, logs, other workloads and the program's end are left out", () => {
@@ -74,26 +78,25 @@ test("never ran: errors, logs, other workloads and the program's end are left ou
 -      return err
 -    }
    }
+>  handleCommitOffsets()
  }
  func handleCommitOffsets() {
 -  commit()
  }
  func main() {
-   run()
+>  run()
 -  wait()
  }`),
     ["if err := forward(); err != nil {"],
   );
 });
 
-test("never ran: blocks near the blamed line come first, and too many of a rank are all left out", () => {
-  const unused = func("unused", "-  u");
+test("never ran: only blocks in a blamed function or its callees are named, unless they are too many", () => {
+  const others = func("unused", "-  u") + func("g", branches("c"));
   const blamed = func("handle", "   forward()", branches("a"), ">  reply()");
-  const callee = func("forward", branches("b"));
-  assertEquals(chosen(unused + callee + blamed), ["a", "b", "u"]);
-  assertEquals(
-    chosen(unused + func("g", branches("c", "d")) + callee + blamed),
-    ["a", "b"],
-  );
-  assertEquals(chosen(func("g", branches("a", "b", "c", "d"))), []);
+  const callee = (...names: string[]) => func("forward", branches(...names));
+  assertEquals(chosen(others + callee("b") + blamed), ["a", "b"]);
+  assertEquals(chosen(func("forward", "-  f") + blamed), ["a", "f"]);
+  assertEquals(chosen(callee("b", "c", "d") + blamed), ["a"]);
+  assertEquals(chosen(others), []);
 });

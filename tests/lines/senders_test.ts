@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import type { ObservedRun } from "../../lib/lines/observed_run.ts";
 import { SenderIndex } from "../../lib/lines/senders.ts";
-import { placeLines } from "../../lib/report/text/place_lines.ts";
+import { placeNamer, shownItems } from "../../lib/report/text/place_lines.ts";
 
 const stackOf = (text: string) =>
   text.split(" ").map((place) => ({
@@ -58,7 +58,7 @@ Deno.test("senders: the line that empties a buffer has not sent its messages", (
   ]);
 });
 
-Deno.test("senders: a verdict has at most five places, with unique names and without control codes", () => {
+Deno.test("senders: a failure has at most five places, with unique names", () => {
   const lost = (
     stack: string,
   ) => ({
@@ -68,22 +68,21 @@ Deno.test("senders: a verdict has at most five places, with unique names and wit
     type: "x",
     stack: stackOf(stack),
   } as const);
-  const rows = placeLines({
+  const places = shownItems({
     sent: [
       lost("/p/a/m.go:1 /p/b/m.go:2 c:3"),
       lost("c:4 c:5"),
       lost("c:6"),
       lost("c:7"),
     ],
-    neverRan: [{ file: "\x1b[2Jd", line: 8, lastLine: 8 }],
+    neverRan: [{ file: "d", line: 8, lastLine: 8 }],
     frequent: [],
     stuck: [],
-  });
-  assertEquals(rows.join("\n").match(/\S+:\d/g), [
+  }).flatMap(({ stack }) => stack);
+  assertEquals(places.map(placeNamer(places)), [
     "a/m.go:1",
     "b/m.go:2",
     "c:4",
     "c:6",
-    "d:8",
   ]);
 });

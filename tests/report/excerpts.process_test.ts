@@ -3,13 +3,14 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { Excerpts, type Mark } from "../../lib/report/pages/excerpts.ts";
+import type { Mark } from "../../lib/report/evidence/code_marks.ts";
+import { Excerpts } from "../../lib/report/pages/excerpts.ts";
 import { formatted } from "../../lib/report/pages/formatter.ts";
 import {
   readOwnSource,
   type RunProgram,
-} from "../../lib/report/pages/own_source.ts";
-import { placeLines } from "../../lib/report/text/place_lines.ts";
+} from "../../lib/report/evidence/own_source.ts";
+import { verdictLines } from "../support/verdict_lines.ts";
 import { leakyLibrary } from "../../lib/runtimes/go/leaky_library.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
 import { root } from "../support/root.ts";
@@ -147,25 +148,6 @@ test("long lines are cut, and invisible characters are shown", async () => {
   match(html, /[^x]x{200,240}…/);
 });
 
-test("after a repeat with other messages, a message gets the lines that sent its type", async () => {
-  const { tested, found } = await lostValue(write("repeat.py", SOURCE));
-  const viewOf = async (byMessage: readonly (number | undefined)[]) => {
-    const senders = { ...found.senders!, byMessage };
-    const html = await reportOf(tested, {
-      found: { ...found, senders, other: { ...tested, ...tested.summary } },
-    });
-    const { m } = found.lines.sent[0]!;
-    return html.split(`<div class="view" data-message="${m}">`)[1]!
-      .split('<div class="view"')[0]!;
-  };
-  const { byMessage } = found.senders!;
-  const known = await viewOf(byMessage);
-  match(known, /In another run, .* such messages were sent by:/);
-  assertStringIncludes(known, '<div class="line blamed" data-line="5">');
-  const partly = byMessage.with(byMessage.lastIndexOf(0), undefined);
-  match(await viewOf(partly), /doesn't know which line/);
-});
-
 test("a line that the repeat could not quote gets no excerpt", async () => {
   const file = write("rebuilt.py", SOURCE);
   const { tested, found } = await lostValue(file);
@@ -244,11 +226,10 @@ test("a report omits the lines from outside the project that the terminal quotes
       opener: { ...place, code: "if sesame:" },
     }],
   };
-  const html = await reportOf(tested, {
-    found: { lines },
-    text: placeLines(lines),
-  });
-  match(html, /Sent by +a\.py:5/);
+  const text = verdictLines(tested.summary, { ...tested, found: { lines } });
+  match(text.join("\n"), /a\.py:5 {2}sesame\(\)/);
+  const html = await reportOf(tested, { found: { lines }, text });
+  match(html, /a\.py:5 {2}…/);
   doesNotMatch(html, /sesame|node\.peers/);
 });
 

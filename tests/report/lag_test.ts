@@ -2,7 +2,8 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { diagnose } from "../../lib/diagnosis/diagnose.ts";
 import { gradeOf } from "../../lib/diagnosis/analysis/summary.ts";
-import { shortVerdict, verdictLines } from "../../lib/report/text/verdict.ts";
+import { shortVerdict } from "../../lib/report/text/verdict.ts";
+import { verdictLines } from "../support/verdict_lines.ts";
 import { TestRun } from "../../lib/runner/run.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 import { testCommand } from "../support/test_command.ts";
@@ -52,7 +53,7 @@ async function play(
   return (wasFree: boolean) => {
     const grading = { ...command, args, wasFree };
     const summary = diagnose(result, options, grading, 0);
-    const text = verdictLines(summary, options.nodeIds).join("\n");
+    const text = verdictLines(summary, { result, options }).join("\n");
     const row = shortVerdict(summary);
     return { grade: gradeOf(summary), summary, text, row };
   };

@@ -1,9 +1,8 @@
 /** The report page, without its player and without source files. */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import { arrowsOf } from "../../lib/report/pages/evidence.ts";
+import { arrowsOf } from "../../lib/report/evidence/arrows.ts";
 import { focusOf } from "../../lib/report/pages/player.ts";
-import { briefFields } from "../../lib/report/text/brief_body.ts";
 import type { CausedFault } from "../../lib/runner/nemesis.ts";
 import type { SentMessage } from "../../lib/runner/network.ts";
 import { tableOf } from "../../lib/runner/trace.ts";
@@ -84,8 +83,8 @@ Deno.test("of 25 nodes, the diagram has the one that lacks a value, a few sender
   const html = await reportOf(tested);
   assertEquals(rowsOf(html), [
     "partition: n24 hears nothing from n0, n1, n2, n3",
-    "broadcast message: 7 operation 0",
-    ...Array(4).fill("tell message: 7 lost"),
+    "broadcast message 7 operation 0",
+    ...Array(4).fill("tell message 7 lost"),
   ]);
   // The wall is between n3 and n24, the last of six lanes.
   assertStringIncludes(html, '<i class="wall" style="left:83.3%">');
@@ -109,7 +108,7 @@ Deno.test("a partition is drawn if it began while the lost message was in flight
     { f: "read", node: "n1", final: true, result: [], invokedAt: 20_000 },
   ], { messages, messageCount: messages.length, causedFaults }));
   assertEquals(rowsOf(html).slice(1), [
-    "tell message: 7 lost",
+    "tell message 7 lost",
     "partition: n1 hears nothing from n0",
   ]);
 });
@@ -205,9 +204,9 @@ Deno.test("a race shows both requests, the wait and its line", async () => {
     "generate operation 1",
     "a thread waits 14 ms at next",
     "generate operation 2",
-    "generate_ok id: 2 operation 2, the same id",
+    "generate_ok id 2 the same id",
     "the wait of 14 ms ends",
-    "generate_ok id: 2 operation 1, the same id",
+    "generate_ok id 2 the same id",
   ]);
   match(html, /<b>Cause<\/b><div>a thread of n0 was overtaken/);
   assertStringIncludes(html, "Gyre knows no line for this place.");
@@ -280,7 +279,7 @@ Deno.test("a shrunken run without a cause in its messages shows its lost ones", 
     { f: "add", value: 4, node: "n1" },
     { f: "read", result: 0, final: true },
   ], { messages, messageCount: messages.length, isShort: true }));
-  assertEquals(rowsOf(html), ["add delta: 4 operation 0", "inc delta: 4 lost"]);
+  assertEquals(rowsOf(html), ["add delta 4 operation 0", "inc delta 4 lost"]);
 });
 
 Deno.test("the diagram says if it leaves out faults", async () => {
@@ -329,10 +328,10 @@ Deno.test("a stale read shows the old value beside the stored one", async () => 
     };
   });
   const rows = rowsOf(html).join("\n");
-  const [, key, latest] = /^write key: ("n\d"), value: (\d+)$/m.exec(rows)!;
+  const [, key, latest] = /^write ("n\d") value (\d+)$/m.exec(rows)!;
   match(
     rows,
-    RegExp(`^read key: ${key}\n.* stale: the value was ${latest}$`, "m"),
+    RegExp(`^read ${key}\n.* stale: the value was ${latest}$`, "m"),
   );
   match(html, /<b>Fix<\/b><div>seq-kv may return old values/);
 });
@@ -349,7 +348,7 @@ Deno.test("a crash shows the error, and the node's last messages", async () => {
   match(html, /failed<\/span> n0 crashed: it exited with code 1\.<\/h1>/);
   match(html, /<b>Error<\/b><div>KeyError: 'echo'</);
   const rows = rowsOf(html);
-  match(rows.at(-2)!, /^echo echo: ".*" operation 2/);
+  match(rows.at(-2)!, /^echo ".*" operation 2/);
   assertEquals(rows.at(-1), "n0 crashes");
   assertStringIncludes(html, "Gyre knows no line of your code for this run.");
 });
@@ -362,10 +361,10 @@ Deno.test("a flood shows the request, and the message that comes again and again
     return new Promise(() => {});
   });
   const [request, first, ...copies] = rowsOf(html);
-  match(request!, /^broadcast message: 0 operation \d+/);
-  assertEquals(first, "broadcast message: 0");
-  assert(copies.length > 3);
-  assertEquals([...new Set(copies)], ["broadcast message: 0 the same again"]);
+  match(request!, /^broadcast message 0 operation \d+/);
+  assertEquals(first, "broadcast message 0");
+  assertEquals(copies.length, 2);
+  assertEquals([...new Set(copies)], ["broadcast message 0 the same again"]);
 });
 
 Deno.test("a pass has its figures beside the limits, and says what it did not check", async () => {
@@ -416,26 +415,6 @@ Deno.test("a pass of an old build says so, and is not green", async () => {
     html,
     /class="card verdict unknown"[^]*older than its source\. Run mvn/,
   );
-});
-
-Deno.test("a long body keeps the values that matter", () => {
-  const messages = Array.from({ length: 100 }, (_, i) => i);
-  const body = { type: "tell", msg_id: 50, messages, from: "n1" };
-  assertEquals(
-    briefFields(body, [50]),
-    'messages: [50, and 99 more], from: "n1"',
-  );
-  assertEquals(
-    briefFields({ messages }, [500]),
-    "messages: [0, 1, 2, and 97 more]",
-  );
-  const msgs = Object.fromEntries(messages.map((key) => [key, [[0, -1]]]));
-  assertEquals(
-    briefFields({ msgs }, ["70"]),
-    "msgs: {70: [[0, -1]], and 99 more}",
-  );
-  const deep = JSON.parse(`${"[".repeat(500)}${"]".repeat(500)}`);
-  assertEquals(briefFields({ deep }, []), "deep: [[[[[…]]]]]");
 });
 
 Deno.test("the report leaves out charts that would show nothing", async () => {

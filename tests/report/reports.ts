@@ -1,5 +1,5 @@
 /** Reports for tests, without processes. */
-import type { FoundLines } from "../../lib/diagnosis/analysis/source_lines.ts";
+import type { FoundLines } from "../../lib/report/evidence/told_run.ts";
 import type { Diagnosed } from "../../lib/diagnosis/diagnose.ts";
 import {
   type ReportContext,

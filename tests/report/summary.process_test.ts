@@ -7,7 +7,7 @@ import { progressText } from "../../lib/report/terminal/progress.ts";
 import { lastRun, writeResults } from "../../lib/report/store/store.ts";
 import { gradeOf, type Summary } from "../../lib/diagnosis/analysis/summary.ts";
 import { paintFor } from "../../lib/report/terminal/verdict_colour.ts";
-import { verdictLines } from "../../lib/report/text/verdict.ts";
+import { verdictFrame } from "../../lib/report/text/verdict.ts";
 import { test } from "../support/permissions.ts";
 import { testOn } from "./test_on.ts";
 
@@ -63,9 +63,9 @@ Deno.test("one long delay of Gyre's makes a miss doubtful, and is named beside a
 Deno.test("a missed limit is shown beside the last run", () => {
   const { options, summary } = broadcast("3d", 214, 394);
   const last = broadcast("3d", 244, 1097).summary.limits;
-  const [headline, ...rest] = verdictLines(summary, options.nodeIds, {
+  const [headline, ...rest] = verdictFrame(summary, options.nodeIds, {
     limits: last,
-  });
+  }).opening;
   assertStringIncludes(
     headline!,
     "Challenge 3d, efficient broadcast: failed. All 2 nodes have ",

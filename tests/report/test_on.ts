@@ -1,7 +1,6 @@
 /** The results of `gyre test` for a given history, without processes. */
 import { diagnose } from "../../lib/diagnosis/diagnose.ts";
 import { createWorkload } from "../../lib/maelstrom/workloads.ts";
-import { verdictLines } from "../../lib/report/text/verdict.ts";
 import {
   checkHistory,
   findHints,
@@ -11,6 +10,7 @@ import type { TestResult } from "../../lib/runner/result.ts";
 import { historyOf, type Step } from "../checkers/history.ts";
 import { assertSameCausesOfTest } from "../diagnosis/oddities.ts";
 import { testCommand } from "../support/test_command.ts";
+import { verdictLines } from "../support/verdict_lines.ts";
 
 /** Checks and grades operations, for a command line without `--bin`. */
 export function testOn(
@@ -44,6 +44,6 @@ export function testOn(
   };
   assertSameCausesOfTest(result);
   const summary = diagnose(result, options, { ...command, args }, 1000);
-  const lines = verdictLines(summary, options.nodeIds);
+  const lines = verdictLines(summary, { result, options });
   return { result, options, summary, lines };
 }

@@ -1,12 +1,19 @@
-/** The timeline of a failing run of `gyre sim`, and the notes below it. */
+/** The timeline of a whole run of `gyre sim --verbose`, and the notes below it. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { diagnosed } from "../diagnosis/diagnosed.ts";
 import { changeLines } from "../../lib/report/text/short_run.ts";
 import { timelineOf } from "../../lib/report/text/timeline.ts";
-import { assertMatch, sim } from "../search/fake_sim.ts";
+import type { TestResult } from "../../lib/runner/result.ts";
+import { assertMatch, sim as briefSim } from "../search/fake_sim.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { test } from "../support/permissions.ts";
 import { testOn } from "./test_on.ts";
+
+const sim = (line: string, program: FakeProgram) =>
+  briefSim(`${line} --verbose`, program);
+
+const timelineIn = (result: TestResult, steps: number) =>
+  timelineOf(result, diagnosed(result).diagnosis, [], steps).join("\n");
 
 /** A counter in lin-kv that reads and then writes: a key of all nodes, or one for each. */
 const racy =
@@ -79,7 +86,7 @@ test("timeline: it has the nodes' own log lines as text, but not those that repe
 
 test("timeline: a long run keeps its evidence, and says how much is left out", async () => {
   const line = "4 --bin BIN --ops 400 --shrink-seconds 0";
-  const { text, files: [page] } = await sim(line, (node) => {
+  const { text, files: [page], failed } = await sim(line, (node) => {
     const handle = racy(true)(node);
     return (body, src) => {
       node.options.onLog!(
@@ -88,10 +95,15 @@ test("timeline: a long run keeps its evidence, and says how much is left out", a
       return handle(body, src);
     };
   });
-  const steps = (text: string) => text.match(/^ *[\d.]+ s {2}/gm)!.length;
-  assertEquals(steps(text), 30);
-  assert(steps(page!) > 30);
-  assertMatch(text, /Left out: \d+ similar lines and \d+ other lines/);
+  const steps = (text: string) =>
+    text.split("The whole run:")[1]!.match(/^ *[\d.]+ s {2}/gm)!.length;
+  assert(30 < steps(text) && steps(text) <= 300);
+  assertEquals(steps(page!), steps(text));
+  assertMatch(text, /Left out: \d+ similar lines/);
+  assertMatch(
+    timelineIn(failed[0]!, 9),
+    /\d+ similar lines and \d+ other lines/,
+  );
   const [, stored] = /overwrote that with (\d+)/.exec(text)!;
   assertStringIncludes(text, `sent write {"key":"sum","value":${stored}}`);
   assertMatch(text, /final operation \d+: c\d+ sent read to n0/);
@@ -100,7 +112,7 @@ test("timeline: a long run keeps its evidence, and says how much is left out", a
 test("timeline: a folded line counts other nodes apart, and a node that stalls shows", async () => {
   const line =
     "4 --bin BIN --nodes 12 --ops 60 --recovery-time 5 --time-limit 1 --shrink-seconds 0";
-  const { text } = await sim(line, (node) => {
+  const { failed } = await sim(line, (node) => {
     (async () => {
       for (let polls = 0;; polls++) {
         await node.sleep(polls === 20 && node.id === "n1" ? 3000 : 100);
@@ -112,6 +124,7 @@ test("timeline: a folded line counts other nodes apart, and a node that stalls s
     })();
     return ({ type }) => type === "read" ? { value: 0 } : {};
   });
+  const text = timelineIn(failed[0]!, 30);
   const [, own, others] =
     /sent read .* to lin-kv.* \((\d+) more like this, until .*; (\d+) by other nodes, until/
       .exec(text)!;
@@ -152,7 +165,7 @@ test("timeline: a storm shows the error replies that feed it", async () => {
     text,
     /sent copy to n\d, reply: error \{"code":12,"text":"no list"\} \(\d+ more/,
   );
-  assertMatch(text, /\nCause: .*, and got error 12 \(no list\)\.\nTo search/);
+  assertMatch(text, /\nCause: .*, and got error 12 \(no list\)\.\n\nThe run/);
 });
 
 test("timeline: a storm of replies to replies is shown as such, without advice on retries", async () => {
@@ -169,7 +182,7 @@ test("timeline: a storm of replies to replies is shown as such, without advice o
     };
   });
   assertMatch(text, /n\d sent echo to n\d \(\d+ more/);
-  assertMatch(text, /\nCause: .* at least \d{3,} times\.\nTo search/);
+  assertMatch(text, /\nCause: .* at least \d{3,} times\.\n\nThe run/);
 });
 
 test("timeline: a node that is ignored is marked, and not called stuck", async () => {

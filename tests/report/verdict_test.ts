@@ -13,7 +13,7 @@ function verdictOn(
   nodes = "n0,n1",
 ): string[] {
   const args = ["-w", workloadName, "--nodes", nodes];
-  return testOn(args, operations, fields).lines;
+  return testOn(args, operations, fields).lines.filter(Boolean);
 }
 
 Deno.test("equal ids that look like printed floats get a hint", () => {
@@ -150,15 +150,21 @@ Deno.test("a missing value has its cause, a timeline, a fix and the number of me
     sent(1020, "n0", "n1", { ...tell(9), msg_id: 8 }), // another value
     sent(1030, "n3", "n1", { type: "hello", round: 8 }), // n3 can't know the value
   ], {
-    causedFaults: [fault("partition", 500, 3000)],
+    causedFaults: [{
+      ...fault("partition", 500, 3000),
+      drops: { n1: ["n0", "n2"] },
+    }],
     messagesBetweenNodes: 5,
   });
   assertEquals(lines, [
     "Invalid: n1 is missing 1 of 1 acknowledged message, for example 8.",
     "Cause: n0 sent the value 8 to n1, but that message was lost in a partition, like 1 later message with that value. No node tried again.",
-    `   1.00 s  operation 0: c1 sent broadcast {"message":8} to n0, result at 1.00 s: ok`,
-    "   1.00 s  n0 and n2 sent it to n1; both were lost (partition from 0.50 s to 3.00 s)",
-    "  Fix: wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that.",
+    "     0.500 s  until 3.000 s, partition: n1 hears nothing from n0, n2",
+    "     1.000 s  c1 → n0  broadcast message 8  operation 0",
+    "  >           n0 → n1  tell message 8  ← lost",
+    "  >  1.010 s  n2 → n1  tell message 8  ← lost",
+    "    20.000 s  operation 1: c1 sent read to n1, result at 20.001 s: []",
+    "Fix: wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that.",
     "2 requests, 2.5 messages each, 1.0 s.",
   ]);
 });
@@ -170,11 +176,11 @@ Deno.test("a missing value that was killed, is still spreading, or has become a 
   const end = sent(20_000, "c1", "n1", { type: "read", msg_id: 2 });
   assertStringIncludes(
     cause([sent(2000, "n0", "n1", tell(8)), end], killed),
-    "crashed at 2.40 s and forgot it",
+    "crashed at 2.400 s and forgot it",
   );
   assertStringIncludes(
     cause([sent(3500, "n0", "n1", tell(8))], killed),
-    "at 3.50 s, but its later reply lacks it",
+    "at 3.500 s, but its later reply lacks it",
   );
   assertStringIncludes(
     cause([sent(19_000, "n0", "n2", tell(8))]),
@@ -194,19 +200,19 @@ Deno.test("a missing value that was killed, is still spreading, or has become a 
 Deno.test("an ignored value names its first arrival since the node's restart", () => {
   const copies = [2000, 3500, 4000].map((ms) => sent(ms, "n0", "n1", tell(8)));
   const killed = { causedFaults: [fault("kill", 2400, 3000, "n1")] };
-  assertStringIncludes(reasons(missing(copies)).join(), "from n0 at 2.00 s");
-  assertStringIncludes(reasons(missing(copies, killed)).join(), "at 3.50 s");
+  assertStringIncludes(reasons(missing(copies)).join(), "from n0 at 2.000 s");
+  assertStringIncludes(reasons(missing(copies, killed)).join(), "at 3.500 s");
 });
 
-Deno.test("a long timeline is shortened in the middle", () => {
+Deno.test("of a long route, the timeline has the start and the last step", () => {
   const hops = Array.from(
     { length: 12 },
     (_, i) => sent(1001 + i, `n${i && i + 1}`, `n${i + 2}`, tell(8)),
   );
-  assertEquals(missing(hops).slice(7, 10).map((line) => line.slice(11)), [
-    "n5 sent it to n6",
-    "…",
-    "n12 sent it to n13",
+  assertEquals(missing(hops).join().match(/n\d+ → n\d+/g), [
+    "n0 → n2",
+    "n2 → n3",
+    "n12 → n13",
   ]);
 });
 
@@ -283,7 +289,7 @@ Deno.test("a write is an overwrite if its node was killed and has not read the k
   const killed = { causedFaults: [fault("kill", 2000, 3000, "n0")] };
   const forgets = [...write(1000, 6), ...write(4000, 1), ...read(9000, 1)];
   assertEquals(wrongSum(forgets, killed), [
-    `Cause: n0 stored 6 in key "sum" of seq-kv. At 4.00 s, n0 overwrote that with 1 without reading it after its crash.`,
+    `Cause: n0 stored 6 in key "sum" of seq-kv. At 4.000 s, n0 overwrote that with 1 without reading it after its crash.`,
   ]);
   assertEquals(wrongSum(forgets), []);
   assertEquals(
@@ -360,7 +366,6 @@ Deno.test("a storm shows the error that feeds it, and gets no advice on retries"
     ]),
   ).join("\n");
   assertStringIncludes(lines, "110 times, and got error 12 (no list).");
-  assertStringIncludes(lines, 'n1 sent error {"code":12');
   assertEquals(lines.includes("Fix:"), false);
 });
 
@@ -419,13 +424,16 @@ Deno.test("a history that is not linearizable shows the operations that conflict
   }, write(2));
   assertEquals(
     lines[1],
-    "Seen: n1 read 4 for key 0 at 0.01 s, but the write of 1 at n0 had completed before.",
+    "Seen: n1 read 4 for key 0 at 0.006 s, but the write of 1 at n0 had completed before.",
   );
-  assertEquals(lines.slice(2, -1).map((line) => line.slice(11, 22)), [
-    "operation 1",
-    "operation 2",
-    "operation 3",
-  ]);
+  assertEquals(
+    lines.slice(2, -1).map((line) => /operation \d/.exec(line)![0]),
+    [
+      "operation 1",
+      "operation 2",
+      "operation 3",
+    ],
+  );
   assertStringIncludes(
     said({ f: "read", result: 9 })[1]!,
     "but no client had stored it",
@@ -459,7 +467,7 @@ Deno.test("a missing reply is explained by what the node sent instead", () => {
   const reply = { type: "echo_ok", in_reply_to: 7 };
   const error = { type: "error", code: 20, text: "no key" };
   const cases: [SentMessage[], string][] = [
-    [[], `Seen: n0 got "echo" at 0.00 s, and sent nothing afterwards.`],
+    [[], `Seen: n0 got "echo" at 0.000 s, and sent nothing afterwards.`],
     [[sent(1, "n0", "c1", { type: "echo_ok" })], "has no 'in_reply_to'"],
     [
       [sent(1, "n0", "c1", { ...reply, in_reply_to: "7" })],
@@ -468,7 +476,7 @@ Deno.test("a missing reply is explained by what the node sent instead", () => {
     [[sent(1, "n0", "n0", reply)], "the 'src' n0 and the 'dest' n0"],
     [[sent(1, "n0", "c0", reply)], "the 'src' n0 and the 'dest' c0"],
     [[sent(1, "c1", "n0", reply)], "the 'src' c1 and the 'dest' n0"],
-    [[sent(6000, "n0", "c1", reply)], "only after 6.00 s"],
+    [[sent(6000, "n0", "c1", reply)], "only after 6.000 s"],
     [
       [sent(1, "n0", "n1", { type: "ask", msg_id: 1 })],
       `sent "ask" to n1, and got no reply`,
@@ -572,7 +580,7 @@ Deno.test("rejected output comes before the missing reply that it causes, and is
     text,
     line: "hello",
   }] as const;
-  assertEquals(unanswered([], { faults }).slice(0, -1), [
+  assertEquals(unanswered([], { faults }).slice(0, 3), [
     `Invalid: ${text}.`,
     "  hello",
     `  none of 1 "echo" succeeded: no reply`,
@@ -678,7 +686,7 @@ Deno.test("a node that never replies to init is shown with the error in its log"
     warnings: { n0: "warning: other", n1: error },
   });
   assertEquals(lines[1], `  The log of n1: ${error}`);
-  assertEquals(lines[2]!.startsWith("  Fix: on Windows, select()"), true);
+  assertEquals(lines[2]!.startsWith("Fix: on Windows, select()"), true);
 });
 
 Deno.test("a failed set-up gets a verdict also if its finding names no node", () => {

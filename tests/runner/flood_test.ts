@@ -72,7 +72,7 @@ Deno.test("flood: one that takes other links each time ends when time stands sti
     [0, 1].map((i) => peers[(turn++ * 7 + i * turn) % 11 % peers.length]!)
   );
   const { text, result } = await testProgram(VIRTUAL, some);
-  match(text, /too many to simulate\.\nCause: /);
+  match(text, /too many to simulate\.\n\nCause: /);
   assert(result.messageCount < 70_000);
 });
 
@@ -111,7 +111,7 @@ Deno.test("flood: it is also the cause of a reply that comes too late", async ()
     waiting,
   );
   circleIn(text);
-  match(text, /only after 6\.\d\d s/);
+  match(text, /only after 6\.\d+ s/);
 });
 
 Deno.test("flood: a message with a limit on its hops is in no circle", async () => {
@@ -177,7 +177,7 @@ for (const latency of [0, 10, 1000]) {
     assertEquals(verdict, "unknown");
     match(
       text,
-      /flood of errors.*\nCause: Errors answer errors without end: (n\d) → n\d → \1/,
+      /flood of errors.*\n\nCause: Errors answer errors without end: (n\d) → n\d → \1/,
     );
   });
 }

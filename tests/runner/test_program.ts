@@ -1,8 +1,9 @@
 /** Runs `gyre test` in virtual time, with nodes that are functions. */
 import { diagnose } from "../../lib/diagnosis/diagnose.ts";
-import { shortVerdict, verdictLines } from "../../lib/report/text/verdict.ts";
+import { shortVerdict } from "../../lib/report/text/verdict.ts";
 import { TestRun } from "../../lib/runner/run.ts";
 import { testCommand } from "../support/test_command.ts";
+import { verdictLines } from "../support/verdict_lines.ts";
 import { fakeMachine, type FakeProgram } from "./fake_machine.ts";
 
 /**
@@ -26,7 +27,7 @@ export async function testProgram(
   const result = await run.run();
   const grading = { ...command, args };
   const summary = diagnose(result, options, grading, 0);
-  const text = verdictLines(summary, options.nodeIds).join("\n");
+  const text = verdictLines(summary, { result, options }).join("\n");
   const row = shortVerdict(summary);
   return { ...summary, result, options, text, row };
 }

@@ -102,7 +102,12 @@ export async function sim(
       ...{ engine, width: 2, signal, directory },
       commandWith: (flags) =>
         `sim ${argumentsWith(args, { seeds: undefined, ...flags })}`,
-      invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
+      invocation: {
+        gyre: "gyre",
+        program: undefined,
+        startedMs: 0,
+        isVerbose: args.includes("--verbose"),
+      },
       progress() {},
       isRow: false,
     }).run();

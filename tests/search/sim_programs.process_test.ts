@@ -50,9 +50,9 @@ test("sim --bin: a lost update shrinks to two requests, and the printed command 
   assertMatch(text, /^Seed \d of 50 fails: n\d's final read returned/);
   assertMatch(
     text,
-    /\nSmallest failing run: \d nodes?, 2 requests, no faults\n {2}0\.000 s/,
+    /\nSmallest failing run: \d nodes?, 2 requests, no faults\n +0\.000 s/,
   );
-  assertMatch(text, /sent write .* to lin-kv/);
+  assertMatch(text, /→ lin-kv +write "sum" .*← overwrites/);
   assertEquals(files.length, 4);
   assertStringIncludes(files[3]!, "got add\n");
   const repeat = text.split("Repeat: sim ")[1]!;

@@ -38,7 +38,7 @@ function withStaleBuild<Options>(
   result: TaskResult<Options>,
   staleBuild: StaleBuild,
 ): TaskResult<Options> {
-  const { summary, lines, headline = 0, json, addLines } = result;
+  const { summary, lines, headline = 0, json, telling } = result;
   // The words come first, because a table cuts off the end of a row.
   const marked = (line: string) => `(build older than its source) ${line}`;
   const inText = (text: readonly string[]) =>
@@ -52,10 +52,14 @@ function withStaleBuild<Options>(
     summary: marked(summary),
     lines: inText(lines),
     ...json && { json: inJson(json) },
-    ...addLines && {
-      async addLines(context) {
-        const added = await addLines(context);
-        return { ...added, json: inJson(added.json) };
+    ...telling && {
+      telling: {
+        opening: telling.opening.with(0, marked(telling.opening[0]!)),
+        async finish(context) {
+          const finished = await telling.finish(context);
+          const { json } = finished;
+          return { ...finished, ...json && { json: inJson(json) } };
+        },
       },
     },
   };

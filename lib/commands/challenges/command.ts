@@ -5,6 +5,7 @@
  * a task for each request, and runs it. The result is printed as a verdict, as
  * a row of a table, or as JSON.
  */
+import type { Story } from "../../report/story/story.ts";
 import type {
   CommandResult,
   Grade,
@@ -109,8 +110,20 @@ export interface Task<Options> {
 export interface TaskResult<Options> extends CommandResult {
   /** The options that repeat the run, if a busy machine could be the reason for its failure or its hints. */
   retry?: Options | undefined;
-  /** Finds the lines of the user's code, after the verdict is printed. Returns them, and the new output of `--json`. */
-  addLines?(context: RunContext): Promise<{ text: string[]; json: object }>;
+  /** Tells a failure in two steps, so that its first line doesn't wait for the lines of the user's code. */
+  telling?: Telling;
+}
+
+export interface Telling {
+  /** The lines from the verdict on that are printed at once. */
+  opening: readonly string[];
+  /** Looks for the lines of the user's code, if the failure needs them. */
+  finish(context: RunContext): Promise<Finished>;
+}
+
+/** The story of a failure, and the parts of its result that a repeat has changed. */
+export interface Finished extends Pick<CommandResult, "json" | "lead"> {
+  story: Story;
 }
 
 export const EXIT_CODES: Readonly<Record<Grade, number>> = {

@@ -1,6 +1,7 @@
 /** Runs a command for one challenge or workload, and prints its verdict. */
 import process from "node:process";
 import { storeSizeLines } from "../../report/store/size.ts";
+import { storyLines } from "../../report/story/story.ts";
 import {
   detailsLines,
   type Grade,
@@ -8,7 +9,7 @@ import {
 } from "../../report/terminal/command_result.ts";
 import { StatusLine } from "../../report/terminal/status_line.ts";
 import { paintFor } from "../../report/terminal/verdict_colour.ts";
-import type { Flags } from "../../util/command_line.ts";
+import type { Arguments, Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { interruptibly } from "../../process/system/interrupt.ts";
 import { save, savedFlags } from "../saved/requests.ts";
@@ -25,14 +26,15 @@ import type { Selection } from "./selection.ts";
 import { programText } from "./table.ts";
 import { workshopOf } from "./workshop.ts";
 
+type Output = Record<"isJson" | "isVerbose", boolean>;
+
 /** Returns the grade of the last run. */
 export async function runOne<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   selection: Selection<T>,
 ): Promise<Grade> {
   const task = await prepare(command, selection);
-  const isJson = Boolean(selection.parsed.values["json"]);
-  const { grade } = await runAndPrint(command, task, { isJson, isRow: false });
+  const { grade } = await runAndPrint(command, task, selection.parsed, false);
   for (const line of storeSizeLines()) console.error(line);
   return grade;
 }
@@ -41,14 +43,16 @@ export async function runOne<T extends Flags, Options>(
 export async function runAndPrint<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   task: Task<Options>,
-  { isJson, isRow }: { isJson: boolean; isRow: boolean },
+  { values }: Arguments<T>,
+  isRow: boolean,
 ): Promise<TaskResult<Options>> {
+  const output = { isJson: !!values["json"], isVerbose: !!values["verbose"] };
   for (let left = task.count ?? 1;; left--) {
     const result = await withContext(
       task,
       (context) => attempt(command, task, { ...context, isRow }),
     );
-    await print(command, task, result, isJson);
+    await print(command, task, result, output);
     if (result.grade !== "valid" || left === 1) return result;
   }
 }
@@ -101,35 +105,44 @@ function withContext<Result>(
   ).finally(() => status.end());
 }
 
-/** Prints the verdict at once, and the lines of the user's code when they are found. */
+/** Prints the verdict at once, and the story of a failure when the lines of the user's code are found. */
 async function print<T extends Flags, Options>(
   { line: { name }, gyre, closingLines }: ChallengeCommand<T, Options>,
   task: Task<Options>,
   result: TaskResult<Options>,
-  isJson: boolean,
+  { isJson, isVerbose }: Output,
 ): Promise<void> {
-  const { grade, shade = grade, lines, headline = 0, error } = result;
+  const { grade, shade = grade, lines, headline = 0, telling, error } = result;
+  const { stdout, env } = process;
+  const paint = paintFor(stdout, env);
   const hasText = !isJson && lines.length > 0;
   // Ctrl-C must only skip the lines, even if it comes right after the verdict.
-  const added = await withContext(task, async (context) => {
+  const finished = await withContext(task, async (context) => {
+    const start = telling
+      ? [...lines.slice(0, headline), ...telling.opening]
+      : lines;
     if (hasText) {
-      const paint = paintFor(process.stdout, process.env);
       console.log(
-        lines.with(headline, paint(lines[headline]!, shade)).join("\n"),
+        start.with(headline, paint(start[headline]!, shade)).join("\n"),
       );
     }
-    return await result.addLines?.(context);
+    return await telling?.finish(context);
   });
-  const details = [...detailsLines(result), ...leadLines(result, gyre)];
+  const { json, ...ended } = { ...result, ...finished };
+  const details = [
+    ...detailsLines(ended),
+    ...leadLines(ended, gyre, isVerbose),
+  ];
   if (isJson) {
-    const { json } = added ?? result;
     if (json) console.log(stringifyExact(json));
     for (const line of details) console.error(line);
   } else if (hasText) {
+    const below = [...details, ...closingLines?.(result) ?? []];
+    const columns = stdout.isTTY && stdout.columns || undefined;
+    const style = { isVerbose, paint, columns, below };
     const rest = [
-      ...added?.text ?? [],
-      ...details,
-      ...closingLines?.(result) ?? [],
+      ...finished ? storyLines(finished.story, style) : [],
+      ...below,
     ];
     if (rest.length > 0) console.log(rest.join("\n"));
   }

@@ -54,8 +54,7 @@ export async function runTable<T extends Flags, Options>(
   // The user waits for this verdict and its lines, so no other build comes first.
   const first = values["json"] ? [] : failed.slice(0, 1);
   for (const [row, task] of await prepare(first)) {
-    const layout = { isJson: false, isRow: true };
-    row.result = await runAndPrint(command, task, layout);
+    row.result = await runAndPrint(command, task, parsed, true);
     row.isPrinted = true;
   }
   const tasks = await prepare([...new Set([...failed, ...rows])]);

@@ -274,15 +274,15 @@ function sectionText(
 }
 
 function shortened(text: string): string {
-  const lines = text.split("\n");
-  const extra = lines.length - KEPT_LINES.first - KEPT_LINES.last;
-  return extra > 2
-    ? lines.toSpliced(
-      KEPT_LINES.first,
-      extra,
-      `  … ${plural(extra, "more line")}`,
-    ).join("\n")
-    : text;
+  const extraOf = (lines: readonly string[]) =>
+    lines.length - KEPT_LINES.first - KEPT_LINES.last;
+  if (extraOf(text.split("\n")) <= 2) return text;
+  // A failure's story often fits without the blank lines between its parts.
+  const lines = text.split("\n").filter((line) => line !== "");
+  const extra = extraOf(lines);
+  const gap = `  … ${plural(extra, "more line")}`;
+  return (extra > 2 ? lines.toSpliced(KEPT_LINES.first, extra, gap) : lines)
+    .join("\n");
 }
 
 function cut(text: string, width: number): string {

@@ -4,9 +4,12 @@
  * The part of a message in a failure.
  * - `lost`: it had the missing value, and was lost.
  * - `carrier`: it had the missing value, and arrived.
- * - `receipt`: it answered a message with the missing value.
+ * - `receipt`: it answered a message with the missing value, or another input.
  * - `reply`: it answered a failed operation, or one that this contradicts.
- * - `write`, `read`: it went to a service during such an operation.
+ * - `write`, `read`: it went to a service during such an operation, or stored the value that this read.
+ * - `call`: it went to a peer during such an operation.
+ * - `input`: a peer sent it to the node before the wrong reply.
+ * - `missed`: a peer sent it to that node, but it was lost.
  * - `access`: it is the request to a service that the cause names.
  * - `last`: it was the node's last step for a request that got no reply.
  * - `kept`: it is an RPC whose callback stayed.
@@ -22,6 +25,9 @@ export type Role =
   | "reply"
   | "write"
   | "read"
+  | "call"
+  | "input"
+  | "missed"
   | "access"
   | "last"
   | "kept"
@@ -38,6 +44,8 @@ export interface Mark {
   label?: string | undefined;
   /** The operation to which it belongs. */
   operation?: number | undefined;
+  /** The number of similar messages that it stands for. */
+  more?: number | undefined;
 }
 
 /** The behaviour that a replay looks for to tell whether a node fails again. */
@@ -76,10 +84,7 @@ export interface Blame {
 
 /** The filters of `gyre show`. An event must meet all conditions that are given. */
 export interface Conditions {
-  /**
-   * The ids of nodes, clients or services. The filters of `gyre show`. An event must involve at least one
-   * of them.
-   */
+  /** The ids of nodes, clients or services. An event must involve at least one of them. */
   ends?: readonly string[] | undefined;
   operations?: readonly number[] | undefined;
   types?: readonly string[] | undefined;

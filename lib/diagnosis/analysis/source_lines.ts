@@ -1,8 +1,7 @@
 /** The lines of the user's code that the repeat of a failed run has shown: `lines` in `results.json`. */
-import type { TestResult } from "../../runner/result.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
 import type { Place } from "../../runtimes/shared/place.ts";
-import type { Blame, Mark, Role } from "./pointers.ts";
+import type { Role } from "./pointers.ts";
 
 export interface SourceLines {
   sent: SentBy[];
@@ -10,8 +9,8 @@ export interface SourceLines {
   frequent: FrequentLine[];
   neverRan: Block[];
   stuck: StuckAt[];
-  /** The lines that come from a run with other messages than the stored one. */
-  fromOtherRun?: "all" | "never-ran" | undefined;
+  /** Set if the lines come from a run with other messages than the stored one. */
+  fromOtherRun?: "all" | undefined;
   /** The reason why some or all lines are missing. */
   lack?: Lack | undefined;
 }
@@ -57,9 +56,11 @@ export interface StuckAt {
 export type Lack =
   /** Gyre has no observer for the language, or needs the source for it. */
   | { kind: "language" | "source" }
-  | { kind: "virtual-time" | "build" | "error"; reason: string }
+  | { kind: "virtual-time" | "build" | "error" | "tool"; reason: string }
   /** The repeat did not fail in the same way, or was ended. */
   | { kind: "passed" | "other-failure" | "no-verdict" | "slow" | "interrupted" }
+  /** The repeat had other messages, which don't prove the failed run's cause. */
+  | { kind: "no-cause" }
   | { kind: "no-report" };
 
 /** The stacks of a run's messages. */
@@ -68,14 +69,4 @@ export interface Senders {
   stacks: readonly Stack[];
   /** For each message, including those of the set-up: the index of its stack, if that is known. */
   byMessage: readonly (number | undefined)[];
-}
-
-export interface FoundLines {
-  lines: SourceLines;
-  senders?: Senders;
-  /** The repeat, if it differs from the failed run. The senders are then those of its messages. */
-  other?: {
-    result: TestResult;
-    diagnosis: { blame: Blame | undefined; marks: readonly Mark[] };
-  };
 }

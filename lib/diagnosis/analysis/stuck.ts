@@ -41,7 +41,9 @@ export function stuckOf(result: TestResult): Stuck | undefined {
 
 /** Returns the stacks that say most about a run that did not pass. */
 export function firstStuck(result: TestResult): Stacks | undefined {
-  const stuck = stuckNodes(result);
+  // A node whose output is ignored only seems to be stuck, and so may its peers.
+  const isIgnored = result.faults.some(({ kind }) => kind === "invalid-output");
+  const stuck = isIgnored && !result.looping ? [] : stuckNodes(result);
   return stuck.find(({ node }) => node === result.looping) ??
     stuck.find(({ waits }) => waits.length > 0) ?? stuck[0];
 }

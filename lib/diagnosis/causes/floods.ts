@@ -35,7 +35,7 @@ export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
       [...messages.map(({ src }) => src), node].join(" → "),
     ],
     marks: ({ messages }, subject) =>
-      copyMarks(messages.slice(0, MAX_EVIDENCE), 6, subject),
+      copyMarks(messages.slice(0, MAX_EVIDENCE), 1, subject),
   },
   storm: {
     ...FLOOD,
@@ -48,7 +48,7 @@ export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
         reply?.body.type === "error" ? `, and got ${errorText(reply)}` : "",
       ];
     },
-    marks: ({ messages }, subject) => copyMarks([messages[0]!], 3, subject),
+    marks: ({ messages }, subject) => copyMarks([messages[0]!], 2, subject),
   },
 };
 

@@ -47,7 +47,7 @@ export interface Suspect extends Partial<Blame> {
 export function mark(
   message: TracedMessage | undefined,
   role: Role,
-  details?: Pick<Mark, "label" | "operation">,
+  details?: Pick<Mark, "label" | "operation" | "more">,
 ): Mark[] {
   return message ? [{ m: message.m, role, ...details }] : [];
 }
@@ -59,6 +59,7 @@ export function operationMarks({ operations, table }: Subject): Mark[] {
       .filter(({ body }) =>
         ["write", "cas"].includes(body.type) === (role === "write")
       )
+      .reverse() // the last one has decided
       .flatMap((call) => mark(call, role, { operation: entry.index }));
   return [
     ...operations.flatMap((entry) => [

@@ -105,12 +105,15 @@ function termsOf(
 function accessMarks(
   labelsOf: (newest: string) => { request?: string; reply?: string },
 ): Rule<StoreCause>["marks"] {
-  return ({ messages: [access], latest }, subject) => {
+  return ({ messages: [access], latest, operations }, subject) => {
     const { request, reply } = labelsOf(shown(latest?.value, MAX_WORD));
     return [
       ...mark(access, "access", { label: request }),
       ...mark(subject.table.at(access!.reply), "evidence", { label: reply }),
-      ...operationMarks(subject),
+      ...operationMarks({
+        ...subject,
+        operations: operations ?? subject.operations,
+      }),
     ];
   };
 }

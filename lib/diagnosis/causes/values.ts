@@ -10,7 +10,6 @@ import type { Subject } from "../messages/subject.ts";
 import { at, say, shown, wasLost } from "../words/phrases.ts";
 import {
   mark,
-  MAX_EVIDENCE,
   operationMarks,
   receiptMark,
   type Rules,
@@ -45,9 +44,7 @@ export const VALUE_RULES: Rules<ValueCause> = {
       ];
     },
     marks: (cause, subject) => [
-      ...cause.messages.slice(0, MAX_EVIDENCE).flatMap((one) =>
-        mark(one, "lost")
-      ),
+      ...cause.messages.flatMap((one) => mark(one, "lost")),
       ...routeMarks(cause, subject),
     ],
     suspect: (cause) => ({

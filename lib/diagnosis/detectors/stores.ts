@@ -3,9 +3,10 @@ import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { groupBy } from "../../util/group_by.ts";
+import { writersOf, wrongValuesOf } from "../messages/focus.ts";
 import { isSentDuring } from "../messages/links.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
-import { contains, isCollection } from "../messages/relevance.ts";
+import { contains, holds, isCollection } from "../messages/relevance.ts";
 import { nameIn, type Subject, valuesOf } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { Remedy, StoreCause } from "./cause.ts";
@@ -82,17 +83,21 @@ export class Stores {
 
   /** Returns the wrong uses of the keys that concern the problem. */
   causes(): StoreCause[] {
-    const { problem, operations: [first] } = this.#subject;
+    const { problem, operations } = this.#subject;
+    const [first] = operations;
     if (first?.status !== "ok") return [];
     const isSum = problem.check === "counter";
     const groups = this.sumKeys(first);
-    const accesses = isSum ? groups.flat() : this.#until(first);
+    // Of two operations that overlap, the one that shows the problem may end first.
+    const last = operations.filter(({ status }) => status === "ok")
+      .reduce((a, b) => a.completedAt < b.completedAt ? b : a);
+    const accesses = isSum ? groups.flat() : this.#until(last);
     const empty = groups.flat().find((one) =>
       one.isStored && one.value == null
     );
     return [
       this.#overwrite(accesses, isSum, groups.length > 1),
-      this.#staleRead(first, isSum, accesses),
+      this.#staleRead(first, isSum, accesses) ?? this.#staleBasis(),
       empty && causeOf("null-stored", empty),
       this.#ignoredConflict(groups.flat()),
     ].filter((cause) => cause !== undefined);
@@ -218,6 +223,11 @@ export class Stores {
         ? undefined
         : { ...cause, seen: body["from"] };
     }
+    // Writing the result of one's own `cas` again loses nothing.
+    const { src: writer, body: { type } } = latest.request;
+    if (writer === node && type === "cas" && isSame(value, latest.value)) {
+      return undefined;
+    }
     // A program may get several messages before it reacts to the first.
     const received = isTied && read!.reply.arrivedMs <= sentMs
       ? read!.reply
@@ -261,6 +271,7 @@ export class Stores {
     entry: HistoryEntry,
     isSum: boolean,
     accesses: readonly Access[],
+    explains = this.#explains.bind(this),
   ): StoreCause | undefined {
     const own = accesses.filter((access) => isDuring(access, entry));
     const earlier = own.length > 0 || !isSum
@@ -274,7 +285,7 @@ export class Stores {
           !isStored && reply.body.type === "cas_ok") &&
         latest &&
         !isSame(value, latest.value) &&
-        (isSum || this.#explains(request, latest.value, value))
+        (isSum || explains(request, latest.value, value))
       );
     return stale && {
       ...causeOf("stale-read", stale),
@@ -282,6 +293,25 @@ export class Stores {
       seen: stale.value,
       remedy: this.#remedyForStale(stale, entry),
     };
+  }
+
+  /** Finds an append that took the place of another element, because it had read a list without that one. */
+  #staleBasis(): StoreCause | undefined {
+    const { keys: [key] = [], values = [] } = this.#subject.problem;
+    if (!values.every(Array.isArray)) return undefined;
+    for (const writer of writersOf(this.#subject)) {
+      const other = wrongValuesOf(this.#subject).find((value) =>
+        !holds(writer.request, key, value)
+      );
+      const cause = other !== undefined && this.#staleRead(
+        writer,
+        false,
+        this.accesses,
+        (_, lost, got) => holds(lost, key, other) && !holds(got, key, other),
+      );
+      if (cause) return { ...cause, operations: [writer] };
+    }
+    return undefined;
   }
 
   #remedyForStale(stale: Access, entry: HistoryEntry): Remedy | undefined {

@@ -37,3 +37,27 @@ export function contains(body: unknown, value: unknown): boolean {
 export function isCollection(value: unknown): value is object {
   return typeof value === "object" && value !== null;
 }
+
+/**
+ * Whether a body has a value under a key, as in `{"9": [16]}`, `["w", 9, 16]` or
+ * `{key: 9, msg: 16}`. Without a value, the key is enough.
+ */
+export function holds(body: unknown, key: unknown, value?: unknown): boolean {
+  if (!isCollection(body)) return false;
+  const isList = Array.isArray(body);
+  const entries = Object.entries(body).filter(([name]) =>
+    !ENVELOPE.includes(name)
+  );
+  const hasValue = (part: unknown) =>
+    value === undefined || contains(part, value) || contains(part, `${value}`);
+  const hasValueBeside = (at: number) =>
+    entries.some(([, part], i) =>
+      (isList ? i > at : i !== at) && hasValue(part)
+    );
+  return entries.some(([name, part], i) =>
+    !isList && name === `${key}` && hasValue(part) ||
+    (isCollection(part)
+      ? holds(part, key, value)
+      : [key, `${key}`].includes(part) && hasValueBeside(i))
+  );
+}

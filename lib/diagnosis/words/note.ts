@@ -8,7 +8,7 @@ export interface Note {
   text: string;
   /** A table, or a node's output. */
   rows?: readonly string[];
-  /** Messages and stacks, laid out for the terminal. A report draws them instead. */
+  /** Stacks, laid out for the terminal. A report shows their source instead. */
   evidence?: readonly string[];
 }
 

@@ -13,12 +13,23 @@ import { MAX_LINE } from "./phrases.ts";
 /** The maximum number of problems, and of hints from checks. */
 export const MAX_SHOWN = 5;
 
-/**
- * Returns the lines that describe a run's problems. Rejected output comes
- * before the checkers' findings, because it loses replies and so may have
- * caused them.
- */
+export interface ProblemWords {
+  /** The lines of the first problem, and the facts that concern the whole run. */
+  first: string[];
+  /** The lines of some further problems. */
+  others: string[];
+  /** The number of all further problems. */
+  count: number;
+}
+
+/** Returns the lines that describe a run's problems. */
 export function problemLines(result: TestResult): string[] {
+  const { first, others } = problemWords(result);
+  return [...first, ...others];
+}
+
+/** Rejected output comes before the checkers' findings, because it loses replies and so may have caused them. */
+export function problemWords(result: TestResult): ProblemWords {
   const { failure, faults, history, warnings } = result;
   const problems = problemsOf(result);
   const [first] = problems;
@@ -27,18 +38,20 @@ export function problemLines(result: TestResult): string[] {
   const isRepeat = ({ check, kind, type }: Finding) =>
     check === OUTPUT_CHECK ||
     kind === "none-succeeded" && type === faults[0]?.type;
-  const lines = [
-    ...isCrash ? [failure] : [],
-    ...rejectionsOf(faults).flat(),
-    ...first?.check === "set" && first.kind === "missing-values"
-      ? [describeMissing(first, history)]
-      : listOf(problems.filter((one) => !isRepeat(one))),
-    ...result.outcome === "invalid" && failure !== undefined
-      ? [
-        `The test ended early (${failure}), so only the replies until then were checked.`,
-      ]
-      : [],
+  const { listed, unlisted } = first?.check === "set" &&
+      first.kind === "missing-values"
+    ? { listed: [[describeMissing(first, history)]], unlisted: 0 }
+    : listOf(problems.filter((one) => !isRepeat(one)));
+  const [lines = [], ...others] = [
+    ...isCrash ? [[failure]] : [],
+    ...rejectionsOf(faults),
+    ...listed,
   ];
+  if (result.outcome === "invalid" && failure !== undefined) {
+    lines.push(
+      `The test ended early (${failure}), so only the replies until then were checked.`,
+    );
+  }
   const isUnanswered = first?.kind === "no-final-read" || silentNode(result);
   const node = [first?.nodes?.[0] ?? "", ...Object.keys(warnings)].find((id) =>
     id in warnings
@@ -46,22 +59,26 @@ export function problemLines(result: TestResult): string[] {
   if (isUnanswered && node !== undefined && !result.threadError) {
     lines.push(`The log of ${node}: ${warnings[node]!.slice(0, MAX_LINE)}`);
   }
-  return lines;
+  const rest = unlisted > 0 ? [`and ${plural(unlisted, "other problem")}`] : [];
+  return {
+    first: lines,
+    others: [...others.flat(), ...rest],
+    count: others.length + unlisted,
+  };
 }
 
-/** Returns the texts of the first problems, and the number of the others. */
-function listOf(problems: readonly Finding[]): string[] {
+/** Returns the lines of each of the first problems, and the number of the others. */
+function listOf(
+  problems: readonly Finding[],
+): { listed: string[][]; unlisted: number } {
   const own = problems.filter(({ unlisted }) => unlisted === undefined);
   const texts = [...new Set(own.map(({ text }) => text))];
   const shown = texts.slice(0, MAX_SHOWN);
-  const others = texts.length - shown.length +
+  const unlisted = texts.length - shown.length +
     problems.reduce((sum, { unlisted = 0 }) => sum + unlisted, 0);
   // A text can have several lines: it may list a cycle, or come from a user's
   // own check. Drop trailing colons, as callers end the first line with a period.
-  const lines = shown.flatMap((text) => text.split(/:?\n/));
-  return others > 0
-    ? [...lines, `and ${plural(others, "other problem")}`]
-    : lines;
+  return { listed: shown.map((text) => text.split(/:?\n/)), unlisted };
 }
 
 function describeMissing(

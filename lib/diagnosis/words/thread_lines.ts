@@ -5,6 +5,7 @@ import type { NodeErrors, TestResult } from "../../runner/result.ts";
 import type { Race } from "../../runner/threads/races.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
 import type { Frame } from "../../runtimes/runtime.ts";
+import type { Place } from "../../runtimes/shared/place.ts";
 import { indentedTable } from "../../util/columns.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
@@ -51,7 +52,7 @@ export function stackLines(
     const rows = frames.slice(0, MAX_FRAMES).map((frame, i) => [
       i === 0 ? "at" : "  from",
       fileAndLine(frame),
-      frame.name,
+      shortName(frame),
     ]);
     return [rows.join(), rows];
   }));
@@ -76,7 +77,7 @@ export function raceLines({ races = [] }: Pick<TestResult, "races">): string[] {
       race.seed === undefined ? "" : `, in seed ${race.seed}`
     }:`,
     ...indentedTable(race.accesses.map(({ isWrite, frame }) => [
-      ...frame ? [fileAndLine(frame), frame.name] : ["?", "?"],
+      ...frame ? [fileAndLine(frame), shortName(frame)] : ["?", "?"],
       isWrite ? "write" : "read",
     ])),
     ...race === logged.at(-1) && notes ? [`  ${notes}`] : [],
@@ -100,7 +101,7 @@ export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
     (a.frame.line ?? 0) - (b.frame.line ?? 0) || a.call.localeCompare(b.call)
   );
   for (const { frame, call } of sorted) {
-    const cells = [fileAndLine(frame), frame.name, call];
+    const cells = [fileAndLine(frame), shortName(frame), call];
     const count = (rows.get(cells.join())?.count ?? 0) + 1;
     rows.set(cells.join(), { cells, count });
   }
@@ -120,6 +121,19 @@ export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
     ),
     ...rest > 0 ? [`  and at ${plural(rest, "other place")}`] : [],
   ];
+}
+
+/** Returns the name of a place's function. In Rust, that has no modules, traits, closures or type arguments. */
+export function shortName({ name = "", file = "" }: Place): string {
+  if (!file.endsWith(".rs")) return name;
+  let plain = name.replace(/::\{+[^{}]*\}+/g, "").replace(/^<(.*?) as /, "$1<");
+  if (plain.startsWith("<")) plain = plain.slice(1).replace(/>(?=::\w)/, "");
+  for (let before = ""; before !== plain;) {
+    before = plain;
+    plain = plain.replace(/(::)?<[^<>]*>/g, "");
+  }
+  const parts = plain.split("::");
+  return parts.slice(/^[A-Z]/.test(parts.at(-2) ?? "") ? -2 : -1).join("::");
 }
 
 export function fileAndLine(

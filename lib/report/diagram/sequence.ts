@@ -21,8 +21,10 @@ export interface Arrow {
   fields: string;
   isReply: boolean;
   isLost: boolean;
+  /** The operation to which it belongs. */
+  operation: number | undefined;
   /** Its part in the failure. */
-  remark: string | undefined;
+  label: string | undefined;
   isBlamed: boolean;
 }
 
@@ -147,7 +149,11 @@ function backgroundOf(
 }
 
 function arrowRow(arrow: Arrow, start: Html, lanes: Lanes): Html {
-  const { m, src, dest, type, fields, isReply, isLost, remark } = arrow;
+  const { m, src, dest, type, fields, isReply, isLost, operation } = arrow;
+  // Verdicts name operations by their numbers, so the diagram has those too.
+  const isStart = isClient(src) && operation !== undefined;
+  const remark = [isStart && `operation ${operation}`, arrow.label]
+    .filter(Boolean).join(", ");
   const [from, to] = [lanes.xOf(src), lanes.xOf(dest)];
   // A lost message ends half a lane before its receiver.
   const end = isLost ? to - Math.sign(to - from) * lanes.at(0.5) : to;

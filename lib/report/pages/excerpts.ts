@@ -1,22 +1,23 @@
 /** Shows the source around some lines, with a remark at each of them. */
-import type { Stack } from "../../runtimes/shared/observer.ts";
-import type { Place } from "../../runtimes/shared/place.ts";
-import { plainText } from "../text/event_words.ts";
-import { placeNamer } from "../text/place_lines.ts";
-import { sourceLine } from "../text/source_line.ts";
-import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
-import { type Window, windowsOf } from "./excerpt_windows.ts";
-import { type Content, Html, markup } from "./html.ts";
-import { loadFormatter } from "./load_formatter.ts";
+import { shortName } from "../../diagnosis/words/thread_lines.ts";
+import type { Mark } from "../evidence/code_marks.ts";
 import {
   type NoSource,
   readOwnSource,
   type RunProgram,
   type SourceFile,
-} from "./own_source.ts";
+} from "../evidence/own_source.ts";
+import { type Window, windowsOf } from "../evidence/windows.ts";
+import { plainText } from "../text/event_words.ts";
+import { placeNamer } from "../text/place_lines.ts";
+import { sourceLine } from "../text/source_line.ts";
+import { type Content, Html, markup } from "./html.ts";
+import { loadFormatter } from "./load_formatter.ts";
 
-/** The largest number of calls of a stack that are shown. */
-const MAX_CALLS = 3;
+/** The number of characters in a row, on a laptop. */
+const COLUMNS = 78;
+/** The rows that a file's name and the frame take. Each mark's remark takes one more. */
+const FRAME_ROWS = 2;
 
 const NO_SOURCE: Readonly<Record<NoSource, string>> = {
   missing: "Gyre didn't find this file.",
@@ -27,36 +28,6 @@ const NO_SOURCE: Readonly<Record<NoSource, string>> = {
 
 const MAY_DIFFER =
   "A script started the program. If this file changed after the build, the mark is on the wrong line.";
-
-/** A named line, or a block of lines. */
-export interface Mark extends Place {
-  lastLine?: number;
-  /** The line that opens the block. */
-  opener?: Place | undefined;
-  /** Whether the lines after it matter more, as those that hold a lock do. */
-  looksAhead?: boolean;
-  tone: "blamed" | "related" | "unused";
-  /** The event at that line, such as "Crashed here". */
-  label: string;
-  text?: string | undefined;
-  /** The reason why its file must not be quoted, if the run knows one. */
-  lack?: NoSource | undefined;
-}
-
-/** Marks the innermost call of a stack, and its callers. */
-export function stackMarks(stack: Stack, label: string, text?: string): Mark[] {
-  const calls = new Map(
-    stack.map((place) => [`${place.file}:${place.line ?? place.name}`, place]),
-  );
-  return [...calls.values()].slice(0, MAX_CALLS).map((place, i, all) =>
-    i === 0 ? { ...place, tone: "blamed", label, text } : {
-      ...place,
-      tone: "related",
-      label: "Leads to",
-      text: all[i - 1]!.line ? fileAndLine(all[i - 1]!) : all[i - 1]!.name,
-    }
-  );
-}
 
 /** The source files of one report. */
 export class Excerpts {
@@ -85,7 +56,18 @@ export class Excerpts {
       const source = this.#sourceOf(mark);
       return typeof source === "string" ? undefined : source.lines;
     };
-    for (const excerpt of windowsOf(marks, linesAt, room)) {
+    const windows = windowsOf(marks, linesAt, {
+      room,
+      rowsOf: ({ marks, from, to }) =>
+        (linesAt(marks[0]!)?.slice(from - 1, to) ?? [""]).reduce(
+          (sum, { length }) => sum + Math.ceil((length + 1) / COLUMNS),
+          FRAME_ROWS + marks.length,
+        ),
+      mainMarks: 2,
+      leastContext: 3,
+      maxGap: FRAME_ROWS,
+    });
+    for (const excerpt of windows) {
       const [first] = excerpt.marks as [Mark];
       const source = this.#sourceOf(first);
       const name = first.file && first.line ? nameOf(first) : first.name ?? "?";
@@ -103,7 +85,7 @@ export class Excerpts {
         markup`<figure class="excerpt"><figcaption><b>${
           plainText(name)
         }</b> <span class="soft">${
-          first.line && first.name ? `in ${plainText(first.name)} ` : ""
+          first.line && first.name ? `in ${plainText(shortName(first))} ` : ""
         }</span></figcaption>${doubt}${lines}</figure>`,
       );
     }
@@ -112,17 +94,12 @@ export class Excerpts {
 
   /** Removes the code of the foreign marks so far from the terminal's text, which quotes any file. */
   withoutForeignCode(text: readonly string[]): string[] {
-    const quotes = this.#foreign.flatMap(({ file, line, code, opener }) => [
-      code ?? sourceLine(file, line),
-      // A heading quotes its block's first line without the braces.
-      opener?.code?.replace(/^\} | ?[{:]$/g, ""),
-    ]);
+    const quotes = this.#foreign.map(({ file, line, code }) =>
+      code ?? sourceLine(file, line)
+    );
     return text.map((line) =>
       quotes.reduce<string>(
-        (rest, quote) =>
-          quote
-            ? rest.replace(`  ${quote}`, "  …").replace(`\`${quote}\``, "…")
-            : rest,
+        (rest, quote) => quote ? rest.replace(`  ${quote}`, "  …") : rest,
         line,
       )
     );
@@ -165,9 +142,10 @@ function splitLines(html: string): string[] {
 function linesOf({ marks, from, to }: Window<Mark>, file: string[]): Content {
   return file.slice(from - 1, to).map((code, i) => {
     const number = from + i;
-    const { tone = "" } = marks.find(({ line = 0, lastLine = line }) =>
-      line <= number && number <= lastLine
-    ) ?? {};
+    const { tone = "" } =
+      marks.find(({ line = 0, firstLine = line, lastLine = line }) =>
+        firstLine <= number && number <= lastLine
+      ) ?? {};
     // A long line wraps below its start.
     const [, spaces] = /^(?:<[^>]*>)*([ \t]*)/.exec(code)!;
     const indent = spaces!.replaceAll("\t", "  ").length;

@@ -20,14 +20,24 @@ export interface Invocation {
   startedMs: number;
   /** The variables from `--env`, or from a script. A report hides their values. */
   env?: NodeCommand["env"];
+  isVerbose?: boolean;
 }
 
 export function invocationOf(
   gyre: string,
   program: string | undefined,
-  env: Iterable<readonly [string, string]>,
+  { env, verbose }: {
+    env: Iterable<readonly [string, string]>;
+    verbose?: boolean;
+  },
 ): Invocation {
-  return { gyre, program, startedMs: Date.now(), env: Object.fromEntries(env) };
+  return {
+    gyre,
+    program,
+    startedMs: Date.now(),
+    env: Object.fromEntries(env),
+    isVerbose: verbose ?? false,
+  };
 }
 
 export interface Verdict {

@@ -1,5 +1,4 @@
 /** Renders the report of a test as one self-contained HTML file. */
-import type { FoundLines } from "../../diagnosis/analysis/source_lines.ts";
 import type { Diagnosed, Diagnosis } from "../../diagnosis/diagnose.ts";
 import { entriesOf } from "../../diagnosis/messages/subject.ts";
 import { FOR_SWITCH_LINE } from "../../diagnosis/words/switch_lines.ts";
@@ -8,13 +7,15 @@ import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import { conflictChart } from "../diagram/conflict_chart.ts";
 import { sequence } from "../diagram/sequence.ts";
+import { arrowsOf, periodsOf } from "../evidence/arrows.ts";
+import { codeMarksOf, type Mark } from "../evidence/code_marks.ts";
+import { type FoundLines, toldRun } from "../evidence/told_run.ts";
 import { plainText } from "../text/event_words.ts";
-import { isWorthAdding, lineCaveats } from "../text/place_lines.ts";
+import { lineCaveats } from "../text/place_lines.ts";
 import { requestCount, sizeText } from "../text/short_run.ts";
 import type { LogLine } from "../text/timeline.ts";
 import { chartsOf } from "./charts.ts";
-import { arrowsOf, periodsOf } from "./evidence.ts";
-import { Excerpts, type Mark } from "./excerpts.ts";
+import { Excerpts } from "./excerpts.ts";
 import { figuresPane } from "./figures_pane.ts";
 import {
   folded,
@@ -27,7 +28,6 @@ import {
   uncheckedPane,
 } from "./first_screen.ts";
 import { type Content, Html, markup } from "./html.ts";
-import { codeMarksOf } from "./marks.ts";
 import { playerPart } from "./player.ts";
 import { hiderOf } from "./secrets.ts";
 import { selectionOf } from "./selection.ts";
@@ -40,7 +40,7 @@ export interface ReportContext {
   options: TestOptions;
   invocation: Invocation;
   commands: Report["commands"];
-  /** The verdict as the terminal prints it. */
+  /** The verdict as `--verbose` prints it. */
   text: readonly string[];
   /** The facts that come from other runs of a search. */
   remarks?: readonly string[] | undefined;
@@ -65,16 +65,17 @@ export async function reportPage(
   const { summary, options, invocation, commands, found, logs } = context;
   const { diagnosis } = summary;
   const excerpts = new Excerpts({ ...options, ...invocation });
-  const marks = codeMarksOf(result, diagnosis, found?.lines);
+  const told = toldRun({ result, diagnosis, found });
+  const marks = codeMarksOf(told.result, told.diagnosis, found?.lines);
   const isPass = summary.passed && !summary.stuck;
   const { unchecked = isPass ? uncheckedOf(result, options, diagnosis) : [] } =
     context;
   // A missed limit is shown by its figures.
   const isOverLimit = summary.limits.some(({ met }) => !met);
-  const table = tableOf(result);
-  const arrows = isPass || isOverLimit ? [] : arrowsOf(table, diagnosis);
+  const table = tableOf(told.result);
+  const arrows = isPass || isOverLimit ? [] : arrowsOf(table, told.diagnosis);
   const messages = arrows.map(({ m }) => table.at(m)!);
-  const verdict = verdictOf(result, options, summary, context.remarks);
+  const verdict = verdictOf(result, options, summary, context.remarks, found);
   const room = roomBelow(verdict);
   const { views, style } = await selectionOf(messages, found, excerpts, room);
   const caveats = caveatsOf(result, marks, context);
@@ -86,23 +87,27 @@ export async function reportPage(
     panes: isPass ? [figuresPane(summary), uncheckedPane(unchecked)] : [
       codePane(code, caveats, views, found),
       messages.length > 0
-        ? messagesPane(sequence(arrows, periodsOf(result, messages)), found)
+        ? messagesPane(
+          sequence(arrows, periodsOf(told.result, messages)),
+          found,
+        )
         : summary.verdict === "valid" && figuresPane(summary),
     ],
     style,
     commands,
     sections: {
       "The lines of the hints": isPass && marks.length > 0 && code,
-      "The operations that conflict": conflictPart(result, diagnosis),
-      "All messages": new Html(
-        playerPart(
-          result,
-          options.nodeIds,
-          diagnosis,
-          context.logLines,
-          hiderOf(invocation),
+      "The operations that conflict": conflictPart(told.result, told.diagnosis),
+      [found?.other ? "All messages of the first run" : "All messages"]:
+        new Html(
+          playerPart(
+            result,
+            options.nodeIds,
+            diagnosis,
+            context.logLines,
+            hiderOf(invocation),
+          ),
         ),
-      ),
       ...trafficParts(summary.traffic),
       ...chartsOf(result),
       "Text and logs": [
@@ -165,9 +170,7 @@ function caveatsOf(
   const { threadSwitch, races = [] } = result;
   const forLines = races.find(({ forLines }) => forLines)?.forLines;
   const caveats = [
-    ...found && isWorthAdding(found.lines, result)
-      ? lineCaveats(found.lines)
-      : [],
+    ...found ? lineCaveats(found.lines, marks) : [],
     ...!found && options.named && diagnosis.needsLines ? [NO_REPEAT] : [],
     ...threadSwitch?.place && !threadSwitch.place.frames[0]?.line
       ? [FOR_SWITCH_LINE]

@@ -7,6 +7,11 @@ import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../util/listed.ts";
 import {
+  type FoundLines,
+  repeatSentences,
+  toldRun,
+} from "../evidence/told_run.ts";
+import {
   briefVerdict,
   capitalized,
   challengeNotes,
@@ -22,9 +27,12 @@ export function verdictOf(
   options: TestOptions,
   summary: Diagnosed,
   remarks: readonly string[] | undefined,
+  found: FoundLines | undefined,
 ): Verdict {
-  const { verdict, stuck, diagnosis: { grade, notes, problems: rows } } =
-    summary;
+  const { verdict, stuck, diagnosis } = summary;
+  const failed = { result, diagnosis, found };
+  const { notes, problems: rows } = toldRun(failed).diagnosis;
+  const repeat = repeatSentences(failed, options.nodeIds).join(" ");
   // The error of a crash is too long for a headline.
   const crash = crashOf(result);
   const text = crash && verdict === "failed"
@@ -38,11 +46,12 @@ export function verdictOf(
   return {
     shade: options.staleBuild && summary.passed ? "unknown" : shadeOf(summary),
     word: stuck ? undefined : wordOf(summary),
-    headline: stuck ? `${stuckText(stuck, grade)}.` : sentence,
+    headline: stuck ? `${stuckText(stuck, diagnosis.grade)}.` : sentence,
     notes: [
       ...crash && verdict !== "valid"
         ? [{ label: "Error", text: shortened(crash.text) } as const]
         : [],
+      ...repeat ? [{ text: repeat }] : [],
       ...notes.filter(({ text }) => text !== ""),
       ...rows.length > 0 ? [{ label: "More", text: "", rows } as const] : [],
       ...stuck ? [{ text: sentence }] : [],

@@ -7,12 +7,15 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join, relative } from "node:path";
-import type { FoundLines } from "../../diagnosis/analysis/source_lines.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
+import type { FoundLines } from "../evidence/told_run.ts";
 import { type ReportContext, reportPage } from "../pages/report_page.ts";
+import { type Story, verdictText } from "../story/story.ts";
+import { BRIEF, VERBOSE } from "../story/style.ts";
 import { type Lead, leadCommands } from "../terminal/command_result.ts";
+import type { Frame } from "../text/frame.ts";
 import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
 import { logsOf, type StoredResults, writeResults } from "./store.ts";
 import { TimedLogs } from "./timed_logs.ts";
@@ -23,11 +26,38 @@ export interface EndedTest
   result: TestResult;
   options: TestOptions;
   logs: TimedLogs;
-  /** The verdict with a longer timeline. The default is the stored text. */
-  verdict?: readonly string[];
+  frame: Frame;
   /** The command that repeats the run. */
   repeat: string;
   lead: Lead | undefined;
+}
+
+type Unstored = Omit<EndedTest, "stored" | "repeat" | "lead">;
+
+export function storyOf(
+  { result, options, frame, logs, invocation: { startedMs } }: Unstored,
+  { diagnosis }: Diagnosed,
+  found?: FoundLines,
+): Story {
+  return {
+    result,
+    diagnosis,
+    found,
+    options,
+    frame,
+    startedMs,
+    logs: logs.lines,
+  };
+}
+
+/** Returns a test's verdict as it is stored: as long as the user has asked for, and without colours. */
+export function textOf(
+  test: Unstored,
+  summary: Diagnosed,
+  found?: FoundLines,
+): string[] {
+  const style = test.invocation.isVerbose ? VERBOSE : BRIEF;
+  return verdictText(storyOf(test, summary, found), style);
 }
 
 /** Writes the results, the history, the messages and the report. The directory already has the nodes' logs. */
@@ -91,7 +121,7 @@ function pageOf(
   return reportPage(result, {
     ...test,
     summary: stored,
-    text: test.verdict ?? stored.text,
+    text: verdictText(storyOf(test, stored, found), VERBOSE),
     found,
     commands: {
       "Repeat this run": test.repeat,

@@ -83,17 +83,18 @@ export function leadCommands(
   };
 }
 
-/** Returns the lines with those commands. */
+/** Returns the next step, or with `isVerbose` all of those commands. */
 export function leadLines(
   { lead, directory }: Pick<CommandResult, "lead" | "directory">,
   gyre: string | undefined,
+  isVerbose = false,
 ): string[] {
   if (!lead || !directory || !gyre) return [];
   const { sim, show, replay } = leadCommands(lead, directory, gyre);
   return [
-    ...sim ? [`Look for a short run, which is easier to debug: ${sim}`] : [],
+    ...sim ? [`Look for a short run: ${sim}`] : [],
     `Messages and logs: ${show}${replay ? `    Debug: ${replay}` : ""}`,
-  ];
+  ].slice(0, isVerbose ? undefined : 1);
 }
 
 /** Returns the line that names the report and the way to repeat the run, if there is a run. */

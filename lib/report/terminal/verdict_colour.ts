@@ -1,19 +1,24 @@
-/** The colour of a verdict on a terminal. */
+/** The colours of a verdict on a terminal. */
 import type { Grade } from "./command_result.ts";
 import { coloured } from "./safe_console.ts";
 
-/** ANSI codes: green, red and yellow. */
-const CODES: Readonly<Record<Grade, number>> = {
+/** A text has the colour of a grade, is of minor importance, or names a place in the source. */
+export type Tone = Grade | "soft" | "place";
+
+/** ANSI codes: green, red, yellow, dim and cyan. */
+const CODES: Readonly<Record<Tone, number>> = {
   valid: 32,
   invalid: 31,
   failed: 31,
   refused: 31,
   unknown: 33,
   interrupted: 33,
+  soft: 2,
+  place: 36,
 };
 
-/** Gives a text the colour of a grade, if its output has colours. */
-export type Paint = (text: string, grade: Grade) => string;
+/** Gives a text a colour, if its output has colours. */
+export type Paint = (text: string, tone: Tone) => string;
 
 export const PLAIN: Paint = (text) => text;
 
@@ -23,5 +28,5 @@ export function paintFor(
   env: Readonly<Record<string, string | undefined>>,
 ): Paint {
   if (!output.isTTY || env["NO_COLOR"] || env["TERM"] === "dumb") return PLAIN;
-  return (text, grade) => coloured(text, CODES[grade]);
+  return (text, tone) => coloured(text, CODES[tone]);
 }

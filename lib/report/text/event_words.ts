@@ -94,6 +94,11 @@ export function logText(line: string): string {
   return plainText(line).replace(STAMP, "");
 }
 
+/** Whether a log line seems to report an error, or to be part of its stack. */
+export function isTrouble(line: string): boolean {
+  return /error|panic|exception|fail|warn|^\s+at /i.test(line);
+}
+
 /** Whether a log line only says that a message was sent or received. */
 export function repeatsMessage(line: string): boolean {
   if (LIBRARY_ECHO.test(line) && line.endsWith("}")) return true;

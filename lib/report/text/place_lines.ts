@@ -1,34 +1,27 @@
 /** The lines of the user's code behind a failure, in words. */
 import type {
   BlamedMessage,
-  Block,
   Lack,
   SourceLines,
 } from "../../diagnosis/analysis/source_lines.ts";
 import { shown } from "../../diagnosis/words/phrases.ts";
-import type { TestResult } from "../../runner/result.ts";
 import { RUNTIMES } from "../../runtimes/runtimes.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
 import type { Place } from "../../runtimes/shared/place.ts";
-import { indentedTable } from "../../util/columns.ts";
 import { listed } from "../../util/listed.ts";
 import { thousands } from "../../util/thousands.ts";
-import { plainText } from "./event_words.ts";
 
 const MAX_PLACES = 5;
 /** The largest number of calls of one stack that are shown. */
 const MAX_CALLS = 3;
 
-const LABELS: Readonly<Record<Item["kind"], string>> = {
-  sent: "Sent by",
-  waits: "Waits at",
-  runs: "Runs at",
-};
-
 /** A heading, and the places below it. */
 export interface Item {
   kind: "sent" | "waits" | "runs";
   heading: string;
+  /** The remark beside its line in the terminal, which has the timeline for the rest. */
+  brief?: string;
+  isInTimeline?: boolean;
   stack: Stack;
   /** Whether it only accompanies the first item, as the reply that follows a stale read does. */
   isMinor?: boolean;
@@ -39,57 +32,26 @@ export function shownItems(lines: SourceLines): Item[] {
   return fitted(itemsOf(lines), MAX_PLACES - lines.neverRan.length);
 }
 
-/** Says why there are no lines, or which limits they have. */
-export function lineCaveats(lines: SourceLines): string[] {
-  const { neverRan, fromOtherRun, lack } = lines;
-  if (shownItems(lines).length + neverRan.length === 0) {
-    return [
-      lack
-        ? `No lines of your code: ${lackText(lack)}.`
-        : "Gyre repeated the run to watch your code, but found no line to add.",
-    ];
+/**
+ * Says why a repeat has added no lines, or which limits they have.
+ *
+ * @param places All places of the failure, such as those of a crash or a data race.
+ */
+export function lineCaveats(
+  lines: SourceLines,
+  places: readonly Place[],
+): string[] {
+  const { neverRan, lack } = lines;
+  if (shownItems(lines).length + neverRan.length > 0) {
+    return lack
+      ? [`Not checked for code that never ran: ${lackText(lack)}.`]
+      : [];
   }
-  return [
-    ...fromOtherRun
-      ? [
-        `${
-          fromOtherRun === "all" ? "These lines" : "The lines that never ran"
-        } come from another run, which failed in the same way.`,
-      ]
-      : [],
-    ...lack ? [`Not checked for code that never ran: ${lackText(lack)}.`] : [],
-  ];
-}
-
-export function placeLines(lines: SourceLines): string[] {
-  const items = [
-    ...shownItems(lines).map((one) => ({ ...one, label: LABELS[one.kind] })),
-    ...lines.neverRan.map((block) => ({
-      heading: blockText(block),
-      label: "Never ran",
-      stack: [block],
-    })),
-  ];
-  const nameOf = placeNamer(items.flatMap(({ stack }) => stack));
-  const rows = indentedTable(
-    items.flatMap(({ label, stack }) =>
-      stack.map((
-        place,
-        i,
-      ) => [
-        i === 0 ? label : "  from",
-        nameOf(place),
-        place.code ?? place.name ?? "",
-      ])
-    ),
-  );
-  return [
-    ...items.flatMap(({ heading, stack }, i) => [
-      ...heading === items[i - 1]?.heading ? [] : [`${heading}:`],
-      ...rows.splice(0, stack.length),
-    ]),
-    ...lineCaveats(lines),
-  ].map(plainText);
+  if (places.some(({ line }) => line)) return [];
+  const reason = lack
+    ? lackText(lack)
+    : "a repeat showed none that belongs to this failure";
+  return [`No lines of your code: ${reason}.`];
 }
 
 /** Returns a function that names a place by its line, and by as much of its path as tells it from the others. */
@@ -113,10 +75,7 @@ export function placeNamer(places: readonly Place[]): (place: Place) => string {
 }
 
 function itemsOf(lines: SourceLines): Item[] {
-  const { stuck, sent, frequent, fromOtherRun } = lines;
-  // The counts of another run would contradict the verdict's.
-  const amountOf = (count: number) =>
-    fromOtherRun === "all" ? "The" : thousands(count);
+  const { stuck, sent, frequent } = lines;
   const hasCause = sent[0]?.role === "access";
   return [
     ...stuck.map(({ node, isRunning, stack }): Item => ({
@@ -127,17 +86,20 @@ function itemsOf(lines: SourceLines): Item[] {
     ...sent.map((one): Item => ({
       kind: "sent",
       heading: messageText(one),
+      brief: one.type === undefined
+        ? "Printed the wrong output"
+        : `Sent ${shown(one.type)}`,
+      isInTimeline: one.m !== undefined,
       isMinor: hasCause && one.role !== sent[0]!.role,
       stack: one.stack,
     })),
-    ...frequent.map(({ type, count, share, stack }, i): Item => ({
-      kind: "sent",
-      isMinor: i > 0,
-      heading: `${amountOf(count)} messages ${shown(type)}, ${
+    ...frequent.map(({ type, count, share, stack }, i): Item => {
+      const heading = `${thousands(count)} messages ${shown(type)}, ${
         Math.round(100 * share)
-      } % of the nodes' traffic`,
-      stack,
-    })),
+      } % of the nodes' traffic`;
+      const brief = `Sent ${heading}`;
+      return { kind: "sent", isMinor: i > 0, heading, brief, stack };
+    }),
   ];
 }
 
@@ -162,19 +124,24 @@ function messageText(
   const message = `${shown(type)} from ${src} to ${dest}`;
   switch (role) {
     case "lost":
+    case "missed":
       return `The lost ${message}`;
     case "carrier":
       return `The ${message}, which had the value`;
     case "receipt":
-      return `The ${message}, after ${src} got the value`;
+      return `The ${message}, after ${src} got the message`;
     case "reply":
       return operation === undefined
         ? `The reply ${message}`
         : `The reply ${shown(type)} to operation ${operation}`;
     case "write":
     case "read":
-      return `The ${message} during operation ${operation}`;
+    case "call":
+      return operation === undefined
+        ? `The ${message}`
+        : `The ${message} during operation ${operation}`;
     case "access":
+    case "input":
       return `The ${message}`;
     case "last":
       return `The ${message}, after which the client got no reply`;
@@ -185,12 +152,6 @@ function messageText(
     case "rejected":
       return `The wrong output of ${src}`;
   }
-}
-
-function blockText({ opener }: Block): string {
-  return opener?.code
-    ? `Inside \`${opener.code.replace(/^\} | ?[{:]$/g, "")}\``
-    : "Code that no node reached";
 }
 
 function lackText(lack: Lack): string {
@@ -214,6 +175,10 @@ function lackText(lack: Lack): string {
       return "a repeat in virtual time passed, so the failure may depend on timing";
     case "other-failure":
       return "a repeat in virtual time failed in another way";
+    case "no-cause":
+      return "a repeat in virtual time failed without this cause; add --virtual-time";
+    case "tool":
+      return lack.reason;
     case "no-verdict":
       return "a repeat in virtual time had no verdict";
     case "slow":
@@ -223,13 +188,4 @@ function lackText(lack: Lack): string {
     case "no-report":
       return "Gyre could not observe this program in a repeat";
   }
-}
-
-/** After the lines of a data race, it would be wrong to say that there are no lines. */
-export function isWorthAdding(
-  lines: SourceLines,
-  { races = [] }: TestResult,
-): boolean {
-  return shownItems(lines).length + lines.neverRan.length > 0 ||
-    !races.some(({ accesses }) => accesses.some(({ frame }) => frame?.line));
 }

@@ -4,14 +4,17 @@ import { natureOf } from "../../diagnosis/analysis/problems.ts";
 import { caseOf } from "../../diagnosis/case.ts";
 import { STORM_PER_REQUEST } from "../../diagnosis/detectors/storm.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
-import { noteLines } from "../../diagnosis/words/note.ts";
 import { MAX_LINE } from "../../diagnosis/words/phrases.ts";
 import { problemLines } from "../../diagnosis/words/problem_words.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import { plural } from "../../util/plural.ts";
+import type { Frame } from "./frame.ts";
 import { type LogLine, timelineOf } from "./timeline.ts";
+
+/** The largest number of lines in the timeline of a whole run. */
+const MAX_STEPS = 300;
 
 /** A run of `gyre sim`. */
 export interface ShortRun {
@@ -57,27 +60,23 @@ export function isWorthShowing(result: TestResult): boolean {
     caseOf(result).causes.some(({ kind }) => kind === "circle");
 }
 
-/**
- * Returns the lines below the headline of a run that did not pass: its further problems, its timeline, and the causes.
- *
- * @param maxSteps The largest number of lines in the timeline.
- */
-export function runLines(
+/** Returns the size of a run that did not pass, and all its events for `--verbose`. */
+export function runFrame(
   { result, options, logs, notes = [] }: ShortRun,
   diagnosis: Diagnosis,
-  maxSteps: number,
   title = "The run",
-): string[] {
+): Required<Pick<Frame, "title" | "remarks" | "extras">> {
   const own = logs.filter(({ isDump }) => !isDump);
   const requests = requestCount(result.history);
   const { length: faults } = result.causedFaults;
-  return [
-    ...diagnosis.problems.map((line) => `  ${line}`),
-    `${title}: ${sizeText(options.nodeIds.length, requests, faults)}`,
-    ...timelineOf(result, diagnosis, own, maxSteps),
-    ...noteLines(diagnosis.notes),
-    ...notes,
-  ];
+  return {
+    title: `${title}: ${sizeText(options.nodeIds.length, requests, faults)}`,
+    remarks: notes,
+    extras: [
+      "The whole run:",
+      ...timelineOf(result, diagnosis, own, MAX_STEPS),
+    ],
+  };
 }
 
 /** Returns a note if shrinking has changed the way in which the run fails. */

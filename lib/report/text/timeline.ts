@@ -24,6 +24,7 @@ import {
   contentText,
   fateOf,
   faultText,
+  isTrouble,
   logText,
   plainText,
   rejectionText,
@@ -315,9 +316,7 @@ function logSteps(logs: readonly LogLine[], startMs: number): Step[] {
       node,
       keys: isSetUp ? [shape, shape, shape] : [text, `${node} ${shape}`, shape],
       alike: isSetUp ? 1 : 3,
-      weight: /error|panic|exception|fail|warn|^\s+at /i.test(words)
-        ? UNUSUAL
-        : PLAIN,
+      weight: isTrouble(words) ? UNUSUAL : PLAIN,
     };
   });
 }

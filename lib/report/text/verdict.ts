@@ -11,6 +11,7 @@ import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
 import { thousands } from "../../util/thousands.ts";
+import type { Frame } from "./frame.ts";
 import { NOT_CHECKED } from "../terminal/command_result.ts";
 import { limitLines } from "./limits_table.ts";
 import { lackLines, serviceLines } from "./traffic_lines.ts";
@@ -25,33 +26,41 @@ const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
 /** The maximum number of stuck nodes that are named. */
 const MAX_STUCK = 5;
 
-const STOPPED_EARLY =
-  "The test stopped early, because its failure was certain. --no-fail-fast runs it to the end.";
-
 const PARTIAL_LATENCIES =
   "These latencies count only successful reads. They don't show that all nodes got the messages.";
 
 /**
- * Returns the verdict as lines of text.
+ * Returns the words of a test's verdict, without the story of a failure.
  *
  * @param last The previous run of the challenge.
  */
-export function verdictLines(
+export function verdictFrame(
   summary: Diagnosed,
   nodeIds: readonly string[],
   last?: Pick<Summary, "limits" | "traffic">,
+): Frame {
+  const headline = headlineOf(summary, nodeIds);
+  if (summary.verdict === "valid") {
+    return { opening: validLines(summary, headline, last), isComplete: true };
+  }
+  const { failure } = summary;
+  return {
+    opening: [`${headline}.`],
+    remarks: [...failure ? [] : lateLines(summary), ...challengeNotes(summary)],
+    extras: failure ? [] : [costOf(summary)],
+  };
+}
+
+/** Describes a run that Maelstrom accepts. It may still miss a limit, or have hints. */
+function validLines(
+  summary: Diagnosed,
+  headline: string,
+  last: Pick<Summary, "limits" | "traffic"> | undefined,
 ): string[] {
   const { limits, figures, gap, traffic, challenge, diagnosis } = summary;
   const cost = costOf(summary);
-  const headline = headlineOf(summary, nodeIds);
   const notes = noteLines(diagnosis.notes);
   const end = challengeNotes(summary);
-  if (summary.verdict !== "valid") {
-    const remarks = summary.stoppedEarly ? [STOPPED_EARLY] : lateLines(summary);
-    const costs = summary.failure ? [] : [cost, ...remarks];
-    const problems = diagnosis.problems.map((line) => `  ${line}`);
-    return [`${headline}.`, ...problems, ...notes, ...costs, ...end];
-  }
   const figureLines = limits.length > 0
     ? [
       ...limitLines(limits, traffic, last?.limits ?? []),

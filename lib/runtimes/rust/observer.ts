@@ -17,6 +17,7 @@ const KINDS = [
   "copy",
 ] as const;
 const HEADER_SIZE = 12;
+const NEEDS_LLVM = "that needs llvm-tools (rustup component add llvm-tools)";
 const TOKIO_WRITE =
   /tokio::io::(stdout::Stdout|blocking::Blocking)\b.*poll_write/;
 
@@ -71,19 +72,21 @@ async function translate(
   const profile = running
     ? undefined
     : entries.find(({ kind }) => kind === "profile");
+  const counts = profile &&
+    await countsOf(
+      program,
+      profile.data,
+      `${path}.profile`,
+      threads.flatMap(({ frames }) => frames),
+    );
   return {
     runtime: "Rust",
     builtMs: statSync(program.bin).mtimeMs,
     ...writesIn(entries, framesOf),
     waiting: waitingOf(threads),
     running,
-    counts: profile &&
-      await countsOf(
-        program,
-        profile.data,
-        `${path}.profile`,
-        threads.flatMap(({ frames }) => frames),
-      ),
+    counts,
+    needsTool: profile && !counts ? NEEDS_LLVM : undefined,
   };
 }
 

@@ -23,6 +23,8 @@ export interface Report {
   writes: readonly (readonly [stack: number, text: string])[];
   /** The counts of the user's files. They are missing if they may be incomplete. */
   counts?: readonly LineCounts[] | undefined;
+  /** The advice if the counts are missing because a tool is. */
+  needsTool?: string | undefined;
   /** The handlers that were blocked at the end. Threads that sleep, or wait for input or work, don't count. */
   waiting?: readonly Stack[];
   /** The code that the signal has interrupted, if it was computing. */

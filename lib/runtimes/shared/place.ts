@@ -2,8 +2,12 @@
 export interface Place {
   file?: string | undefined;
   line?: number | undefined;
+  /** The first line of its statement, if that is an earlier one. */
+  firstLine?: number | undefined;
   /** The function, without its types. */
   name?: string | undefined;
+  /** Whether several types of messages were sent through it, as through a dispatcher. */
+  isShared?: boolean;
   /** The start of the line's text, if Gyre has read it. */
   code?: string | undefined;
 }

@@ -12,7 +12,7 @@ function share() {
 
 node.on("add", ({ delta }) => {
   own += delta;
-  // Bug (not named): a lost count is never sent again.
+  // Bug: a lost count is never sent again.
   share();
 });
 node.on("count", (body, src) => void (counts[src] = body.own));

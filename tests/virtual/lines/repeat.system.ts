@@ -30,16 +30,13 @@ Deno.test("repeat: a wrong reply and its write get their lines, in the JSON, the
     JSON.parse(project.read("store/latest/results.json")),
   );
   assertEquals(sent.map(({ role, stack }) => [role, stack[0]!.line]), [
-    [
-      "reply",
-      REPLY,
-    ],
     ["write", ...marked(SOURCE, "write")],
+    ["reply", REPLY],
     ["read", ...marked(SOURCE, "read")],
   ]);
   assertEquals([fromOtherRun, project.read("starts")], [undefined, "xx"]);
   const report = project.read("store/latest/index.html");
-  match(report, /Sent by +echo\.py:/);
+  match(report, /← Sent &quot;echo_ok/);
   // The failure marks the reply's line, and so does the view of that message.
   const parts = report.split(`<div class="line blamed" data-line="${REPLY}">`);
   assertEquals(parts.length - 1, 2);
@@ -87,7 +84,14 @@ for (
 Deno.test("repeat: the lines of another history stay with its own messages", async () => {
   using project = new Project(FILES);
   const { stdout } = await project.gyre(`test 1 ${OPTIONS} -- differs`);
-  match(stdout, /Sent by[^]*These lines come from another run/);
+  match(
+    stdout,
+    /^Challenge 1.*\n\nThe rest describes a repeat [^]*echo_ok "other" +echo\.py:/,
+  );
+  match(
+    (await project.gyre(`test 1 ${OPTIONS} --verbose -- differs`)).stdout,
+    /Messages and logs: .* show \S+repeat\.jsonl /,
+  );
   const own = await project.gyre("show");
   doesNotMatch(own.stdout, /echo\.py|other/);
   const other = await project.gyre(
@@ -117,7 +121,7 @@ Deno.test("repeat: a table only prints the command for the lines", async () => {
   const [, command] = /lines of your code: .* (test 1 .*--seed \d+)/.exec(
     stdout,
   )!;
-  match((await project.gyre(command!)).stdout, /Sent by/);
+  match((await project.gyre(command!)).stdout, /← Sent /);
 });
 
 Deno.test("repeat: the verdict comes first, and Ctrl-C then skips only the lines", async () => {

@@ -1,5 +1,5 @@
 /** The lines of Rust programs. Counts are checked only where LLVM's tools match the compiler. */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { pathsIn } from "../../../lib/runtimes/shared/folders.ts";
 import { byForm } from "../../support/form.ts";
 import { outcome } from "../../support/outcome.ts";
@@ -25,10 +25,14 @@ const HAS_TOOLS = (await outcome([
 
 async function assertLostValue(project: Project) {
   const { sent: [lost], neverRan, lack } = linesOf(project);
-  assertEquals([lost?.role, lack], ["lost", undefined]);
+  assertEquals(lost?.role, "lost");
   assert(marked(SOURCE, "forward").includes(lost!.stack[0]!.line!));
   if (HAS_TOOLS || neverRan.length > 0) {
     assertEquals(neverRan.map(({ line }) => line), marked(SOURCE, "never"));
+    assertEquals(lack, undefined);
+  } else {
+    const { text } = JSON.parse(project.read("store/latest/results.json"));
+    assertStringIncludes(text.join(), "rustup component add llvm-tools");
   }
   assertEquals(
     pathsIn(project.folder, true).filter((path) => path.endsWith(".profraw")),

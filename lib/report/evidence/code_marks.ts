@@ -3,17 +3,21 @@ import { crashOf } from "../../diagnosis/analysis/node_error.ts";
 import { problemsOf } from "../../diagnosis/analysis/problems.ts";
 import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
+import type { Place } from "../../runtimes/shared/place.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { plural } from "../../util/plural.ts";
 import { type Item, shownItems } from "../text/place_lines.ts";
-import { type Mark, stackMarks } from "./excerpts.ts";
+import type { NoSource } from "./own_source.ts";
 
 /** The largest number of places at which threads wait or run, and of data races. */
 const MAX_PLACES = 4;
+/** The largest number of calls of a stack that are shown. */
+const MAX_CALLS = 3;
 
 const LABELS: Readonly<Record<Item["kind"], string>> = {
   sent: "Sent here",
@@ -21,24 +25,71 @@ const LABELS: Readonly<Record<Item["kind"], string>> = {
   runs: "Still runs here",
 };
 
-/** Returns them by importance. */
+/** A named line, or a block of lines. */
+export interface Mark extends Place {
+  lastLine?: number;
+  /** The line that opens the block. */
+  opener?: Place | undefined;
+  /** Whether the lines after it matter more, as those that hold a lock do. */
+  looksAhead?: boolean;
+  tone: "blamed" | "related" | "unused";
+  /** The event at that line, such as "Crashed here". */
+  label: string;
+  text?: string | undefined;
+  /** The terminal's remark, if the label says too little. */
+  brief?: string | undefined;
+  /** Whether it only calls a marked line. */
+  isCaller?: boolean;
+  /** Whether the timeline already says what it did. */
+  isInTimeline?: boolean;
+  /** The reason why its file must not be quoted, if the run knows one. */
+  lack?: NoSource | undefined;
+}
+
+/** Marks the innermost call of a stack, and its callers. */
+export function stackMarks(stack: Stack, label: string, text?: string): Mark[] {
+  const calls = new Map(
+    stack.map((place) => [`${place.file}:${place.line ?? place.name}`, place]),
+  );
+  const nameOf = (place: Place) => place.line ? fileAndLine(place) : place.name;
+  return [...calls.values()].slice(0, MAX_CALLS).map((place, i, all) =>
+    i === 0 ? { ...place, tone: "blamed", label, text } : {
+      ...place,
+      tone: "related",
+      label: "Leads to",
+      text: nameOf(all[i - 1]!),
+      brief: `Leads to ${
+        place.file === all[i - 1]!.file
+          ? `line ${all[i - 1]!.line}`
+          : nameOf(all[i - 1]!)
+      }`,
+      isCaller: true,
+    }
+  );
+}
+
+/** Returns the marks of a run, by importance. */
 export function codeMarksOf(
   result: TestResult,
-  { stacksOf }: Diagnosis,
+  { stacksOf, blame }: Diagnosis,
   lines: SourceLines | undefined,
 ): Mark[] {
   const { threadError, threadSwitch, looping } = result;
   const stacks = result.stacks?.find(({ node }) => node === stacksOf);
   const { unit, place } = threadSwitch ?? {};
+  // The messages may prove a mistake of another node.
+  const isSeparate = blame !== undefined && blame.node !== threadError?.node;
   return [
     ...stackMarks(
       place?.frames ?? [],
       "Overtaken here",
       `The run fails if a ${unit} of ${place?.node} waits before this line, and passes if none does`,
     ),
-    ...errorMarks(crashOf(result), threadError),
+    ...errorMarks(crashOf(result), isSeparate ? undefined : threadError),
     ...stacks ? threadMarks(stacks, looping) : [],
     ...lines ? observedMarks(lines) : [],
+    ...errorMarks(undefined, isSeparate ? threadError : undefined)
+      .map((mark): Mark => ({ ...mark, tone: "related" })),
     ...raceMarks(result),
   ];
 }
@@ -60,6 +111,7 @@ function raceMarks(result: TestResult): Mark[] {
           label: races.length > 1
             ? `Data race ${i + 1} of ${races.length}`
             : "Data race",
+          brief: `Data race: a ${isWrite ? "write" : "read"}`,
           text: `The ${side === 0 ? "earlier" : "later"} access in ${node}: a ${
             isWrite ? "write" : "read"
           }`,
@@ -97,13 +149,15 @@ function withAge(mark: Mark): Mark {
 }
 
 function observedMarks(lines: SourceLines): Mark[] {
-  // The nodes and operations of that run differ from those in the diagram.
-  const where = lines.fromOtherRun === "all" ? ", in another run" : "";
   return [
-    ...shownItems(lines).flatMap(({ kind, heading, stack, isMinor }) =>
-      repeatMarks(stack, LABELS[kind], heading + where).map((mark): Mark =>
-        isMinor ? { ...mark, tone: "related" } : mark
-      )
+    ...shownItems(lines).flatMap((
+      { kind, heading, stack, isMinor, ...remark },
+    ) =>
+      repeatMarks(stack, LABELS[kind], heading).map((mark, i): Mark => ({
+        ...mark,
+        ...i === 0 && remark,
+        ...isMinor && { tone: "related" },
+      }))
     ),
     ...lines.neverRan.map((block) =>
       withAge({ ...block, tone: "unused", label: "Never ran" })

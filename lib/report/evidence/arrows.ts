@@ -1,11 +1,11 @@
-/** Describes the marked messages, and the faults and waits among them, for the diagram. */
+/** Describes the marked messages, and the faults and waits among them, for the timeline and the diagram. */
 import { crashOf } from "../../diagnosis/analysis/node_error.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import { endsOf } from "../../diagnosis/marks.ts";
 import { isReply } from "../../diagnosis/messages/linker.ts";
 import {
   isBetweenNodes,
-  isClient,
+  isStore,
   labelOf,
   type TracedMessage,
 } from "../../diagnosis/messages/message.ts";
@@ -14,10 +14,11 @@ import { MAX_WORD } from "../../diagnosis/words/phrases.ts";
 import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { plainFaults } from "../../runner/trace.ts";
+import { canonical } from "../../util/canonical.ts";
 import { plural } from "../../util/plural.ts";
 import type { Arrow, Period } from "../diagram/sequence.ts";
-import { briefFields } from "../text/brief_body.ts";
 import { faultText, plainText, rejectionText } from "../text/event_words.ts";
+import { briefFields, briefValue, type Focus } from "./brief_body.ts";
 
 /** The largest numbers of faults and of waits in a diagram. */
 const MAX_FAULTS = 3;
@@ -25,25 +26,68 @@ const MAX_WAITS = 2;
 /** The recorded end of a wait can be a µs after the message that follows it. */
 const ROUNDING_MS = 0.002;
 
+/** The fields of a store's messages that have the value of a key. */
+const VALUE_FIELDS = ["value", "from", "to"];
+
 export function arrowsOf(
   table: MessageTable,
-  { marks, values }: Diagnosis,
+  { marks, ...focus }: Pick<Diagnosis, "marks" | "values" | "key">,
 ): Arrow[] {
-  return marks.map(({ m, label, operation }) => {
+  const messages = marks.map(({ m }) => table.at(m)!);
+  return marks.map(({ m, label, operation, more }) => {
     const message = table.at(m)!;
     const { src, dest, sentMs, lost, arrivals, body } = message;
-    // Verdicts name operations by their numbers, so the diagram has those too.
-    const isStart = isClient(src) && operation !== undefined;
-    const remarks = [isStart && `operation ${operation}`, label];
+    const fields = fieldsOf(
+      message,
+      focus,
+      (field) => versionsOf(field, message, messages, table),
+    );
+    const others = more && `and ${more} more like it`;
     return {
       ...{ m, src, dest, atMs: sentMs, isLost: !!lost && arrivals === 0 },
       type: plainText(labelOf(body)).slice(0, MAX_WORD),
-      fields: plainText(briefFields(body, values)),
+      fields: plainText(fields),
       isReply: isReply(message),
-      remark: remarks.filter(Boolean).join(", ") || undefined,
+      operation,
+      label: [label, others].filter(Boolean).join(", ") || undefined,
       isBlamed: label !== undefined,
     };
   }).sort((a, b) => a.m - b.m);
+}
+
+/** A store's messages need few names, as in `"sum" from 1 to 3`. */
+function fieldsOf(
+  { src, dest, body }: TracedMessage,
+  focus: Focus,
+  versionsOf: (field: string) => unknown[],
+): string {
+  const names = ["key", ...VALUE_FIELDS].filter((name) => name in body);
+  if (![src, dest].some(isStore) || names.length === 0) {
+    return briefFields(body, focus, versionsOf);
+  }
+  return names.map((name) => {
+    const text = briefValue(body[name], focus, versionsOf(name));
+    return name === "key" || isStore(src) ? text : `${name} ${text}`;
+  }).join(" ");
+}
+
+/** Returns the values of a field in the messages of one type, or all values of one key of a store. */
+function versionsOf(
+  field: string,
+  message: TracedMessage,
+  messages: Messages,
+  table: MessageTable,
+): unknown[] {
+  const topicOf = (one: TracedMessage) => {
+    const { dest, body } = table.at(one.request) ?? one;
+    return isStore(dest) ? canonical([dest, body["key"]]) : one.body.type;
+  };
+  const isStored = VALUE_FIELDS.includes(field) &&
+    [message.src, message.dest].some(isStore);
+  return messages.filter((one) => topicOf(one) === topicOf(message))
+    .flatMap(({ body }) =>
+      (isStored ? VALUE_FIELDS : [field]).map((name) => body[name])
+    );
 }
 
 type Messages = readonly TracedMessage[];

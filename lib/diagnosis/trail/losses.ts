@@ -1,0 +1,108 @@
+/** Finds the messages that a node never got before it returned a wrong result. */
+import type { FindingKind } from "../../checkers/facts.ts";
+import type { HistoryEntry } from "../../checkers/history.ts";
+import { groupBy } from "../../util/group_by.ts";
+import { amountOf } from "../detectors/stores.ts";
+import { wrongValuesOf } from "../messages/focus.ts";
+import {
+  isBetweenNodes,
+  isClient,
+  type TracedMessage,
+} from "../messages/message.ts";
+import { dataOf, holds } from "../messages/relevance.ts";
+import type { Subject } from "../messages/subject.ts";
+
+const LACKS: readonly (FindingKind | undefined)[] = [
+  "missing-values",
+  "stale-read",
+  "disagreement",
+];
+
+export interface Losses {
+  /** They have one type and one receiver. */
+  messages: readonly TracedMessage[];
+  /** Whether none was sent again, and no later message can have replaced them. */
+  isFinal: boolean;
+  /** The amount that a counter lacks, if one of their fields adds up to it. */
+  sum?: number | undefined;
+}
+
+export function lossesOf(
+  entry: HistoryEntry,
+  subject: Subject,
+): Losses | undefined {
+  const {
+    table,
+    problem: { kind, keys: [key] = [], values: [result, least] = [] },
+  } = subject;
+  // A loss explains only a result that lacks something.
+  const lacks = kind === "wrong-sum"
+    ? Number(result) < Number(least)
+    : LACKS.includes(kind);
+  if (!lacks) return undefined;
+  const { m: last } = table.replyTo(entry)!;
+  const sent = table.internal.filter((one) =>
+    one.m < last && one.dest === entry.node && isBetweenNodes(one) &&
+    Object.keys(dataOf(one.body)).length > 0
+  );
+  const relevant = key === undefined ? [sent] : wrongValuesOf(subject)
+    .map((value) => sent.filter(({ body }) => holds(body, key, value)))
+    .filter((carriers) => carriers.every(isLost));
+  const all = relevant.flatMap((messages) =>
+    [...groupBy(messages, ({ body }) => body.type).values()]
+      .flatMap((ofType) => lossesAmong(ofType, subject) ?? [])
+  );
+  return all.find(({ isFinal }) => isFinal) ?? all[0];
+}
+
+function isLost({ lost, arrivals }: TracedMessage): boolean {
+  return lost !== undefined && arrivals === 0;
+}
+
+/** @param sent The messages of one type to the node. */
+function lossesAmong(
+  sent: readonly TracedMessage[],
+  subject: Subject,
+): Losses | undefined {
+  const lost = sent.filter(isLost);
+  if (lost.length === 0) return undefined;
+  const sum = sumOf(lost, subject);
+  const lastArrivals = new Map(
+    sent.filter((one) => !isLost(one)).map(({ src, m }) => [src, m]),
+  );
+  // A later message may have the whole state, unless the sum shows otherwise.
+  const lasting = sum
+    ? lost
+    : lost.filter(({ src, m }) => m > (lastArrivals.get(src) ?? -1));
+  const repeated = repeatedAmong(sent, subject);
+  return lasting.length > 0
+    ? { messages: lasting, sum, isFinal: !lasting.some(repeated) }
+    : { messages: lost, isFinal: false };
+}
+
+/** Returns a test for whether a message has a copy. The first reaction to a client's request is none. */
+function repeatedAmong(
+  sent: readonly TracedMessage[],
+  { table }: Subject,
+): (message: TracedMessage) => boolean {
+  const keyOf = (one: TracedMessage) => `${one.src} ${table.contentOf(one)}`;
+  const repeated = new Set<string>();
+  for (const [key, same] of groupBy(sent, keyOf)) {
+    const requests = same.map(({ after }) => table.at(after))
+      .filter((one) => one && isClient(one.src));
+    if (same.length > Math.max(1, new Set(requests).size)) repeated.add(key);
+  }
+  return (message) => repeated.has(keyOf(message));
+}
+
+function sumOf(
+  lost: readonly TracedMessage[],
+  { table, problem: { kind, values: [result, least, most] = [] } }: Subject,
+): number | undefined {
+  if (kind !== "wrong-sum" || least !== most) return undefined;
+  const missing = Number(least) - Number(result);
+  const payloads = lost.map((one) => table.payloadOf(one));
+  const addsUp = (field: string) =>
+    amountOf(payloads.map((payload) => payload[field])) === missing;
+  return Object.keys(payloads[0]!).some(addsUp) ? missing : undefined;
+}

@@ -1,0 +1,105 @@
+/** The messages that lead to a wrong result, in nodes whose failures have no proven cause. */
+import { doesNotMatch, match } from "node:assert";
+import { assertEquals } from "@std/assert";
+import { holds } from "../../lib/diagnosis/messages/relevance.ts";
+import type { FakeProgram } from "../runner/fake_machine.ts";
+import { testProgram } from "../runner/test_program.ts";
+
+const COUNTER = "4 --time-limit 2 --rate 20 --recovery-time 1";
+
+/** A counter that sends each delta to its peers some number of times. */
+const sendsDeltas = (times: number, factor = 1): FakeProgram => (node) => {
+  const seen = new Map<string, number>();
+  return ({ type, delta, id = `${node.id} ${seen.size}` }) => {
+    if (type === "read") {
+      return { value: [...seen.values()].reduce((a, b) => a + factor * b, 0) };
+    }
+    seen.set(id, delta);
+    if (type !== "add") return new Promise(() => {});
+    for (let i = 0; i < times; i++) {
+      for (const peer of node.peers) {
+        node.send(peer, { type: "bump", delta, id });
+      }
+    }
+    return {};
+  };
+};
+
+Deno.test("trail: lost messages count as never sent again only if they have no copy", async () => {
+  const once = await testProgram(COUNTER, sendsDeltas(1));
+  match(
+    once.text,
+    /Seen: \d+ "bump" messages to n\d were lost, and never sent again\. Their amounts add up/,
+  );
+  const twice = await testProgram(COUNTER, sendsDeltas(2));
+  match(twice.text, /bump .*\s+← lost, and \d+ more like it/);
+  doesNotMatch(twice.text, /never sent again/);
+});
+
+Deno.test("trail: losses are not shown beside a sum that is too large", async () => {
+  const { text } = await testProgram(COUNTER, sendsDeltas(1, 9));
+  match(text, /← only \d+ had been added/);
+  doesNotMatch(text, /lost/);
+});
+
+Deno.test("trail: a sum that is stored in the background blames no addition", async () => {
+  const { text } = await testProgram(COUNTER, (node) => {
+    let own = 0;
+    (async () => {
+      for (;;) {
+        await node.sleep(700);
+        await node.call("lin-kv", {
+          type: "write",
+          key: node.id,
+          value: own - 1,
+        });
+      }
+    })();
+    return async ({ type, delta }) => {
+      if (type === "add") return (own += delta, {});
+      let value = 0;
+      for (const key of [node.id, ...node.peers]) {
+        value += (await node.call("lin-kv", { type: "read", key })).value ?? 0;
+      }
+      return { value: Math.max(0, value) };
+    };
+  });
+  match(text, /→ lin-kv +read "n2": \d+/);
+  doesNotMatch(text, /stored sum changed/);
+});
+
+Deno.test("trail: many similar calls are folded, and those for other keys are left out", async () => {
+  const { text } = await testProgram(
+    "5b --time-limit 0.1",
+    (node) => async ({ type, key }) => {
+      if (type !== "send") {
+        return type === "poll"
+          ? { msgs: {} }
+          : type === "commit_offsets"
+          ? {}
+          : { offsets: {} };
+      }
+      for (let at = 0; at < 9; at++) {
+        await node.call("lin-kv", { type: "read", key: `${key}/${at}` });
+        await node.call("lin-kv", { type: "read", key: `777/${at}` });
+      }
+      return { offset: 0 };
+    },
+  );
+  match(text, /read "\d+\/0": error 20 .*\s+← and \d+ more like it/);
+  doesNotMatch(text, /777/);
+});
+
+Deno.test("trail: a body holds a value under a key in any usual form, but not the other way round", () => {
+  const forms = [{ 9: 16 }, { all: { 9: [1, 16] } }, [["w", 9, 16]], {
+    key: "9",
+    msg: "16",
+  }];
+  assertEquals(forms.filter((body) => !holds(body, 9, 16)), []);
+  const others = [{ 16: 9 }, [["w", 16, 9]], [[9, 1], [2, 16]], {
+    key: 9,
+    msg_id: 16,
+  }];
+  assertEquals(others.filter((body) => holds(body, 9, 16)), []);
+  assertEquals(holds({ key: "7", msg: 4 }, "4"), false);
+});
