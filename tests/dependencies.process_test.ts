@@ -121,6 +121,7 @@ const LAYERS = [
   "lib/diagnosis/analysis",
   "lib/diagnosis/words",
   "lib/diagnosis/causes",
+  "lib/diagnosis/trail",
   "lib/diagnosis",
   "lib/report",
   "lib/inspect",

@@ -14,7 +14,9 @@ function steady(command: string, text: string) {
   const figures = /^(sim|leaks) /.test(command)
     ? /(?<![:\d])\d[\d,]*/g
     : /\d+\.\d+(?= s)/g;
-  return text.trimEnd().replace(/ +/g, " ").replace(figures, "N");
+  // A timeline has a time only where it changes.
+  return text.trimEnd().replace(/[\d.]+ s(?= +\S+ → )/g, "")
+    .replace(/ +/g, " ").replace(figures, "N");
 }
 
 /** In the guide, "…" stands for the rest of a line, or alone for any number of lines. */

@@ -12,9 +12,9 @@ import { ALL_RULES } from "./causes/programs.ts";
 import type { Suspect } from "./causes/rule.ts";
 import { STORE_RULES } from "./causes/stores.ts";
 import type { AnyCause } from "./detectors/cause.ts";
-import { MAX_OPERATIONS } from "./marks.ts";
 import { clientOf, isClient } from "./messages/message.ts";
 import { entriesOf, type Subject } from "./messages/subject.ts";
+import { MAX_OPERATIONS } from "./selection.ts";
 
 /** The maximum number of a cause's messages that a replay marks. */
 const MAX_MESSAGES = 20;

@@ -15,9 +15,10 @@ import {
 import { blameOf } from "./blame.ts";
 import { type Case, caseOf } from "./case.ts";
 import { cautionsOf, hint, hintsOf, replicationHints } from "./hints.ts";
-import { marksOf, MAX_OPERATIONS, slowestMarks } from "./marks.ts";
+import { marksOf, slowestMarks } from "./marks.ts";
 import { wrongValuesOf } from "./messages/focus.ts";
 import { failureNotes } from "./notes.ts";
+import { MAX_OPERATIONS } from "./selection.ts";
 import { hasLines, type Symptoms, symptomsOf } from "./symptoms.ts";
 import { missedCases, shortfallText, shownText } from "./words/gap_words.ts";
 import type { Note } from "./words/note.ts";

@@ -7,7 +7,7 @@ import { plural } from "../util/plural.ts";
 import { missingReply } from "./detectors/missing_reply.ts";
 import { isInternal } from "./messages/message.ts";
 import { subjectOf } from "./messages/subject.ts";
-import { evidenceLines } from "./words/evidence_lines.ts";
+import { bodyText, operationText, stepLine } from "./words/evidence_lines.ts";
 import { shown } from "./words/phrases.ts";
 import { stacksLines } from "./words/thread_lines.ts";
 
@@ -53,8 +53,16 @@ function headingOf({ entries, isStuck }: Unanswered): string {
 
 /** Shows a request, and the RPC at which it got stuck. */
 function messageLines(entry: HistoryEntry, result: TestResult): string[] {
-  const operations = [entry];
-  const cause = missingReply({ ...subjectOf(tableOf(result)), operations });
-  const messages = cause?.messages.filter(isInternal) ?? [];
-  return evidenceLines({ operations, messages });
+  const subject = { ...subjectOf(tableOf(result)), operations: [entry] };
+  const messages = missingReply(subject)?.messages.filter(isInternal) ?? [];
+  return [
+    stepLine([entry.invokedAt, operationText(entry)]),
+    ...messages.map(({ sentMs, src, dest, body, lost }) => {
+      const fate = lost === undefined ? "" : `; it was lost (${lost})`;
+      return stepLine([
+        sentMs,
+        `${src} sent ${bodyText(body)} to ${dest}${fate}`,
+      ]);
+    }),
+  ];
 }

@@ -3,6 +3,8 @@ import { readFileSync } from "node:fs";
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import { FLOOD_RULES } from "../diagnosis/causes/floods.ts";
 import type { Diagnosed } from "../diagnosis/diagnose.ts";
+import { isBetweenNodes } from "../diagnosis/messages/message.ts";
+import { hasLine } from "../diagnosis/selection.ts";
 import { areAlike } from "../diagnosis/symptoms.ts";
 import type { Machine } from "../process/machine.ts";
 import { lackOfNative } from "../process/native/open.ts";
@@ -10,6 +12,7 @@ import { firstLine, isWebAssembly } from "../process/program_file.ts";
 import type { FoundLines } from "../report/evidence/told_run.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
+import { tableOf } from "../runner/trace.ts";
 import type { Runtime, Source } from "../runtimes/runtime.ts";
 import { programFile, runtimeOf, RUNTIMES } from "../runtimes/runtimes.ts";
 import type { Place } from "../runtimes/shared/place.ts";
@@ -97,8 +100,9 @@ export async function findLines(
     const places = placesOf(first);
     found = inFailedRun(failed, first, places);
     const { isOmission, keepsCallback } = first.diagnosis.symptoms!;
-    // Without a function of the story, no block could be tied to it.
-    const isTied = keepsCallback || blamedIn(first, places).length > 0;
+    // A block must be tied to a function or a message of the story.
+    const isTied = keepsCallback ||
+      blamedIn(first, places).length + typesIn(first).length > 0;
     if (!isOmission || !isTied) return found;
 
     const counted = source && !buildsFirst
@@ -107,6 +111,7 @@ export async function findLines(
     const all = counted === first ? places : placesOf(counted);
     const blocks = neverRan(counted, options, {
       blamed: blamedIn(counted, all),
+      types: typesIn(counted),
       helperFiles: all.helperFiles,
       keepsCallback,
     });
@@ -191,6 +196,12 @@ function blamedIn({ result }: Repeat, { lines, shared }: Places): Place[] {
       waits.map(({ frame }) => frame)
     ),
   ];
+}
+
+/** Returns the types of the blamed messages between nodes. */
+function typesIn({ result, diagnosis }: Repeat): string[] {
+  return diagnosis.marks.filter(hasLine).map(({ m }) => tableOf(result).at(m)!)
+    .filter(isBetweenNodes).map(({ body }) => body.type);
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Chooses the blocks that never ran in a function of a failure's story, or in one that it calls. */
+/** Chooses the blocks that never ran, and are tied to the functions or messages of a failure's story. */
 import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
 import type { TestOptions } from "../runner/options.ts";
@@ -35,6 +35,8 @@ interface Located {
 export interface Interests {
   /** The places that the verdict names. */
   blamed: readonly Place[];
+  /** The types of the blamed messages between nodes. */
+  types: readonly string[];
   /** The files that only pass on messages. */
   helperFiles: readonly string[];
   /** Whether a callback stayed. The reaper then matters more than the code that sent the RPC. */
@@ -45,7 +47,7 @@ export interface Interests {
 export function neverRan(
   { processes, result }: ObservedRun,
   options: TestOptions,
-  { blamed, helperFiles, keepsCallback }: Interests,
+  { blamed, types, helperFiles, keepsCallback }: Interests,
 ): Block[] | undefined {
   const reports = processes.map(({ report }) => report);
   if (reports.length === 0 || !reports.every((one) => one?.counts)) {
@@ -77,11 +79,19 @@ export function neverRan(
     !foreign.test(wordsOf(block, outline))
   );
   if (keepsCallback) return fitting([ordinary.filter(isWholeFunction)]);
-  const own = ordinary.filter((one) => isInBlamed(one, blamed));
-  const called = ordinary.filter((one) =>
-    !own.includes(one) && callees.has(functionNameOf(one))
+  const senders = blamed.filter(({ isShared }) => !isShared)
+    .map(({ file, line }) => functionNameAt(outlineOf(file!), line!));
+  const ties = [
+    (one: Located) => isInBlamed(one, blamed),
+    (one: Located) => wouldSend(one, senders, types),
+    ({ block, outline }: Located) =>
+      callees.has(functionNameAt(outline, block.line)),
+  ];
+  const groups = groupBy(
+    ordinary,
+    (one) => ties.findIndex((isTied) => isTied(one)),
   );
-  return fitting([own, called]);
+  return fitting(ties.map((_, i) => groups.get(i) ?? []));
 }
 
 /** Returns the blocks of the first groups that fit as a whole. */
@@ -175,9 +185,25 @@ function isWholeFunction({ block, outline }: Located): boolean {
   return block.opener?.line === (outline.functionsAround(block.line)[0] ?? 0);
 }
 
-function functionNameOf({ block, outline }: Located): string {
-  const [start = 0] = outline.functionsAround(block.line);
-  return outline.text(start).match(FUNCTION_NAMES)?.[0] ?? "";
+/** Whether a block calls the sender of a blamed message or names its type, as a retry does. */
+function wouldSend(
+  { block: { line, lastLine }, outline }: Located,
+  senders: readonly string[],
+  types: readonly string[],
+): boolean {
+  const code = outline.rest(line).filter((one) => one <= lastLine)
+    .map((one) => outline.text(one)).join("\n");
+  return code.match(FUNCTION_NAMES)?.some((name) => senders.includes(name)) ||
+    types.some((type) => code.replaceAll("'", '"').includes(`"${type}"`));
+}
+
+/** Returns "" outside of functions, and in a closure such as `n.Handle("read", func(`. */
+function functionNameAt(outline: Outline, line: number): string {
+  const [start = 0] = outline.functionsAround(line);
+  const heading = outline.text(start);
+  return /\(["'`]/.test(heading)
+    ? ""
+    : heading.match(FUNCTION_NAMES)?.[0] ?? "";
 }
 
 /** Returns the names of the functions that the function around a line calls. */

@@ -7,7 +7,7 @@ import type {
   StuckAt,
 } from "../diagnosis/analysis/source_lines.ts";
 import type { Diagnosis } from "../diagnosis/diagnose.ts";
-import { hasLine } from "../diagnosis/marks.ts";
+import { hasLine } from "../diagnosis/selection.ts";
 import { labelOf } from "../diagnosis/messages/message.ts";
 import { sourceLine } from "../report/text/source_line.ts";
 import { tableOf } from "../runner/trace.ts";
@@ -54,8 +54,11 @@ export function placesOf(run: Repeat): Places {
       return { role, m, src, dest, type: labelOf(body), operation, stack };
     });
   // A line that sends all replies says less than any other.
-  const rank = ({ stack }: SentBy) =>
-    Number(stack.length > 0 && index.isShared(stack[0]!));
+  const rank = ({ role, stack }: SentBy) =>
+    Number(
+      ["reply", "receipt"].includes(role) && stack.length > 0 &&
+        index.isShared(stack[0]!),
+    );
   sent.sort((a, b) => rank(a) - rank(b));
   const { stacks, byMessage } = index.all();
   return {
@@ -70,7 +73,7 @@ export function placesOf(run: Repeat): Places {
     senders: { stacks: stacks.map((stack) => stack.map(quote)), byMessage },
     shared: sent.flatMap(({ m, stack }) =>
       m === undefined || stack.length > 0 ? [] : index.wholeOf(m)
-    ),
+    ).map((place) => ({ ...place, isShared: true })),
     helperFiles: index.helperFiles(),
   };
 }

@@ -9,7 +9,6 @@ import { isClient } from "../../lib/diagnosis/messages/message.ts";
 import { subjectOf } from "../../lib/diagnosis/messages/subject.ts";
 import { MessageTable } from "../../lib/diagnosis/messages/table.ts";
 import { causeNotes } from "../../lib/diagnosis/notes.ts";
-import { evidenceLines } from "../../lib/diagnosis/words/evidence_lines.ts";
 import { noteLines } from "../../lib/diagnosis/words/note.ts";
 import type { TestResult } from "../../lib/runner/result.ts";
 import { eventsOf } from "../../lib/runner/trace.ts";
@@ -94,7 +93,12 @@ export function causeLines(causes: readonly AnyCause[]) {
   return noteLines(
     causes.flatMap((
       one,
-    ) => [...causeNotes(one), { text: "", evidence: evidenceLines(one) }]),
+    ) => [...causeNotes(one), {
+      text: "",
+      evidence: one.messages.map(({ src, dest, sentMs }) =>
+        `${sentMs} ${src} ${dest}`
+      ),
+    }]),
   );
 }
 

@@ -19,11 +19,11 @@ const VERDICTS: Readonly<Record<string, RegExp>> = {
   "thread.py:32 self.lock.release() → pass":
     /^n1 is stuck, and the test failed.*node\.py:29/s,
   "thread.py:14 2.0 → 2000.0":
-    /Never ran +node\.py:46 .*Never ran +node\.py:50 /s,
+    /> 46 \| .*← Never ran\n[^]*> 50 \| .*← Never ran/,
   "thread.py:58 sys.stderr → sys.stdout":
-    /print logs to stderr.*Sent by +node\.py:58 /s,
+    /print logs to stderr[^]*> 58 \| .*← Printed the wrong output/,
   "tasks.py:53 _task = loop.create_task(reaper()) → pass":
-    /The RPC "echo".*\n +Sent by +node\.py:42 .*\n.*\n +Never ran +node\.py:22 /,
+    /its callback stays +node\.py:42\n[^]*> 22 \| .*← Never ran/,
   "sweep.py:24 del sent_at[msg_id] → pass": /^Leak: .*sent_at/s,
 };
 const TEST = "test --virtual-time";

@@ -30,6 +30,7 @@ function chosen(source: string, hasCrashed = false) {
   const blamed = lines(/^>/).map((line) => ({ file, line }));
   const blocks = neverRan(run, { ...testCommand(["3b"]).options, seed: 1 }, {
     blamed,
+    types: ["gossip"],
     helperFiles: [],
   });
   Deno.removeSync(file);
@@ -99,4 +100,14 @@ test("never ran: only blocks in a blamed function or its callees are named, unle
   assertEquals(chosen(func("forward", "-  f") + blamed), ["a", "f"]);
   assertEquals(chosen(callee("b", "c", "d") + blamed), ["a"]);
   assertEquals(chosen(others), []);
+});
+
+test("never ran: a block that would send a blamed message is named, wherever it is", () => {
+  const blamed = func("forward", ">  send()");
+  const retry = (code: string) => func("retry", branches(code));
+  assertEquals(chosen(retry("forward(x)") + blamed), ["forward(x)"]);
+  assertEquals(chosen(retry('send("gossip")')), ['send("gossip")']);
+  assertEquals(chosen(retry('send("other")') + blamed), []);
+  const handler = ' n.Handle("a", func() {\n>  send()\n })\n';
+  assertEquals(chosen(retry('n.Handle("b", f)') + handler), []);
 });

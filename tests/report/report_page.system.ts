@@ -75,7 +75,7 @@ Deno.test({
         match(text, /Sent here The lost "tell"[^]*Never ran lines 10 to 11/);
         match(
           text,
-          /^partition: [^]*tell message: \d+\s+lost[^]*lacks the value \d/m,
+          /^partition: [^]*tell message \d+\s+lost[^]*lacks the value \d/m,
         );
         doesNotMatch(text, /Copy/);
         assertEquals([await page.marked(), await page.marked("unused")], [[5], [

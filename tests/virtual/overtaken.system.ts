@@ -31,7 +31,7 @@ Deno.test("overtaken: a stripped Go program gets the last lock of its race, in e
   match(stdout, LINES);
   match(
     stdout,
-    /s, a goroutine of n0 was held up at .*main\.go:29 → main\.go:19\n/,
+    /a goroutine waits [\d.]+ ms at main\.go:19\n[^]*> 19 \| .*← Overtaken here/,
   );
   doesNotMatch(stdout, /Debug:/);
   match(

@@ -66,6 +66,11 @@ export function isBetweenNodes(ends: Ends): boolean {
     !SERVICES.has(ends.dest);
 }
 
+/** Whether the network has lost a message, and no copy of it has arrived. */
+export function isLost({ lost, arrivals }: TracedMessage): boolean {
+  return lost !== undefined && arrivals === 0;
+}
+
 /** Returns a message's type. Between nodes, it may have none. */
 export function labelOf({ type }: { type?: unknown }): string {
   return typeof type === "string" ? type : "(no type)";

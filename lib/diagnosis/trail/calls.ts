@@ -123,7 +123,7 @@ function valuesIn(request: TracedMessage, reply?: TracedMessage): unknown[] {
 }
 
 /**
- * Drops exact repeats. It keeps the first and the last of many similar calls, and the first with a wrong value.
+ * Drops exact repeats. Of many similar calls, it keeps the first, the last, and the first with a wrong value.
  *
  * @returns For each call that is kept, the number of others that it stands for.
  */

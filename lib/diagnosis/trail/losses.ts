@@ -7,6 +7,7 @@ import { wrongValuesOf } from "../messages/focus.ts";
 import {
   isBetweenNodes,
   isClient,
+  isLost,
   type TracedMessage,
 } from "../messages/message.ts";
 import { dataOf, holds } from "../messages/relevance.ts";
@@ -50,18 +51,15 @@ export function lossesOf(
     .filter((carriers) => carriers.every(isLost));
   const all = relevant.flatMap((messages) =>
     [...groupBy(messages, ({ body }) => body.type).values()]
-      .flatMap((ofType) => lossesAmong(ofType, subject) ?? [])
+      .flatMap((ofType) => lossesAmong(ofType, entry, subject) ?? [])
   );
   return all.find(({ isFinal }) => isFinal) ?? all[0];
-}
-
-function isLost({ lost, arrivals }: TracedMessage): boolean {
-  return lost !== undefined && arrivals === 0;
 }
 
 /** @param sent The messages of one type to the node. */
 function lossesAmong(
   sent: readonly TracedMessage[],
+  { final }: HistoryEntry,
   subject: Subject,
 ): Losses | undefined {
   const lost = sent.filter(isLost);
@@ -74,22 +72,29 @@ function lossesAmong(
   const lasting = sum
     ? lost
     : lost.filter(({ src, m }) => m > (lastArrivals.get(src) ?? -1));
-  const repeated = repeatedAmong(sent, subject);
-  return lasting.length > 0
-    ? { messages: lasting, sum, isFinal: !lasting.some(repeated) }
-    : { messages: lost, isFinal: false };
+  // Before the final read, a node may still be about to repeat them.
+  const isFinal = final && lasting.length > 0 &&
+    !lasting.some(repeatedLike(lost[0]!, subject));
+  return isFinal
+    ? { messages: lasting, sum, isFinal }
+    : { messages: lost, isFinal };
 }
 
-/** Returns a test for whether a message has a copy. The first reaction to a client's request is none. */
-function repeatedAmong(
-  sent: readonly TracedMessage[],
+/** Returns a test for whether a message like this one has a copy. The first reaction to a client's request is none. */
+function repeatedLike(
+  { dest, body: { type } }: TracedMessage,
   { table }: Subject,
 ): (message: TracedMessage) => boolean {
+  const sent = table.internal.filter((one) =>
+    one.dest === dest && one.body.type === type
+  );
   const keyOf = (one: TracedMessage) => `${one.src} ${table.contentOf(one)}`;
   const repeated = new Set<string>();
   for (const [key, same] of groupBy(sent, keyOf)) {
     const requests = same.map(({ after }) => table.at(after))
-      .filter((one) => one && isClient(one.src));
+      .filter((one) =>
+        one && isClient(one.src) && !table.operationOf(one)?.final
+      );
     if (same.length > Math.max(1, new Set(requests).size)) repeated.add(key);
   }
   return (message) => repeated.has(keyOf(message));

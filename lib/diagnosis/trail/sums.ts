@@ -4,6 +4,9 @@ import { groupBy } from "../../util/group_by.ts";
 import { amountOf, type Stores } from "../detectors/stores.ts";
 import type { Subject } from "../messages/subject.ts";
 
+/** The number of additions that show whether a node stores each one at once. */
+const SAMPLE = 10;
+
 export interface Imbalance {
   addition: HistoryEntry;
   /** The amount by which its node changed the store, from then until its next addition. */
@@ -49,7 +52,9 @@ export function firstImbalance(
       first = balance === 0 ? undefined : first ?? { addition, stored };
     }
     // A node that stores its sum in the background has no such addition.
-    const writesThrough = own.some((one) => table.callsOf(one).length > 0);
+    const sample = own.filter(({ value }) => value !== 0).slice(0, SAMPLE);
+    const direct = sample.filter((one) => table.callsOf(one).length > 0);
+    const writesThrough = 2 * direct.length > sample.length;
     return first && writesThrough && Number.isFinite(first.stored) ? first : [];
   });
   return found.sort((a, b) => a.addition.index - b.addition.index)[0];

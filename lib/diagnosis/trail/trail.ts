@@ -6,9 +6,9 @@ import { Stores } from "../detectors/stores.ts";
 import { writersOf } from "../messages/focus.ts";
 import type { Subject } from "../messages/subject.ts";
 import { callMarks } from "./calls.ts";
-import { firstExcess, firstImbalance } from "./sums.ts";
 import { inputMarks } from "./inputs.ts";
 import { type Losses, lossesOf } from "./losses.ts";
+import { firstExcess, firstImbalance } from "./sums.ts";
 
 export interface Trail {
   /** The operations that it passes, beyond those of the problem. */

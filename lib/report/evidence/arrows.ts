@@ -1,10 +1,11 @@
 /** Describes the marked messages, and the faults and waits among them, for the timeline and the diagram. */
 import { crashOf } from "../../diagnosis/analysis/node_error.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
-import { endsOf } from "../../diagnosis/marks.ts";
+import { endsOf } from "../../diagnosis/selection.ts";
 import { isReply } from "../../diagnosis/messages/linker.ts";
 import {
   isBetweenNodes,
+  isLost,
   isStore,
   labelOf,
   type TracedMessage,
@@ -36,7 +37,7 @@ export function arrowsOf(
   const messages = marks.map(({ m }) => table.at(m)!);
   return marks.map(({ m, label, operation, more }) => {
     const message = table.at(m)!;
-    const { src, dest, sentMs, lost, arrivals, body } = message;
+    const { src, dest, sentMs, body } = message;
     const fields = fieldsOf(
       message,
       focus,
@@ -44,7 +45,7 @@ export function arrowsOf(
     );
     const others = more && `and ${more} more like it`;
     return {
-      ...{ m, src, dest, atMs: sentMs, isLost: !!lost && arrivals === 0 },
+      ...{ m, src, dest, atMs: sentMs, isLost: isLost(message) },
       type: plainText(labelOf(body)).slice(0, MAX_WORD),
       fields: plainText(fields),
       isReply: isReply(message),

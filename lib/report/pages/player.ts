@@ -1,7 +1,7 @@
 /** The player in a report: it shows the messages of a test in an animated picture of the network. */
 import { gzipSync } from "node:zlib";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
-import { endsOf } from "../../diagnosis/marks.ts";
+import { endsOf } from "../../diagnosis/selection.ts";
 import { entriesOf } from "../../diagnosis/messages/subject.ts";
 import { MAX_LINE } from "../../diagnosis/words/phrases.ts";
 import { readAsset } from "../../process/assets.ts";

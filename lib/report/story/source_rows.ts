@@ -18,6 +18,9 @@ const MAX_PLACES = 3;
 const SHORT_IF = /^\s*if\b.*\{$/;
 const MAX_JOINED = 80;
 
+/** Matches the end of a name such as "main.func1.2", which only numbers a closure. */
+const GO_CLOSURE = /(\.(func|gowrap|deferwrap)?\d+)+$/;
+
 type LinesAt = (mark: Mark) => readonly string[] | undefined;
 
 /**
@@ -83,7 +86,7 @@ function windowRows(
 ): string[] {
   const { paint } = style;
   const [first] = chosen;
-  const name = shortName(first!);
+  const name = shortName(first!).replace(GO_CLOSURE, "");
   const caller = marks[marks.indexOf(first!) + 1];
   const heading = `  ${paint(plainText(nameOf(first!)), "place")}` +
     plainText(name ? `, in ${name}` : "") +

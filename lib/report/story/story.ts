@@ -13,13 +13,17 @@ import type { Tone } from "../terminal/verdict_colour.ts";
 import type { Frame } from "../text/frame.ts";
 import { lineCaveats } from "../text/place_lines.ts";
 import type { LogLine } from "../text/timeline.ts";
-import { messageRows } from "./message_rows.ts";
+import { eventsOf } from "./events.ts";
 import { sourceRows } from "./source_rows.ts";
 import { rowsOf, SCREEN, type Style, wrapped } from "./style.ts";
+import { timelineRows } from "./timeline_rows.ts";
 
-/** The usual rows after a story: `Details:`, the next step, and the shell's prompt. */
-const ROWS_BELOW = 3;
+/** Stands for `Details:` and the next step, if they are not known yet. */
+const USUAL_END = ["", ""];
 
+const WHOLE_RUN = "--verbose shows the whole run, with the nodes' logs.";
+const FIRST_RUN_RACE =
+  "Also: the first run had a data race, which may be a separate bug.";
 const STOPPED_EARLY =
   "The test stopped early: --no-fail-fast runs it to the end.";
 
@@ -45,56 +49,66 @@ export function verdictText(story: Story, style: Style): string[] {
 /** Returns the lines after the opening. Blank lines separate their parts. */
 export function storyLines(story: Story, style: Style): string[] {
   const { frame, options, startedMs, found } = story;
-  const { isComplete, opening } = frame;
-  if (isComplete && !found) return [];
-  const told = toldRun(story);
-  const { result, diagnosis } = told;
-  const notes = (...labels: Note["label"][]) =>
-    isComplete
-      ? []
-      : diagnosis.notes.filter(({ label }) => labels.includes(label))
-        .flatMap((note) => noteRows(note, style));
-  const details = (of: ToldRun) =>
-    isComplete
-      ? []
-      : (style.isVerbose ? of.diagnosis.problems : of.diagnosis.details)
-        .map((line) => `  ${line}`);
+  if (frame.isComplete && !found) return [];
+  const { result, diagnosis } = toldRun(story);
+  const marks = codeMarksOf(result, diagnosis, found?.lines);
+  const { details, before, after } = frame.isComplete
+    ? { details: [], before: [], after: [] }
+    : partsOf(story, style);
   const repeat = repeatSentences(story, options.nodeIds)
     .flatMap((text) => sentenceRows(text, style));
-  const timeline = isComplete
-    ? []
-    : messageRows(told, found?.other ? [] : story.logs, style);
-  const start = repeat.length > 0
-    ? [[], [...repeat, ...details(told)]]
-    : [details(told)];
-  const before = [
-    notes(diagnosis.cause ? "Cause" : "Seen"),
-    [...frame.title ? [frame.title] : [], ...timeline],
-    notes(undefined),
-  ];
-  const after = [
-    [
-      ...notes("Fix"),
-      ...diagnosis.cause ? notes("Seen") : [],
-      ...notes("Hint", "Also"),
-    ],
-    style.isVerbose ? frame.extras ?? [] : [],
-  ];
-  const marks = codeMarksOf(result, diagnosis, found?.lines);
-  const caveats = found ? lineCaveats(found.lines, marks) : [];
-  const end = remarkRows(story, caveats, style);
-  const joined = (source: readonly string[]) => [
-    ...start[0]!,
-    ...[...start.slice(1), ...before, source, ...after]
+  const remarks = [
+    ...found ? lineCaveats(found.lines, marks) : [],
+    ...frame.isComplete ? [] : remarksOf(story, style),
+  ].flatMap((text) => sentenceRows(text, style));
+  const withSource = (source: readonly string[]) => [
+    ...repeat.length > 0 ? ["", ...repeat] : [],
+    ...details,
+    ...[...before, source, ...after]
       .flatMap((part) => part.length > 0 ? ["", ...part] : []),
     "",
-    ...end,
+    ...remarks,
   ];
-  const used =
-    rowsOf([...opening, ...joined([""]), ...style.below ?? []], style) +
-    (style.below ? 0 : ROWS_BELOW - 1);
+  // The row of this empty source is left for the shell's prompt.
+  const { below = USUAL_END } = style;
+  const used = rowsOf([...frame.opening, ...withSource([""]), ...below], style);
   const program = { ...options, startedMs };
-  return joined(sourceRows(marks, program, SCREEN.rows - used, style));
+  return withSource(sourceRows(marks, program, SCREEN.rows - used, style));
+}
+
+interface Parts {
+  /** The lines that continue the first problem. */
+  details: string[];
+  /** The parts before and after the source. */
+  before: (readonly string[])[];
+  after: (readonly string[])[];
+}
+
+function partsOf(story: Story, style: Style): Parts {
+  const { frame: { title, extras = [] }, found, logs } = story;
+  const told = toldRun(story);
+  const { notes, cause, problems, details } = told.diagnosis;
+  const labelled = (...labels: Note["label"][]) =>
+    labels.flatMap((wanted) => notes.filter(({ label }) => label === wanted))
+      .flatMap((note) => noteRows(note, style));
+  // A repeat keeps no logs.
+  const timeline = timelineRows(
+    eventsOf(told, found?.other ? [] : logs),
+    style,
+  );
+  return {
+    details: (style.isVerbose ? problems : details).map((line) => `  ${line}`),
+    before: [
+      labelled(cause ? "Cause" : "Seen"),
+      title ? [title, ...timeline] : timeline,
+      labelled(undefined),
+    ],
+    after: [
+      // Beside a proven cause, a fact is only a side note.
+      labelled("Fix", ...cause ? ["Seen" as const] : [], "Hint", "Also"),
+      style.isVerbose ? extras : [],
+    ],
+  };
 }
 
 function noteRows(note: Note, style: Style): string[] {
@@ -122,42 +136,30 @@ function sentenceRows(text: string, { columns }: Style): string[] {
   return [first!, ...more.map((row) => `  ${row}`)];
 }
 
-function remarkRows(
-  story: Story,
-  caveats: readonly string[],
-  style: Style,
-): string[] {
+/** Returns the facts about the run as a whole. */
+function remarksOf(story: Story, { isVerbose }: Style): string[] {
+  const { frame: { remarks = [] }, result } = story;
   const told = toldRun(story);
-  const { frame: { remarks = [], isComplete }, found, result } = story;
-  const isBrief = !style.isVerbose && !isComplete;
-  const count = isBrief ? told.diagnosis.otherProblems : 0;
   const extent = [
-    ...count > 0
-      ? [
-        `${plural(count, "more problem")}${
-          result.isShort ? "." : ": see --verbose."
-        }`,
-      ]
-      : [],
-    ...result.isShort && isBrief
-      ? ["--verbose shows the whole run, with the nodes' logs."]
-      : [],
-    ...result.stoppedEarly && !result.failure ? [STOPPED_EARLY] : [],
-  ].join(" ");
-  const races = found?.other && !told.result.races?.length
-    ? raceLines(result)
-    : [];
-  const own = [
-    ...caveats,
-    ...extent ? [extent] : [],
-  ];
+    !isVerbose && leftOutText(told),
+    result.stoppedEarly && !result.failure && STOPPED_EARLY,
+  ].filter(Boolean).join(" ");
+  // A repeat has no race detector.
+  const races = told.result.races?.length ? [] : raceLines(result);
   return [
-    ...races.length > 0
-      ? [
-        "Also: the first run had a data race, which may be a separate bug.",
-        ...races,
-      ]
-      : [],
-    ...[...own, ...remarks].flatMap((text) => sentenceRows(text, style)),
+    ...races.length > 0 ? [FIRST_RUN_RACE, ...races] : [],
+    ...extent ? [extent] : [],
+    ...remarks,
   ];
+}
+
+/** Says what `--verbose` would add. */
+function leftOutText(
+  { result, diagnosis: { otherProblems } }: ToldRun,
+): string {
+  const more = plural(otherProblems, "more problem");
+  if (!result.isShort) {
+    return otherProblems > 0 ? `${more}: see --verbose.` : "";
+  }
+  return otherProblems > 0 ? `${more}. ${WHOLE_RUN}` : WHOLE_RUN;
 }

@@ -31,7 +31,7 @@ for (const GYRE_NATIVE of ["on", "off"]) {
     assertEquals(code, 1);
     match(
       stdout,
-      /Cause: [^]*\n {2}Sent by +main\.go:[^]*\n {2}Never ran +main\.go:\d+ +forward\([^]*\nDetails/,
+      /Cause: [^]*← lost[^]*\| +forward\(.*← Never ran\n[^]*\nDetails/,
     );
     assertLostValue(project);
     assert(linesOf(project).fromOtherRun !== "all");

@@ -31,12 +31,12 @@ Deno.test("repeat: a wrong reply and its write get their lines, in the JSON, the
   );
   assertEquals(sent.map(({ role, stack }) => [role, stack[0]!.line]), [
     ["write", ...marked(SOURCE, "write")],
-    ["reply", REPLY],
     ["read", ...marked(SOURCE, "read")],
+    ["reply", REPLY],
   ]);
   assertEquals([fromOtherRun, project.read("starts")], [undefined, "xx"]);
   const report = project.read("store/latest/index.html");
-  match(report, /← Sent &quot;echo_ok/);
+  match(report, /echo_ok &quot;wrong&quot; +echo\.py:/);
   // The failure marks the reply's line, and so does the view of that message.
   const parts = report.split(`<div class="line blamed" data-line="${REPLY}">`);
   assertEquals(parts.length - 1, 2);
@@ -88,10 +88,10 @@ Deno.test("repeat: the lines of another history stay with its own messages", asy
     stdout,
     /^Challenge 1.*\n\nThe rest describes a repeat [^]*echo_ok "other" +echo\.py:/,
   );
-  match(
-    (await project.gyre(`test 1 ${OPTIONS} --verbose -- differs`)).stdout,
-    /Messages and logs: .* show \S+repeat\.jsonl /,
-  );
+  const [, replay] =
+    /show \S+repeat\.jsonl .*Debug: .* (replay n0 \S+repeat\.jsonl)/
+      .exec(stdout)!;
+  match((await project.gyre(replay!)).stdout, /"other"/);
   const own = await project.gyre("show");
   doesNotMatch(own.stdout, /echo\.py|other/);
   const other = await project.gyre(
@@ -121,7 +121,7 @@ Deno.test("repeat: a table only prints the command for the lines", async () => {
   const [, command] = /lines of your code: .* (test 1 .*--seed \d+)/.exec(
     stdout,
   )!;
-  match((await project.gyre(command!)).stdout, /← Sent /);
+  match((await project.gyre(command!)).stdout, /> \d+ \| /);
 });
 
 Deno.test("repeat: the verdict comes first, and Ctrl-C then skips only the lines", async () => {
@@ -142,6 +142,6 @@ Deno.test("repeat: the verdict comes first, and Ctrl-C then skips only the lines
     stdout += text;
   }
   assertEquals((await child.status).code, 1);
-  match(stdout, /failed[^]*the repeat was interrupted\.\nDetails: /);
+  match(stdout, /failed[^]*the repeat was interrupted\.\n[^]*Details: /);
   assertEquals((await project.gyre("show")).code, 0);
 });

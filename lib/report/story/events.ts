@@ -1,4 +1,4 @@
-/** The timeline of a failure: its marked messages, each with the line that sent it. */
+/** The events of a failure's timeline: its marked messages, and the faults and log lines among them. */
 import { isClient, isStore } from "../../diagnosis/messages/message.ts";
 import { entriesOf } from "../../diagnosis/messages/subject.ts";
 import { operationText } from "../../diagnosis/words/evidence_lines.ts";
@@ -8,20 +8,11 @@ import type { Place } from "../../runtimes/shared/place.ts";
 import type { Arrow, Period } from "../diagram/sequence.ts";
 import { arrowsOf, periodsOf } from "../evidence/arrows.ts";
 import type { ToldRun } from "../evidence/told_run.ts";
-import { isTrouble, logText, plainText } from "../text/event_words.ts";
-import { placeNamer } from "../text/place_lines.ts";
+import { isTrouble, logText } from "../text/event_words.ts";
 import type { LogLine } from "../text/timeline.ts";
-import { type Style, widthOf, wrapped } from "./style.ts";
 
-/** The largest number of rows for one event, and the largest number of log lines. */
-const MAX_ROWS = 3;
+/** The largest number of log lines. */
 const MAX_LOGS = 3;
-const INDENT = 4;
-const GAP = "  ";
-/** A text gets this many columns even on a narrow terminal. */
-const MIN_WIDTH = 20;
-/** A longer place is named by its line alone, if all places are in one file. */
-const MAX_PLACE = 18;
 /** Matches the line with which Gyre's and Maelstrom's libraries start a log. */
 const STARTED = /^initialized as |Node \S+ initialized$/;
 /** The meanings of a store's errors. Their own texts repeat whole values. */
@@ -30,9 +21,9 @@ const STORE_ERRORS: Readonly<Record<string, string>> = {
   22: "conflict",
 };
 
-interface Row {
+export interface TimelineEvent {
   atMs: number;
-  /** Orders rows with the same time: it is the number of messages sent before. */
+  /** Orders events with the same time: it is the number of messages sent before. */
   order: number;
   /** A message's sender and receiver. Other events have none. */
   ends?: string;
@@ -44,29 +35,27 @@ interface Row {
   origin?: string | Place | undefined;
 }
 
-export function messageRows(
+export function eventsOf(
   told: ToldRun,
   logs: readonly LogLine[],
-  style: Style,
-): string[] {
+): TimelineEvent[] {
   const { result, diagnosis } = told;
   const table = tableOf(result);
   const arrows = arrowsOf(table, diagnosis);
   const messages = arrows.map(({ m }) => table.at(m)!);
-  const rows = [
-    ...exchangeRows(arrows, told),
-    ...messages.length > 0 ? periodsOf(result, messages).map(periodRow) : [],
-    ...unstoredRows(told),
-    ...logRows(logs, told),
+  return [
+    ...exchangeEvents(arrows, told),
+    ...messages.length > 0 ? periodsOf(result, messages).map(periodEvent) : [],
+    ...unstoredEvents(told),
+    ...logEvents(logs, told),
   ].sort((a, b) => a.atMs - b.atMs || a.order - b.order);
-  return laidOut(rows, style);
 }
 
 /** A service's reply and a peer's bare acknowledgement or error share the row of their request. */
-function exchangeRows(
+function exchangeEvents(
   arrows: readonly Arrow[],
   { result, found }: ToldRun,
-): Row[] {
+): TimelineEvent[] {
   const table = tableOf(result);
   const { stacks = [], byMessage = [] } = found?.senders ?? {};
   const joinedTo = ({ m, src }: Arrow) =>
@@ -113,7 +102,9 @@ function answerText(reply: Arrow, code: unknown): string {
   return reply.type.endsWith("_ok") ? reply.fields || "ok" : contentOf(reply);
 }
 
-function periodRow({ kind, fromMs, untilMs = Infinity, text }: Period): Row {
+function periodEvent(
+  { kind, fromMs, untilMs = Infinity, text }: Period,
+): TimelineEvent {
   const isEnded = kind === "fault" && fromMs < untilMs && untilMs < Infinity;
   return {
     atMs: fromMs,
@@ -124,7 +115,7 @@ function periodRow({ kind, fromMs, untilMs = Infinity, text }: Period): Row {
 }
 
 /** Shows the operations whose messages came too late in a long run to be kept. */
-function unstoredRows({ result, diagnosis }: ToldRun): Row[] {
+function unstoredEvents({ result, diagnosis }: ToldRun): TimelineEvent[] {
   return entriesOf(result.history, diagnosis.operations)
     .filter((entry) => !tableOf(result).requestOf(entry))
     .map((entry) => ({
@@ -138,10 +129,10 @@ function unstoredRows({ result, diagnosis }: ToldRun): Row[] {
  * Shows the first errors that a node logged while one of the failure's operations failed.
  * In a shrunken run, any error may matter, and so may the other lines if they are few.
  */
-function logRows(
+function logEvents(
   logs: readonly LogLine[],
   { result, diagnosis }: ToldRun,
-): Row[] {
+): TimelineEvent[] {
   const { history, isShort } = result;
   const failed = entriesOf(history, diagnosis.operations)
     .filter(({ status }) => status !== "ok");
@@ -161,89 +152,4 @@ function logRows(
     order: sent - 0.5,
     text: `${node} logged: ${logText(text).trim().slice(0, MAX_LINE)}`,
   }));
-}
-
-function laidOut(rows: readonly Row[], style: Style): string[] {
-  const { paint } = style;
-  const times = rows.map(({ atMs }) =>
-    atMs < 0 ? "set-up" : preciseSeconds(atMs)
-  );
-  const origins = originsOf(rows);
-  const timeWidth = widest(times);
-  const endsWidth = widest(rows.map(({ ends = "" }) => ends)) + GAP.length;
-  const room = widthOf(style) - INDENT - timeWidth - GAP.length;
-  const cells = rows.map((row, i) => {
-    const taken = origins[i] ? origins[i].length + GAP.length : 0;
-    return cellsOf(
-      row,
-      row.ends === undefined ? room : room - endsWidth - taken,
-    );
-  });
-  // Origins line up, unless a long text needs their room.
-  const column = Math.min(
-    widest(
-      cells.filter((_, i) => origins[i]).map(([first]) => first!.join("")),
-    ),
-    room - endsWidth - widest(origins) - GAP.length,
-  );
-  return rows.flatMap(({ ends, isBlamed, origin }, i) => {
-    const margin = ends === undefined ? 0 : endsWidth;
-    const [first, ...rest] = cells[i]!.map(([text, remark]) =>
-      (ends === undefined ? paint(text, "unknown") : text) +
-      (remark && paint(remark, "invalid"))
-    );
-    const time = times[i] === times[i - 1] ? "" : times[i]!;
-    const { length } = cells[i]![0]!.join("");
-    return [
-      [
-        isBlamed ? paint("  > ", "invalid") : " ".repeat(INDENT),
-        paint(time.padStart(timeWidth), "soft") + GAP,
-        plainText(ends ?? "").padEnd(margin) + first,
-        origin && " ".repeat(Math.max(0, column - length)) + GAP,
-        origin &&
-        paint(origins[i]!, typeof origin === "string" ? "soft" : "place"),
-      ].join(""),
-      ...rest.map((text) =>
-        " ".repeat(INDENT + timeWidth + GAP.length + margin) + text
-      ),
-    ];
-  });
-}
-
-function widest(texts: readonly string[]): number {
-  return Math.max(0, ...texts.map(({ length }) => length));
-}
-
-/** Breaks an event's words into rows. Its remark follows in the last one, if it fits there. */
-function cellsOf(row: Row, room: number): [text: string, remark: string][] {
-  const width = Math.max(MIN_WIDTH, room);
-  const parts = wrapped(plainText(row.text), width);
-  const texts = parts.length > MAX_ROWS
-    ? parts.toSpliced(1, parts.length - MAX_ROWS + 1, "…")
-    : parts;
-  const remark = row.remark ? `← ${plainText(row.remark)}` : "";
-  const fits = `${texts.at(-1)}${GAP}${remark}`.length <= width;
-  const cells = texts.map((text, i): [string, string] => [
-    text,
-    remark && fits && i === texts.length - 1 ? GAP + remark : "",
-  ]);
-  return remark && !fits
-    ? cells.concat(wrapped(remark, width).map((part) => ["", part]))
-    : cells;
-}
-
-function originsOf(rows: readonly Row[]): string[] {
-  const places = rows.flatMap(({ origin }) =>
-    typeof origin === "object" ? origin : []
-  );
-  const nameOf = placeNamer(places);
-  const needsNoFile = places.every(({ file }) => file === places[0]!.file) &&
-    places.some((place) => nameOf(place).length > MAX_PLACE);
-  return rows.map(({ origin = "" }) =>
-    typeof origin === "string"
-      ? origin
-      : needsNoFile
-      ? `line ${origin.line}`
-      : plainText(nameOf(origin))
-  );
 }
