@@ -261,7 +261,7 @@ const FLAGS = {
   },
   verbose: {
     help:
-      "print all problems, lines and commands of a failure; below a table, the details of all challenges",
+      "print more problems, source and commands for a failure; below a table, the details of all challenges",
     traits: ["neutral"],
   },
   username: { ...IGNORED, value: "NAME" },

@@ -20,6 +20,7 @@ import { wrongValuesOf } from "./messages/focus.ts";
 import { failureNotes } from "./notes.ts";
 import { MAX_OPERATIONS } from "./selection.ts";
 import { hasLines, type Symptoms, symptomsOf } from "./symptoms.ts";
+import { NO_TRAIL } from "./trail/trail.ts";
 import { missedCases, shortfallText, shownText } from "./words/gap_words.ts";
 import type { Note } from "./words/note.ts";
 import { problemWords } from "./words/problem_words.ts";
@@ -143,6 +144,15 @@ function cluesOf(run: Case, summary: Summary): Clues {
   const all = [unanswered ?? [], run.operations, cause?.operations ?? []]
     .flat();
   const involved = [...new Set(all)].slice(0, MAX_OPERATIONS);
+  // If the verdict leads with a stuck node, the reads from before that don't matter.
+  const story = unanswered && run.trail.marks.length > 0
+    ? {
+      cause: undefined,
+      trail: NO_TRAIL,
+      operations: [],
+      involved: [unanswered],
+    }
+    : { cause, involved };
   const slowest = symptoms?.isSlow && summary.traffic?.slowest;
   const { values = [], keys = [] } = run.problem;
   const wrong = values.some(Array.isArray) ? wrongValuesOf(run) : values;
@@ -150,7 +160,7 @@ function cluesOf(run: Case, summary: Summary): Clues {
     operations: involved.map(({ index }) => index),
     marks: slowest
       ? slowestMarks(slowest)
-      : marksOf({ ...run, cause, blame, involved }),
+      : marksOf({ ...run, ...story, blame }),
     values: [...wrong.slice(0, 3), ...keys.slice(0, 1)],
     key: run.problem.kind === "unsent-value" ? undefined : keys[0],
     stacksOf: (result.outcome === "valid" ? unanswered : firstStuck(result))

@@ -108,9 +108,8 @@ export function choose(
       ...own.map(isFlood ? alone : exchange),
     ];
   groups.forEach(add);
-  // Unless a cause has its messages, any part of a shrunken run may matter.
-  const isExplained = racing.length > 0 ||
-    cause?.messages.length && ALL_RULES[cause.kind].label;
+  // Unless a proven cause has its messages, any part of a shrunken run may matter.
+  const isExplained = racing.length > 0 || isProven && ofCause.length > 0;
   const requests = history.filter(({ final }) => !final);
   const isShrunken = result.isShort && result.outcome !== "valid";
   if (

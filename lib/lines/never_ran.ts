@@ -23,6 +23,8 @@ const LOGGING = /^(\w+\.)?(s?log|debug|warn|e?print|fprint|stderr)\w*[.!(]/i;
 const MAIN_LOOP = /stdin|\bmain\(|__main__/i;
 /** Matches the names of the functions that a line defines or calls. */
 const FUNCTION_NAMES = /\b(?!(func|function|async)\b)\w+(?=\()/g;
+/** Matches the parameters of a generic function in Go, Rust or TypeScript. */
+const TYPE_PARAMETERS = /(?<=\w)[[<].*?[\]>](?=\()/;
 
 /** Matches the words of code that removes callbacks, or that starts such code. */
 const REAPING = /\b(del|delete|pop|remove|retain|(reap|sweep|expir)\w*)\b/i;
@@ -200,7 +202,7 @@ function wouldSend(
 /** Returns "" outside of functions, and in a closure such as `n.Handle("read", func(`. */
 function functionNameAt(outline: Outline, line: number): string {
   const [start = 0] = outline.functionsAround(line);
-  const heading = outline.text(start);
+  const heading = outline.text(start).replace(TYPE_PARAMETERS, "");
   return /\(["'`]/.test(heading)
     ? ""
     : heading.match(FUNCTION_NAMES)?.[0] ?? "";

@@ -1,6 +1,7 @@
 /** The messages that lead to a wrong result, in nodes whose failures have no proven cause. */
 import { doesNotMatch, match } from "node:assert";
 import { assertEquals } from "@std/assert";
+import { diagnose } from "../../lib/diagnosis/diagnose.ts";
 import { holds } from "../../lib/diagnosis/messages/relevance.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
@@ -102,4 +103,48 @@ Deno.test("trail: a body holds a value under a key in any usual form, but not th
   }];
   assertEquals(others.filter((body) => holds(body, 9, 16)), []);
   assertEquals(holds({ key: "7", msg: 4 }, "4"), false);
+});
+
+Deno.test("trail: the losses of a peer that keeps sending its whole state are not shown", async () => {
+  const { text } = await testProgram(COUNTER, (node) => {
+    let own = 0;
+    (async () => {
+      for (;;) {
+        await node.sleep(200);
+        for (const peer of node.peers) node.send(peer, { type: "state", own });
+      }
+    })();
+    return ({ type, delta }) => {
+      if (type === "state") return new Promise(() => {});
+      return type === "add" ? (own += delta, {}) : { value: own };
+    };
+  });
+  match(text, /→ n0 +state own \d+/);
+  doesNotMatch(text, /lost/);
+});
+
+Deno.test("trail: after a deadlock, the story is the request that hangs, and not an earlier read", async () => {
+  const { result, options } = await testProgram("3a --time-limit 3", () => {
+    let count = 0;
+    return ({ type }) =>
+      ++count > 8
+        ? new Promise(() => {})
+        : type === "read"
+        ? { messages: [] }
+        : {};
+  });
+  const frame = { name: "store", isOwn: true };
+  const waits = [{ frame, call: "Lock", isLock: true }];
+  result.stacks = [{
+    node: "n0",
+    unit: "thread",
+    waits,
+    threads: [[frame]],
+    isPartial: false,
+  }];
+  result.causes = [];
+  const grading = { args: [], challenge: undefined, strict: false };
+  const { stuck, diagnosis } = diagnose(result, options, grading, 0);
+  assertEquals(stuck?.nodes, ["n0"]);
+  assertEquals(diagnosis.marks.map(({ label }) => label), ["no reply in time"]);
 });

@@ -103,7 +103,7 @@ test("never ran: only blocks in a blamed function or its callees are named, unle
 });
 
 test("never ran: a block that would send a blamed message is named, wherever it is", () => {
-  const blamed = func("forward", ">  send()");
+  const blamed = func("forward[T any]", ">  send()");
   const retry = (code: string) => func("retry", branches(code));
   assertEquals(chosen(retry("forward(x)") + blamed), ["forward(x)"]);
   assertEquals(chosen(retry('send("gossip")')), ['send("gossip")']);

@@ -62,16 +62,24 @@ function lossesAmong(
   { final }: HistoryEntry,
   subject: Subject,
 ): Losses | undefined {
-  const lost = sent.filter(isLost);
-  if (lost.length === 0) return undefined;
-  const sum = sumOf(lost, subject);
-  const lastArrivals = new Map(
-    sent.filter((one) => !isLost(one)).map(({ src, m }) => [src, m]),
-  );
-  // A later message may have the whole state, unless the sum shows otherwise.
+  const all = sent.filter(isLost);
+  if (all.length === 0) return undefined;
+  const sum = sumOf(all, subject);
+  const arrived = groupBy(sent.filter((one) => !isLost(one)), ({ src }) => src);
+  const lastTwoAfter = ({ src, m }: TracedMessage) =>
+    (arrived.get(src) ?? []).slice(-2).filter((later) => later.m > m);
+  // A peer that keeps repeating one message sends its whole state.
+  const isMadeUpFor = (one: TracedMessage) => {
+    const [before, last] = lastTwoAfter(one);
+    const { table } = subject;
+    return last && table.contentOf(before!) === table.contentOf(last);
+  };
+  // Any later message may have the whole state, unless the sum shows otherwise.
+  const lost = sum ? all : all.filter((one) => !isMadeUpFor(one));
   const lasting = sum
-    ? lost
-    : lost.filter(({ src, m }) => m > (lastArrivals.get(src) ?? -1));
+    ? all
+    : all.filter((one) => lastTwoAfter(one).length === 0);
+  if (lost.length === 0) return undefined;
   // Before the final read, a node may still be about to repeat them.
   const isFinal = final && lasting.length > 0 &&
     !lasting.some(repeatedLike(lost[0]!, subject));

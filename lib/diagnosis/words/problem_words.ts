@@ -85,10 +85,11 @@ function describeMissing(
   { nodes, values = [], operations = [] }: Finding,
   history: readonly HistoryEntry[],
 ): string {
-  const adds = history.filter(({ f, status }) =>
-    f === "add" && status === "ok"
-  );
   const [read] = entriesOf(history, operations);
+  const untilMs = read?.final === false ? read.invokedAt : Infinity;
+  const adds = history.filter(({ f, status, completedAt }) =>
+    f === "add" && status === "ok" && completedAt <= untilMs
+  );
   const who = read?.final === false
     ? `no final read succeeded, so the last other one counts: operation ${read.index}, a read of ${read.node},`
     : nodes![0];

@@ -4,6 +4,7 @@ import type {
   SourceLines,
 } from "../../diagnosis/analysis/source_lines.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { capitalized } from "../text/verdict.ts";
 
@@ -30,12 +31,13 @@ export function toldRun(failed: ToldRun): ToldRun {
 /** Says that the repeat is described, if it is. Its problem follows if that has other words. */
 export function repeatSentences(
   failed: ToldRun,
-  nodeIds: readonly string[],
+  { nodeIds, pace }: TestOptions,
 ): string[] {
   if (!failed.found?.other) return [];
   const { headline } = toldRun(failed).diagnosis;
+  const how = pace ? "with other messages" : "in virtual time";
   const start =
-    "The rest describes a repeat in virtual time, which failed in the same way";
+    `The rest describes a repeat ${how}, which failed in the same way`;
   return headline === failed.diagnosis.headline
     ? [`${start}.`]
     : [`${start}:`, `${capitalized(headline, nodeIds)}.`];

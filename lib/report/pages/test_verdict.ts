@@ -32,7 +32,7 @@ export function verdictOf(
   const { verdict, stuck, diagnosis } = summary;
   const failed = { result, diagnosis, found };
   const { notes, problems: rows } = toldRun(failed).diagnosis;
-  const repeat = repeatSentences(failed, options.nodeIds).join(" ");
+  const repeat = repeatSentences(failed, options).join(" ");
   // The error of a crash is too long for a headline.
   const crash = crashOf(result);
   const text = crash && verdict === "failed"

@@ -18,8 +18,8 @@ const MAX_PLACES = 3;
 const SHORT_IF = /^\s*if\b.*\{$/;
 const MAX_JOINED = 80;
 
-/** Matches the end of a name such as "main.func1.2", which only numbers a closure. */
-const GO_CLOSURE = /(\.(func|gowrap|deferwrap)?\d+)+$/;
+/** Matches a name such as "main.func1.2", whose end only numbers a closure. */
+const GO_CLOSURE = /^(.+?)(?:\.(?:func|gowrap|deferwrap)?\d+)+$/;
 
 type LinesAt = (mark: Mark) => readonly string[] | undefined;
 
@@ -86,7 +86,7 @@ function windowRows(
 ): string[] {
   const { paint } = style;
   const [first] = chosen;
-  const name = shortName(first!).replace(GO_CLOSURE, "");
+  const name = shortName(first!).replace(GO_CLOSURE, "a closure of $1");
   const caller = marks[marks.indexOf(first!) + 1];
   const heading = `  ${paint(plainText(nameOf(first!)), "place")}` +
     plainText(name ? `, in ${name}` : "") +

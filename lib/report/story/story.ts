@@ -55,7 +55,7 @@ export function storyLines(story: Story, style: Style): string[] {
   const { details, before, after } = frame.isComplete
     ? { details: [], before: [], after: [] }
     : partsOf(story, style);
-  const repeat = repeatSentences(story, options.nodeIds)
+  const repeat = repeatSentences(story, options)
     .flatMap((text) => sentenceRows(text, style));
   const remarks = [
     ...found ? lineCaveats(found.lines, marks) : [],
@@ -106,7 +106,9 @@ function partsOf(story: Story, style: Style): Parts {
     after: [
       // Beside a proven cause, a fact is only a side note.
       labelled("Fix", ...cause ? ["Seen" as const] : [], "Hint", "Also"),
-      style.isVerbose ? extras : [],
+      style.isVerbose && extras.length > 0
+        ? [...found?.other ? ["In the first run:"] : [], ...extras]
+        : [],
     ],
   };
 }

@@ -87,7 +87,7 @@ Deno.test(
     using project = new Project(FILES);
     await project.gyre(`${LOSSY} --bin node.rs -- queue`);
     const { sent, lack } = linesOf(project);
-    assertEquals([sent, lack], [[], undefined]);
+    assertEquals([sent, lack?.kind], [[], HAS_TOOLS ? undefined : "tool"]);
   },
 );
 
