@@ -1,8 +1,11 @@
 /** The messages that lead to a wrong result, in nodes whose failures have no proven cause. */
 import { doesNotMatch, match } from "node:assert";
 import { assertEquals } from "@std/assert";
+import type { Mark } from "../../lib/diagnosis/analysis/pointers.ts";
+import { caseOf } from "../../lib/diagnosis/case.ts";
 import { diagnose } from "../../lib/diagnosis/diagnose.ts";
 import { holds } from "../../lib/diagnosis/messages/relevance.ts";
+import { tableOf } from "../../lib/runner/trace.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 
@@ -147,4 +150,46 @@ Deno.test("trail: after a deadlock, the story is the request that hangs, and not
   const { stuck, diagnosis } = diagnose(result, options, grading, 0);
   assertEquals(stuck?.nodes, ["n0"]);
   assertEquals(diagnosis.marks.map(({ label }) => label), ["no reply in time"]);
+});
+
+/** Copies the first write of each key to its peers, and then says which keys it has. */
+const copiesFirstWrite: FakeProgram = (node) => {
+  const data = new Map<number, number>();
+  return ({ type, txn, changes = [] }) => {
+    for (const [key, value] of changes) data.set(key, value);
+    if (type !== "txn") return new Promise(() => {});
+    const done = txn.map(([f, key, value]: [string, number, number]) =>
+      f === "w"
+        ? (data.set(key, value), [f, key, value])
+        : [f, key, data.get(key) ?? null]
+    );
+    const writes = txn.filter(([f]: string[]) => f === "w").reverse();
+    for (const peer of node.peers) {
+      node.send(peer, {
+        type: "copy",
+        changes: writes.map((one: unknown[]) => one.slice(1)),
+      });
+      node.send(peer, {
+        type: "keys",
+        keys: [...data.keys()].map((key) => [key]),
+      });
+    }
+    return { txn: done };
+  };
+};
+
+Deno.test("trail: the input with the wrong value comes first, although a later one has its key", async () => {
+  const { diagnosis, result } = await testProgram(
+    "6c --time-limit 1 --nemesis-interval 0.1",
+    copiesFirstWrite,
+  );
+  const [{ m, role }] = diagnosis.marks as [Mark];
+  assertEquals([role, tableOf(result).at(m)!.body.type], ["input", "copy"]);
+});
+
+Deno.test("trail: before the final reads, a lost message may still be sent again", async () => {
+  const { result } = await testProgram(COUNTER, sendsDeltas(1));
+  assertEquals(caseOf(result).trail.losses?.isFinal, true);
+  for (const entry of result.history) entry.final = false;
+  assertEquals(caseOf(result).trail.losses?.isFinal, false);
 });

@@ -716,3 +716,50 @@ Deno.test("the further lines of a node's error text are indented below the verdi
   assertStringIncludes(first!, "Traceback.");
   assertStringIncludes(second!, "  KeyError");
 });
+
+Deno.test("an overwrite is found also if it follows the reply that shows the problem", () => {
+  const none = { type: "error", code: 20 };
+  const access = (ms: number, node: string, request: object, reply: object) =>
+    kv(ms, node, { key: "log-0", ...request }, reply);
+  const send = (
+    node: string,
+    value: number,
+    invokedAt: number,
+    completedAt: number,
+  ): Step => ({
+    f: "send",
+    key: "0",
+    value,
+    result: 0,
+    node,
+    invokedAt,
+    completedAt,
+  });
+  const lines = verdictOn(
+    "kafka",
+    [send("n0", 1, 0, 70), send("n1", 2, 1, 40)],
+    {
+      messages: [
+        ...access(10, "n0", { type: "read" }, none),
+        ...access(20, "n1", { type: "read" }, none),
+        ...access(30, "n1", { type: "write", value: [2] }, {
+          type: "write_ok",
+        }),
+        ...access(60, "n0", { type: "write", value: [1] }, {
+          type: "write_ok",
+        }),
+      ],
+    },
+  );
+  assertStringIncludes(reasons(lines).join(), "n0 overwrote that with [1]");
+});
+
+Deno.test("beside a lost value, another node's uncaught error adds no messages to the timeline", () => {
+  const lines = missing([
+    sent(500, "n2", "n1", { type: "hello" }),
+    sent(1000, "n0", "n1", tell(8), "partition"),
+  ], { threadError: { node: "n2", atMs: 600, text: "KeyError" } });
+  assertEquals(lines.filter((line) => /hello|KeyError/.test(line)), [
+    "Seen: a thread or task of n2 had an uncaught error or a panic at 0.60 s: KeyError",
+  ]);
+});

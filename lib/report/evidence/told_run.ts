@@ -35,9 +35,9 @@ export function repeatSentences(
 ): string[] {
   if (!failed.found?.other) return [];
   const { headline } = toldRun(failed).diagnosis;
-  const how = pace ? "with other messages" : "in virtual time";
-  const start =
-    `The rest describes a repeat ${how}, which failed in the same way`;
+  const start = pace
+    ? "The rest describes a repeat that differed, but failed in the same way"
+    : "The rest describes a repeat in virtual time, which failed in the same way";
   return headline === failed.diagnosis.headline
     ? [`${start}.`]
     : [`${start}:`, `${capitalized(headline, nodeIds)}.`];
