@@ -69,7 +69,7 @@ Deno.test("trail: a sum that is stored in the background blames no addition", as
     };
   });
   match(text, /→ lin-kv +read "n2": \d+/);
-  doesNotMatch(text, /stored sum changed/);
+  doesNotMatch(text, /the stored sum/);
 });
 
 Deno.test("trail: many similar calls are folded, and those for other keys are left out", async () => {
@@ -192,4 +192,35 @@ Deno.test("trail: before the final reads, a lost message may still be sent again
   assertEquals(caseOf(result).trail.losses?.isFinal, true);
   for (const entry of result.history) entry.final = false;
   assertEquals(caseOf(result).trail.losses?.isFinal, false);
+});
+
+Deno.test("trail: an addition is blamed for a change of the store only if no other one overlaps it", async () => {
+  const storesDouble: FakeProgram = (node) => async ({ type, delta }) => {
+    for (;;) {
+      const { value = 0 } = await node.call("lin-kv", {
+        type: "read",
+        key: "sum",
+      });
+      if (type === "read") return { value };
+      const change = {
+        from: value,
+        to: value + 2 * delta,
+        create_if_not_exists: true,
+      };
+      if (
+        !(await node.call("lin-kv", { type: "cas", key: "sum", ...change }))
+          .code
+      ) return {};
+    }
+  };
+  const line = "4 --node-count 1 --time-limit 1 --latency 10 --recovery-time 1";
+  const alone = await testProgram(`${line} --concurrency 1`, storesDouble);
+  const [, delta, stored] =
+    /add delta (\d)[^]*it changed the stored sum by (\d+)/.exec(alone.text)!;
+  assertEquals(Number(stored), 2 * Number(delta));
+  const crowded = await testProgram(
+    `${line} --concurrency 9 --rate 1000`,
+    storesDouble,
+  );
+  doesNotMatch(crowded.text, /the stored sum/);
 });

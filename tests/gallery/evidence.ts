@@ -146,7 +146,7 @@ function falseSentences(run: StoredRun): string[] {
           ).length,
     ],
     [
-      /add_ok +← the stored sum changed by #/,
+      /add_ok +← it changed the stored sum by #/,
       (amount) =>
         messages.some(({ body }) => +body.to! - +body.from! === +amount),
     ],

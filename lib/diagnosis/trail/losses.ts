@@ -13,6 +13,7 @@ import {
 import { dataOf, holds } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
 
+/** The problems in which a result lacks something that a peer may have sent. */
 const LACKS: readonly (FindingKind | undefined)[] = [
   "missing-values",
   "stale-read",

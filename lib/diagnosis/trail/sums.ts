@@ -36,26 +36,33 @@ export function firstImbalance(
   );
   const found = [...additions].flatMap(([node, own]): Imbalance | [] => {
     const pending = changes.get(node)?.toReversed() ?? [];
-    let first: Imbalance | undefined;
-    let balance = 0;
+    let first: (Imbalance & { isAlone: boolean }) | undefined;
+    let [balance, busyUntilMs] = [0, -Infinity];
     for (const [i, addition] of own.entries()) {
+      const { status, invokedAt, completedAt } = addition;
       // The outcome of this addition is unknown, and so is each later balance.
-      if (addition.status === "info") break;
+      if (status === "info") break;
       const untilMs = own[i + 1]?.invokedAt ?? Infinity;
       let stored = 0;
       while (pending.length > 0 && pending.at(-1)!.request.sentMs < untilMs) {
         const { value, latest } = pending.pop()!;
         stored += amountOf(value) - amountOf(latest?.value);
       }
-      balance += stored -
-        (addition.status === "ok" ? amountOf(addition.value) : 0);
-      first = balance === 0 ? undefined : first ?? { addition, stored };
+      balance += stored - (status === "ok" ? amountOf(addition.value) : 0);
+      // Gyre can't tell apart the changes of additions that overlap.
+      const isAlone = busyUntilMs <= invokedAt && completedAt <= untilMs;
+      busyUntilMs = Math.max(busyUntilMs, completedAt);
+      first = balance === 0
+        ? undefined
+        : first ?? { addition, stored, isAlone };
     }
     // A node that stores its sum in the background has no such addition.
     const sample = own.filter(({ value }) => value !== 0).slice(0, SAMPLE);
     const direct = sample.filter((one) => table.callsOf(one).length > 0);
     const writesThrough = 2 * direct.length > sample.length;
-    return first && writesThrough && Number.isFinite(first.stored) ? first : [];
+    return first?.isAlone && writesThrough && Number.isFinite(first.stored)
+      ? first
+      : [];
   });
   return found.sort((a, b) => a.addition.index - b.addition.index)[0];
 }

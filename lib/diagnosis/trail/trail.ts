@@ -33,7 +33,7 @@ export function trailOf(subject: Subject): Trail {
   if (imbalance) {
     const { addition, stored } = imbalance;
     const { decisive, others } = callsOf(addition);
-    const reply = replyOf(addition, `the stored sum changed by ${stored}`);
+    const reply = replyOf(addition, `it changed the stored sum by ${stored}`);
     return {
       operations: [addition],
       marks: [...decisive, ...reply, ...others],

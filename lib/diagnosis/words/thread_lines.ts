@@ -126,6 +126,7 @@ export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
 /** Returns the name of a place's function. In Rust, that has no modules, traits, closures or type arguments. */
 export function shortName({ name = "", file = "" }: Place): string {
   if (!file.endsWith(".rs")) return name;
+  // "<Type as Trait>" becomes "Type<Trait>", and "<Type>" loses its brackets.
   let plain = name.replace(/::\{+[^{}]*\}+/g, "").replace(/^<(.*?) as /, "$1<");
   if (plain.startsWith("<")) plain = plain.slice(1).replace(/>(?=::\w)/, "");
   for (let before = ""; before !== plain;) {

@@ -86,7 +86,7 @@ export async function saveLines(
   const draft = mkdtempSync(join(directory, "draft-"));
   try {
     writeResults(draft, stored, result.history);
-    if (senders?.stacks.length) {
+    if (other || senders?.stacks.length) {
       writeMessages(
         draft,
         other?.result ?? result,

@@ -99,7 +99,8 @@ function windowRows(
     return [`${heading}${code}  ${remarkOf([first!], style)}`];
   }
   const own = marks.filter((mark) =>
-    linesAt(mark) === source && (chosen.includes(mark) || !mark.isCaller)
+    linesAt(mark) === source && mark.line! >= from &&
+    (chosen.includes(mark) || !mark.isCaller)
   );
   const markAt = (at: number) =>
     own.find(({ line, firstLine = line, lastLine = line }) =>

@@ -14,6 +14,8 @@ import { thousands } from "../../util/thousands.ts";
 const MAX_PLACES = 5;
 /** The largest number of calls of one stack that are shown. */
 const MAX_CALLS = 3;
+/** A line that sent this share of a flood is blamed, even if another sent more. */
+const MAJOR_SHARE = 0.1;
 
 /** A heading, and the places below it. */
 export interface Item {
@@ -98,7 +100,8 @@ function itemsOf(lines: SourceLines): Item[] {
         Math.round(100 * share)
       } % of the nodes' traffic`;
       const brief = `Sent ${heading}`;
-      return { kind: "sent", isMinor: i > 0, heading, brief, stack };
+      const isMinor = i > 0 && share < MAJOR_SHARE;
+      return { kind: "sent", isMinor, heading, brief, stack };
     }),
   ];
 }
