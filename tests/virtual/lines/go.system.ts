@@ -34,7 +34,11 @@ for (const GYRE_NATIVE of ["on", "off"]) {
       /Cause: [^]*← lost[^]*\| +forward\(.*← Never ran\n[^]*\nDetails/,
     );
     assertLostValue(project);
-    assert(linesOf(project).fromOtherRun !== "all");
+    // The node sends the time, which differs in the build that counts lines.
+    assertEquals(
+      stdout.includes("The rest describes a repeat"),
+      linesOf(project).fromOtherRun === "all",
+    );
     await assertTrueSenders(project, 3);
   });
 
@@ -60,9 +64,8 @@ for (const GYRE_NATIVE of ["on", "off"]) {
         "sim 3c --bin . --seed 1 --seeds 50 --json",
         { GYRE_NATIVE },
       );
-      const { sent, fromOtherRun } = JSON.parse(stdout).run.lines;
+      const { sent } = JSON.parse(stdout).run.lines;
       assertEquals(sent[0].role, "lost");
-      assert(fromOtherRun !== "all");
       await assertTrueSenders(project, 2);
     },
   );
@@ -85,6 +88,8 @@ for (
     const { stdout } = await project.gyre(`${LOSSY} --bin node`);
     await assertTrueSenders(project, 3);
     doesNotMatch(stdout, /changed/);
+    // Watching an unchanged program doesn't change its run.
+    assertEquals(linesOf(project).fromOtherRun, undefined);
     match(stdout, /never ran: for that, --bin must name the source/);
   });
 }
