@@ -75,7 +75,7 @@ const RULES: Record<string, WrongRule> = {
   },
   "a node's later calls belong to an operation": {
     breaks: "evidence",
-    entry: "counter_returns_error_20",
+    entry: "kafka_overwrites",
     file: "diagnosis/messages/table.ts",
     change: [
       "if (one.m < first || one.m > last) return false;",
