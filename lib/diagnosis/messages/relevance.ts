@@ -13,6 +13,11 @@ export function dataOf(
   return data;
 }
 
+/** Whether a message has more than its type and its ids. */
+export function hasData({ body }: TracedMessage): boolean {
+  return Object.keys(dataOf(body)).length > 0;
+}
+
 /** Returns a text that only exact copies of a message share, for cases with too little to learn from. */
 export function exactContentOf({ body }: TracedMessage): string {
   return canonical([body.type, dataOf(body)]);

@@ -11,7 +11,7 @@ import {
   type TracedMessage,
 } from "./message.ts";
 import { type Payload, payloadsOf } from "./payloads.ts";
-import { contains, dataOf, isCollection } from "./relevance.ts";
+import { contains, dataOf, hasData, isCollection } from "./relevance.ts";
 import { SetValues } from "./set_values.ts";
 
 /** The fields that a store reads, by the type of the request. */
@@ -80,7 +80,7 @@ export class MessageTable extends Links {
   mayEncode(message: TracedMessage): boolean {
     const { isClear, found, firsts } = this.values;
     const isUnread = !isClear || firsts.size > 0 && found.length === 0;
-    return isUnread && Object.keys(dataOf(message.body)).length > 0;
+    return isUnread && hasData(message);
   }
 
   /** Returns the first arrivals that brought a set's value from its client's node to a node. None if that is unclear. */

@@ -9,8 +9,8 @@ import { wrongValuesOf } from "../messages/focus.ts";
 import { isStore, linkOf, type TracedMessage } from "../messages/message.ts";
 import {
   contains,
-  dataOf,
   exactContentOf,
+  hasData,
   holds,
 } from "../messages/relevance.ts";
 import { nameIn, type Subject } from "../messages/subject.ts";
@@ -71,8 +71,7 @@ function roleOf({ dest, body }: TracedMessage): Role {
 /** Marks a peer's reply that has data, because its line may have computed the result. */
 function answerMarks(call: TracedMessage, { table }: Subject): Mark[] {
   const reply = table.at(call.reply);
-  const hasData = reply && Object.keys(dataOf(reply.body)).length > 0;
-  return hasData && table.roleOf(reply.src) === "node"
+  return reply && hasData(reply) && table.roleOf(reply.src) === "node"
     ? mark(reply, "input")
     : [];
 }

@@ -11,7 +11,7 @@ import {
   isStore,
   type TracedMessage,
 } from "../messages/message.ts";
-import { dataOf, holds } from "../messages/relevance.ts";
+import { hasData, holds } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
 
 /** The largest number of sources whose last message is marked. */
@@ -32,9 +32,9 @@ export interface InputMarks {
 export function inputMarks(entry: HistoryEntry, subject: Subject): InputMarks {
   const { table, problem: { kind, keys: [key] = [] } } = subject;
   const { m: last, request, sentMs, body: reply } = table.replyTo(entry)!;
-  const inputs = table.messages.filter(({ m, dest, arrivedMs, body }) =>
-    m < last && dest === entry.node && arrivedMs <= sentMs &&
-    body.type !== "error" && Object.keys(dataOf(body)).length > 0
+  const inputs = table.messages.filter((one) =>
+    one.m < last && one.dest === entry.node && one.arrivedMs <= sentMs &&
+    one.body.type !== "error" && hasData(one)
   ).sort(byArrival);
   const fromPeers = inputs.filter(isBetweenNodes);
   const marksOf = (input: TracedMessage | undefined): Mark[] => {

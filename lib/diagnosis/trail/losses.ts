@@ -10,7 +10,7 @@ import {
   isLost,
   type TracedMessage,
 } from "../messages/message.ts";
-import { dataOf, holds } from "../messages/relevance.ts";
+import { hasData, holds } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
 
 /** The problems in which a result lacks something that a peer may have sent. */
@@ -45,7 +45,7 @@ export function lossesOf(
   const { m: last } = table.replyTo(entry)!;
   const sent = table.internal.filter((one) =>
     one.m < last && one.dest === entry.node && isBetweenNodes(one) &&
-    Object.keys(dataOf(one.body)).length > 0
+    hasData(one)
   );
   const relevant = key === undefined ? [sent] : wrongValuesOf(subject)
     .map((value) => sent.filter(({ body }) => holds(body, key, value)))

@@ -22,12 +22,6 @@ export interface ProblemWords {
   count: number;
 }
 
-/** Returns the lines that describe a run's problems. */
-export function problemLines(result: TestResult): string[] {
-  const { first, others } = problemWords(result);
-  return [...first, ...others];
-}
-
 /** Rejected output comes before the checkers' findings, because it loses replies and so may have caused them. */
 export function problemWords(result: TestResult): ProblemWords {
   const { failure, faults, history, warnings } = result;

@@ -5,7 +5,7 @@ import { caseOf } from "../../diagnosis/case.ts";
 import { STORM_PER_REQUEST } from "../../diagnosis/detectors/storm.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import { MAX_LINE } from "../../diagnosis/words/phrases.ts";
-import { problemLines } from "../../diagnosis/words/problem_words.ts";
+import { problemWords } from "../../diagnosis/words/problem_words.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
@@ -29,7 +29,7 @@ export interface ShortRun {
 
 /** Describes the first problem of a run that did not pass. */
 export function problemText(result: TestResult): string {
-  return problemLines(result)[0]!;
+  return problemWords(result).first[0]!;
 }
 
 /** Describes the size of a run, such as "2 nodes, 3 requests, no faults". */

@@ -3,7 +3,10 @@ import type { HistoryEntry } from "../../checkers/history.ts";
 import { type Silence, silencesOf } from "../../diagnosis/analysis/silences.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import { isSentDuring } from "../../diagnosis/messages/links.ts";
-import type { TracedMessage } from "../../diagnosis/messages/message.ts";
+import {
+  isLost,
+  type TracedMessage,
+} from "../../diagnosis/messages/message.ts";
 import { entriesOf } from "../../diagnosis/messages/subject.ts";
 import {
   bodyText,
@@ -283,7 +286,7 @@ function messageStep(
 ): Step {
   const { m, src, dest, body, sentMs } = message;
   const fate = fateOf(message);
-  const answer = reply?.lost && reply.arrivals === 0 ? "lost reply" : "reply";
+  const answer = reply && isLost(reply) ? "lost reply" : "reply";
   const verb = verbOf(message);
   const text = `${sentText(message)}${fate && `, ${fate}`}${
     reply ? `, ${answer}: ${contentText(reply.body)}` : ""
