@@ -29,6 +29,8 @@ export interface Report {
   waiting?: readonly Stack[];
   /** The code that the signal has interrupted, if it was computing. */
   running?: Stack | undefined;
+  /** The calls that took a lock which was never released, although they have returned. */
+  unreleased?: readonly Place[] | undefined;
   /** The time at which the program was built, in ms since 1970. Newer source may have other lines. */
   builtMs?: number;
 }
