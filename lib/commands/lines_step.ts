@@ -5,7 +5,9 @@ import {
   type FailedRun,
   findLines,
   lackOfObserver,
+  linesIn,
 } from "../lines/find_lines.ts";
+import type { ObservedRun } from "../lines/observed_run.ts";
 import type { Machine } from "../process/machine.ts";
 import type { FoundLines } from "../report/evidence/told_run.ts";
 import { REPEAT_FILE } from "../report/store/messages_file.ts";
@@ -29,7 +31,9 @@ import { USUAL_PACE } from "./test_options.ts";
 const PROGRESS_MS = 100;
 
 /** The parts of that step in which the commands differ. */
-export interface Repeater extends Pick<FailedRun, "grade"> {
+export interface Repeater extends Pick<FailedRun, "grade" | "holdMs"> {
+  /** The observed run, if the simulator has played it already. */
+  observed?: ObservedRun | undefined;
   /** The arguments of `gyre` that repeat the run and show its lines, for a shell. */
   args: string;
   /** Whether Ctrl-C ends a watch, and not just this step. */
@@ -52,7 +56,8 @@ export async function linesStep(
   { isPrinted, signal }: RunContext,
 ): Promise<Pick<TaskResult<never>, "telling" | "forLines">> {
   const { options: { bin, named }, stored, frame: { opening } } = test;
-  const needsLines = named && !signal.aborted && stored.diagnosis.needsLines;
+  const needsLines = (named || repeater.observed) && !signal.aborted &&
+    stored.diagnosis.needsLines;
   if (isPrinted) {
     const finish = (context: RunContext) =>
       needsLines
@@ -60,7 +65,8 @@ export async function linesStep(
         : Promise.resolve({ story: storyOf(test, stored) });
     return { telling: { opening, finish } };
   }
-  return needsLines && !await lackOfObserver(bin, sourceAt(named.bin))
+  return needsLines &&
+      !(named && await lackOfObserver(bin, sourceAt(named.bin)))
     ? { forLines: repeater.args }
     : {};
 }
@@ -68,33 +74,15 @@ export async function linesStep(
 async function addLines(
   directory: string,
   test: EndedTest,
-  { play, grade, jsonWith, isWatched }: Repeater,
-  { signal, progress, note }: RunContext,
+  repeater: Repeater,
+  context: RunContext,
 ): Promise<Finished> {
-  const { options, result, stored: summary } = test;
-  let describe = () => "starting";
-  const skip = isWatched ? "" : " (Ctrl-C skips this)";
-  const timer = setInterval(
-    () => progress(`Looking for your lines${skip}: ${describe()}`),
-    PROGRESS_MS,
-  );
-  const found = await findLines({
-    options: { ...options, pace: options.pace ?? USUAL_PACE },
-    result,
-    summary,
-    source: sourceAt(options.named!.bin),
-    grade,
-    play: (options, machine, stop) =>
-      play(options, machine, (repeat) => {
-        describe = () => progressText(repeat.progress, options.timeLimitMs);
-        stop.onabort = () => repeat.abandon("interrupted");
-        if (stop.aborted) repeat.abandon("interrupted");
-      }),
-  }, (source) => {
-    describe = () => `building ${source.typed}`;
-    return build(source, "lines", () => {});
-  }, signal);
-  clearInterval(timer);
+  const { result, stored: summary } = test;
+  const { observed, grade, jsonWith } = repeater;
+  const { signal, note } = context;
+  const found = observed
+    ? linesIn({ result, summary, grade }, observed)
+    : await repeatProgram(test, repeater, context);
   const text = textOf(test, summary, found);
   const stored = { ...summary, text, lines: found.lines };
   let { lead } = test;
@@ -108,6 +96,45 @@ async function addLines(
     note(`The lines can't be stored: ${(error as Error).message}`);
   }
   return { story: storyOf(test, summary, found), json: jsonWith(stored), lead };
+}
+
+async function repeatProgram(
+  { options, result, stored: summary }: EndedTest,
+  { play, grade, holdMs, isWatched }: Repeater,
+  { signal, progress, note }: RunContext,
+): Promise<FoundLines> {
+  let describe = () => "starting";
+  const skip = isWatched ? "" : " (Ctrl-C skips this)";
+  const timer = setInterval(
+    () => progress(`Looking for your lines${skip}: ${describe()}`),
+    PROGRESS_MS,
+  );
+  const found = await findLines({
+    options: { ...options, pace: options.pace ?? USUAL_PACE },
+    result,
+    summary,
+    source: sourceAt(options.named!.bin),
+    grade,
+    holdMs,
+    announce(ms, attempts) {
+      const times = attempts > 1 ? `, up to ${attempts} times` : "";
+      const seconds = Math.ceil(ms / 1000);
+      note(
+        `To find your lines, Gyre repeats the run in real time: about ${seconds} s${times}${skip}.`,
+      );
+    },
+    play: (options, machine, stop) =>
+      play(options, machine, (repeat) => {
+        describe = () => progressText(repeat.progress, options.timeLimitMs);
+        stop.onabort = () => repeat.abandon("interrupted");
+        if (stop.aborted) repeat.abandon("interrupted");
+      }),
+  }, (source) => {
+    describe = () => `building ${source.typed}`;
+    return build(source, "lines", () => {});
+  }, signal);
+  clearInterval(timer);
+  return found;
 }
 
 /** Points the suggested commands to the repeat, if the story is about that. */

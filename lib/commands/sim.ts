@@ -7,6 +7,7 @@ import { prepareNode } from "../search/nodes/prepare.ts";
 import type { Task as NodeTask } from "../search/nodes/tasks.ts";
 import type { ScriptedRun } from "../search/programs/draw_run.ts";
 import { playRun } from "../search/programs/play_run.ts";
+import { holdsOf } from "../search/real_time/runs.ts";
 import { type RunRecord, SHORT_GRADING } from "../search/record.ts";
 import { Search, type SearchResult } from "../search/search.ts";
 import { WorkerError } from "../search/watched_worker.ts";
@@ -21,6 +22,7 @@ import { linesStep, type Repeater } from "./lines_step.ts";
 import { argumentsWith, needsBin, SIM, type SimRequest } from "./sim/flags.ts";
 import { nodeSearchOf } from "./sim/node_options.ts";
 import { forProgram, type Prepared } from "./sim/program_search.ts";
+import { USUAL_PACE } from "./test_options.ts";
 import { typedCommand } from "./typed_command.ts";
 
 /**
@@ -135,11 +137,12 @@ async function search(
     const result = await search.run();
     const { record } = search;
     if (record === undefined) return result;
-    const repeater = repeaterOf(
-      record,
-      result,
-      commandWith(record.flags, "sim"),
-    );
+    const repeater = {
+      ...repeaterOf(record, result, commandWith(record.flags, "sim")),
+      observed: record.test.stored.diagnosis.needsLines && !signal.aborted
+        ? await engine.observe?.(record.run)
+        : undefined,
+    };
     return {
       ...result,
       ...await linesStep(
@@ -172,12 +175,13 @@ function progressOf({ progress, note }: RunContext): (text: string) => void {
 }
 
 function repeaterOf(
-  { test, demands }: RunRecord,
+  { test, run: { demands } }: RunRecord,
   { json, lines, headline = 0 }: SearchResult,
   args: string,
 ): Repeater {
   return {
     args,
+    holdMs: holdsOf({ ...test.options as ScriptedRun, pace: USUAL_PACE }),
     play: async (options, machine, watch) =>
       (await playRun(options as ScriptedRun, demands, machine, watch)).result,
     grade: (repeat) => diagnose(repeat, test.options, SHORT_GRADING, 0),

@@ -35,10 +35,9 @@ export interface Case extends Subject {
 }
 
 export function caseOf(result: TestResult): Case {
-  const { history, messages, messageCount, faults: [fault] } = result;
-  const isTruncated = messages.length < messageCount;
+  const { history, faults: [fault] } = result;
   const problems = problemsOf(result);
-  const subject = subjectOf(tableOf(result), problems, isTruncated);
+  const subject = subjectIn(result);
   const causes = causesOf(result, subject);
   const isOutweighed = fault || exitOf(result);
   const related = causes.filter(({ kind, isUnrelated }) =>
@@ -54,9 +53,23 @@ export function caseOf(result: TestResult): Case {
   const operations = entriesOf(history, numbers);
   const run = { ...subject, problem, operations };
   const isExplained = result.outcome === "valid" || isOutweighed ||
-    main && ALL_RULES[main.kind].label === "Cause" && !main.isFact;
+    main && isProven(main);
   const trail = isExplained ? NO_TRAIL : trailOf(run);
   return { ...run, result, causes, main, trail };
+}
+
+/** Returns the kind of the cause that a run's messages prove. A smaller run must still show it. */
+export function provenCause(result: TestResult): AnyCause["kind"] | undefined {
+  return causesOf(result, subjectIn(result)).find(isProven)?.kind;
+}
+
+function isProven({ kind, isFact }: AnyCause): boolean {
+  return ALL_RULES[kind].label === "Cause" && !isFact;
+}
+
+function subjectIn(result: TestResult): Subject {
+  const isTruncated = result.messages.length < result.messageCount;
+  return subjectOf(tableOf(result), problemsOf(result), isTruncated);
 }
 
 function causesOf(result: TestResult, subject: Subject): AnyCause[] {

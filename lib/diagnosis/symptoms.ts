@@ -1,6 +1,9 @@
 /** Decides which lines a failure needs, and whether a repeat has failed in the same way. */
 import type { FindingKind } from "../checkers/facts.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
+import type { TestResult } from "../runner/result.ts";
+import type { Stacks } from "../runner/threads/stacks.ts";
+import { RUNTIMES } from "../runtimes/runtimes.ts";
 import { exitOf } from "./analysis/node_error.ts";
 import { natureOf, problemsOf, silentNode } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
@@ -31,6 +34,8 @@ export interface Symptoms {
   keepsCallback?: boolean;
   /** The node that has stopped answering. */
   silent?: string;
+  /** Whether a thread of that node waits for a lock. */
+  waitsForLock?: boolean;
   /** Whether a value has spread too slowly. */
   isSlow?: boolean;
 }
@@ -61,7 +66,12 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
   const silent = summary.stuck?.nodes[0] ?? silentNode(result);
   // Other causes mean that the node did reply, but in the wrong way.
   if (silent && code === "stuck") {
-    return { key: "silence", silent: looping ?? silent, isOmission: !looping };
+    return {
+      key: "silence",
+      silent: looping ?? silent,
+      isOmission: !looping,
+      waitsForLock: !looping && lockWaitsOf(result, silent) !== undefined,
+    };
   }
   if (!problem.check || problem.kind === "unchecked") return undefined;
   const isOmission = !silent && code !== "senders" &&
@@ -87,18 +97,35 @@ export function areAlike(one: Symptoms, other: Symptoms): boolean {
     other.key === one.unexplainedKey;
 }
 
+/** Returns the stacks of a node if one of its threads waits for a lock. */
+export function lockWaitsOf(
+  { stacks = [] }: TestResult,
+  node: string | undefined,
+): Stacks | undefined {
+  return stacks.find((one) =>
+    one.node === node && one.waits.some(({ isLock }) => isLock)
+  );
+}
+
 /** Whether a verdict already has the lines of a crash, a race, a deadlock or a loop. */
 export function hasLines(
   { result, problem }: Case,
-  { silent }: Symptoms,
+  { silent, waitsForLock }: Symptoms,
 ): boolean {
   const { threadSwitch, threadError, looping, stacks = [] } = result;
-  const isShown = stacks.some(({ node, waits, threads, running = threads }) =>
-    node === silent &&
-    (node === looping ? running.length > 0 : waits.some(({ isLock }) => isLock))
-  );
+  const locked = lockWaitsOf(result, silent);
+  const mayFindHolder = waitsForLock &&
+    RUNTIMES.some(({ stacks, observer }) =>
+      stacks?.unit === locked!.unit && observer?.findsLocks
+    );
+  const isShown = silent === looping
+    ? stacks.some(({ node, threads, running = threads }) =>
+      node === looping && running.length > 0
+    )
+    : locked !== undefined && !mayFindHolder;
   return isShown || threadSwitch?.place !== undefined ||
-    silent !== undefined && silent === threadError?.node ||
+    silent !== undefined && silent === threadError?.node &&
+      !!threadError.stack?.length ||
     problem.kind === "data-race" ||
     // Gyre itself ends a node that loops.
     exitOf(result) !== undefined && looping === undefined;

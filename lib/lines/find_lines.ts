@@ -1,6 +1,6 @@
-/** Repeats a failed run to find the lines of the user's code behind it. That takes at most two runs and one build. */
+/** Repeats a failed run to find the lines of the user's code behind it. In virtual time, that takes at most two runs and one build. */
 import { readFileSync } from "node:fs";
-import type { Lack } from "../diagnosis/analysis/source_lines.ts";
+import type { Lack, SourceLines } from "../diagnosis/analysis/source_lines.ts";
 import { FLOOD_RULES } from "../diagnosis/causes/floods.ts";
 import type { Diagnosed } from "../diagnosis/diagnose.ts";
 import { isBetweenNodes } from "../diagnosis/messages/message.ts";
@@ -21,21 +21,34 @@ import {
   UnbuiltProgram,
 } from "../runtimes/shared/toolchain.ts";
 import { neverRan } from "./never_ran.ts";
-import { observedRun } from "./observed_run.ts";
+import { type ObservedRun, observedRun, type Subject } from "./observed_run.ts";
 import { type Places, placesOf, quoter, type Repeat } from "./places.ts";
 import { matchMessages } from "./same_run.ts";
+import { openRequests } from "./waiting_senders.ts";
 
 /** A repeat may take this many times as long as the failed run, or else this many ms. */
 const TIME_LIMIT = { factor: 5, leastMs: 60_000 };
+/** In real time, a failure may not come again. So a short run gets several attempts within this time, in ms. */
+const ATTEMPTS = { most: 4, withinMs: 12_000 };
 /** The names of programs that start a node in any language. */
 const SHELL = /^((ba|da|z|k)?sh|env|busybox)$/;
 
+const NO_LINES: SourceLines = {
+  sent: [],
+  frequent: [],
+  neverRan: [],
+  stuck: [],
+};
+
 export interface FailedRun {
-  /** The options of a repeat in virtual time. */
+  /** The options of a repeat in virtual time. One in real time leaves out the `pace`. */
   options: TestOptions;
   result: TestResult;
   summary: Diagnosed;
   source: Source | undefined;
+  holdMs?: Subject["holdMs"];
+  /** Called before repeats in real time, with the duration of one in ms, and their largest number. */
+  announce?(ms: number, attempts: number): void;
   /** Plays the run again, until it ends or the signal aborts. */
   play(
     options: TestOptions,
@@ -66,7 +79,7 @@ export async function lackOfObserver(
   if (!source && runtimes.every(needsBuild)) return { kind: "source" };
   if (isWebAssembly(bin) || source?.compiler.wasmCommand) return undefined;
   const lack = await lackOfNative();
-  if (lack === undefined) return undefined;
+  if (lack === undefined || runtimes.some(isPortable)) return undefined;
   return runtimes.every(({ compiler }) => compiler?.wasmCommand)
     ? { kind: "source" }
     : { kind: "virtual-time", reason: lack.reason };
@@ -83,21 +96,33 @@ export async function findLines(
   signal: AbortSignal,
 ): Promise<FoundLines> {
   const { options, source } = failed;
-  let found: FoundLines = {
-    lines: { sent: [], frequent: [], neverRan: [], stuck: [] },
-  };
+  let found: FoundLines = { lines: NO_LINES };
+  let isRealTime: true | undefined;
   try {
     const lack = await lackOfObserver(options.bin, source);
     if (lack) throw new NoLines(lack);
     const runtimes = runtimesOf(options.bin, source);
     const canRun = isWebAssembly(options.bin) || !await lackOfNative();
-    const buildsFirst = source && (!canRun || runtimes.some(needsBuild));
-    const first = await repeat(
-      failed,
-      buildsFirst ? await build(source) : options.bin,
-      signal,
-    );
+    const { waitsForLock } = failed.summary.diagnosis.symptoms!;
+    if (waitsForLock && !source) throw new NoLines({ kind: "source" });
+    const buildsFirst = source &&
+      (!canRun || waitsForLock || runtimes.some(needsBuild));
+    isRealTime = !canRun && !source || undefined;
+    const first = isRealTime
+      ? await repeatInRealTime(failed, signal)
+      : await repeat(
+        failed,
+        { ...options, bin: buildsFirst ? await build(source) : options.bin },
+        signal,
+      );
     const places = placesOf(first);
+    if (waitsForLock) {
+      // The failed run has shown the lines that wait.
+      const { unreleased } = places.lines;
+      places.lines = { ...NO_LINES, unreleased };
+      return inFailedRun(failed, first, places);
+    }
+    places.lines.isRealTime = isRealTime;
     found = inFailedRun(failed, first, places);
     const { isOmission, keepsCallback } = first.diagnosis.symptoms!;
     // A block must be tied to a function or a message of the story.
@@ -106,7 +131,7 @@ export async function findLines(
     if (!isOmission || !isTied) return found;
 
     const counted = source && !buildsFirst
-      ? await repeat(failed, await build(source), signal)
+      ? await repeat(failed, { ...options, bin: await build(source) }, signal)
       : first;
     const all = counted === first ? places : placesOf(counted);
     const blocks = neverRan(counted, options, {
@@ -131,35 +156,85 @@ export async function findLines(
     // The other build may have run differently, so all lines come from its run.
     return inFailedRun(failed, counted, all);
   } catch (error) {
-    return { ...found, lines: { ...found.lines, lack: lackAfter(error) } };
+    const lack = lackAfter(error);
+    return { ...found, lines: { ...found.lines, isRealTime, lack } };
+  }
+}
+
+/** Returns the lines of a simulation, which was observed in a second run of its seed. */
+export function linesIn(
+  failed: Pick<FailedRun, "result" | "summary" | "grade">,
+  run: ObservedRun,
+): FoundLines {
+  try {
+    const repeat = graded(failed, run);
+    return inFailedRun(failed, repeat, placesOf(repeat));
+  } catch (error) {
+    return { lines: { ...NO_LINES, lack: lackAfter(error) } };
+  }
+}
+
+/** @throws {NoLines} */
+async function repeatInRealTime(
+  failed: FailedRun,
+  signal: AbortSignal,
+): Promise<Repeat> {
+  const { options, result: { elapsedMs }, summary } = failed;
+  const attempts = Math.max(
+    1,
+    Math.min(ATTEMPTS.most, Math.floor(ATTEMPTS.withinMs / elapsedMs)),
+  );
+  failed.announce?.(elapsedMs, attempts);
+  for (let left = attempts - 1;; left--) {
+    try {
+      const run = await repeat(failed, { ...options, pace: undefined }, signal);
+      if (run.diagnosis.cause || !summary.diagnosis.cause) return run;
+      throw new NoLines({ kind: "no-cause" });
+    } catch (error) {
+      const mayRecur = ["passed", "other-failure", "no-cause"]
+        .includes(lackAfter(error).kind);
+      if (left === 0 || !mayRecur) throw error;
+    }
   }
 }
 
 /** @throws {NoLines} The repeat did not fail in the same way. */
 async function repeat(
-  { options, summary, source, play, grade }: FailedRun,
-  bin: string,
+  failed: FailedRun,
+  options: TestOptions,
   interruption: AbortSignal,
 ): Promise<Repeat> {
+  const { result, summary, source, holdMs, play } = failed;
   const timeout = AbortSignal.timeout(
     Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * summary.durationMs),
   );
-  const signal = AbortSignal.any([interruption, timeout]);
-  const expected = summary.diagnosis.symptoms!;
-  const { silent, isOmission = false } = expected;
-  const run = await observedRun(
-    { ...options, bin },
-    {
-      source,
-      runtimes: runtimesOf(bin, source),
-      needsCounts: isOmission,
-      isStuck: silent !== undefined,
-    },
-    (options, machine) => play(options, machine, signal),
-  );
+  const unobserved = new AbortController();
+  const signal = AbortSignal.any([interruption, timeout, unobserved.signal]);
+  const { silent, isOmission = false } = summary.diagnosis.symptoms!;
+  const isStuck = silent !== undefined;
+  const run = await observedRun(options, {
+    source,
+    runtimes: runtimesOf(options.bin, source),
+    // In real time, Python tells a loop by the number of lines that run.
+    needsCounts: isOmission || isStuck && !options.pace,
+    isStuck,
+    mayWait: isStuck || openRequests(result, summary.diagnosis).length > 0,
+    holdMs,
+    onUnobserved: () => unobserved.abort(),
+  }, (options, machine) => play(options, machine, signal));
+  if (interruption.aborted) throw new NoLines({ kind: "interrupted" });
   if (signal.aborted) {
-    throw new NoLines({ kind: interruption.aborted ? "interrupted" : "slow" });
+    throw new NoLines({ kind: timeout.aborted ? "slow" : "no-report" });
   }
+  return graded(failed, run);
+}
+
+/** @throws {NoLines} The repeat did not fail in the same way. */
+function graded(
+  { summary, grade }: Pick<FailedRun, "summary" | "grade">,
+  run: ObservedRun,
+): Repeat {
+  const expected = summary.diagnosis.symptoms!;
   const { diagnosis } = grade(run.result);
   const { symptoms } = diagnosis;
   // In real time, a flood ends in all kinds of failures, but virtual time stops it early.
@@ -187,6 +262,9 @@ async function repeat(
 /** Returns the places that a repeat's story names. */
 function blamedIn({ result }: Repeat, { lines, shared }: Places): Place[] {
   const { sent, stuck, frequent } = lines;
+  // A sender that still waits explains why nothing else has happened.
+  const waiting = stuck.filter((one) => one.sent !== undefined);
+  if (waiting.length > 0) return waiting.flatMap(({ stack }) => stack);
   return [
     ...[...sent, ...stuck, ...frequent.slice(0, 1)].flatMap(({ stack }) =>
       stack
@@ -211,7 +289,7 @@ function typesIn({ result, diagnosis }: Repeat): string[] {
  * @throws {NoLines} Only the failed run proves a cause.
  */
 function inFailedRun(
-  failed: FailedRun,
+  failed: Pick<FailedRun, "result" | "summary">,
   { result, diagnosis }: Repeat,
   { lines, senders }: Places,
 ): FoundLines {
@@ -220,8 +298,16 @@ function inFailedRun(
     if (failed.summary.diagnosis.cause && !diagnosis.cause) {
       throw new NoLines({ kind: "no-cause" });
     }
-    const { sent, frequent, stuck, neverRan } = lines;
-    if ([sent, frequent, stuck, neverRan].flat().length === 0) return { lines };
+    const { sent, frequent, stuck, neverRan, uncaught, unreleased } = lines;
+    const all = [
+      sent,
+      frequent,
+      stuck,
+      neverRan,
+      uncaught ?? [],
+      unreleased ?? [],
+    ];
+    if (all.flat().length === 0) return { lines };
     const other = { result, diagnosis };
     return { lines: { ...lines, fromOtherRun: "all" }, senders, other };
   }
@@ -244,6 +330,10 @@ function lackAfter(error: unknown): Lack {
   const text = isBuild ? error.output : (error as Error).message;
   const reason = text.split("\n").find((line) => !line.startsWith("#")) ?? "";
   return { kind: isBuild ? "build" : "error", reason };
+}
+
+function isPortable({ observer }: Runtime): boolean {
+  return observer!.isPortable === true;
 }
 
 /** Whether a runtime's observer must be built into the program. */

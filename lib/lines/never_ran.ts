@@ -5,11 +5,10 @@ import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Observer } from "../runtimes/runtime.ts";
 import type { Place } from "../runtimes/shared/place.ts";
-import { RUNTIMES } from "../runtimes/runtimes.ts";
 import { textOf } from "../runtimes/shared/folders.ts";
 import type { LineCounts } from "../runtimes/shared/observer.ts";
 import { groupBy } from "../util/group_by.ts";
-import type { ObservedRun } from "./observed_run.ts";
+import { type ObservedRun, observerOf } from "./observed_run.ts";
 import { Outline } from "./outline.ts";
 
 const MAX_BLOCKS = 3;
@@ -55,8 +54,7 @@ export function neverRan(
   if (reports.length === 0 || !reports.every((one) => one?.counts)) {
     return undefined;
   }
-  const observer = RUNTIMES.find(({ name }) => name === reports[0]!.runtime)!
-    .observer!;
+  const observer = observerOf(processes[0]!);
   const foreign = foreignWords(options, result);
   const outlineOf = (file: string) =>
     new Outline(textOf(file), observer.functionStart);

@@ -5,21 +5,25 @@ import type {
   SentBy,
   SourceLines,
   StuckAt,
+  Uncaught,
 } from "../diagnosis/analysis/source_lines.ts";
 import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { hasLine } from "../diagnosis/selection.ts";
-import { labelOf } from "../diagnosis/messages/message.ts";
+import { isClient, labelOf } from "../diagnosis/messages/message.ts";
 import { sourceLine } from "../report/text/source_line.ts";
 import { tableOf } from "../runner/trace.ts";
 import { textOf } from "../runtimes/shared/folders.ts";
 import type { Stack } from "../runtimes/shared/observer.ts";
 import type { Place } from "../runtimes/shared/place.ts";
-import type { ObservedRun } from "./observed_run.ts";
+import { lastProcess, type ObservedRun } from "./observed_run.ts";
 import { Outline } from "./outline.ts";
-import { keyOf, SenderIndex } from "./senders.ts";
+import { handlerOf, keyOf, SenderIndex } from "./senders.ts";
+import { openRequests, waitingSender } from "./waiting_senders.ts";
 
 /** A line with a smaller share of the messages is not worth counting. */
 const MIN_SHARE = 0.02;
+/** The number of unanswered requests whose senders are looked for. */
+const MAX_OPEN = 2;
 
 export interface Repeat extends ObservedRun {
   diagnosis: Diagnosis;
@@ -60,6 +64,14 @@ export function placesOf(run: Repeat): Places {
         index.isShared(stack[0]!),
     );
   sent.sort((a, b) => rank(a) - rank(b));
+  const waiting = openRequests(run.result, run.diagnosis).slice(0, MAX_OPEN)
+    .flatMap((request) => waitingSender(run, index, request) ?? []);
+  const stuck = [
+    ...isFlood ? [] : waiting,
+    ...silent ? stuckAt(run, silent) : [],
+    ...silentHandler(run),
+  ];
+  const uncaught = uncaughtIn(run);
   const { stacks, byMessage } = index.all();
   return {
     lines: {
@@ -67,7 +79,9 @@ export function placesOf(run: Repeat): Places {
       frequent: isFlood
         ? index.frequent().filter(({ share }) => share >= MIN_SHARE).map(quoted)
         : [],
-      stuck: silent ? distinct(stuckAt(run, silent)).map(quoted) : [],
+      stuck: distinct(stuck).map(quoted),
+      uncaught: uncaught && quoted(uncaught),
+      unreleased: silent ? unreleasedBy(run, silent)?.map(quoted) : undefined,
       neverRan: [],
     },
     senders: { stacks: stacks.map((stack) => stack.map(quote)), byMessage },
@@ -103,18 +117,54 @@ function quoteAt(
   return { code: sourceLine(file, firstLine, line), firstLine };
 }
 
-function stuckAt({ result, processes }: ObservedRun, node: string): StuckAt[] {
-  const { running, waiting = [] } =
-    processes.findLast((one) => one.node === node)?.report ?? {};
-  const isRunning = result.looping === node;
+function stuckAt(run: ObservedRun, node: string): StuckAt[] {
+  const { result } = run;
+  const { running, waiting = [] } = lastProcess(run, node)?.report ?? {};
   // A runtime that is observed from outside has printed its own stacks.
-  const printed = result.stacks?.find((one) => one.node === node)?.running;
-  const stacks = isRunning && (running ? [running] : printed);
-  return (stacks || waiting).map((stack) => ({
+  const printed = result.looping === node
+    ? result.stacks?.find((one) => one.node === node)?.running
+    : undefined;
+  const stacks = running ? [running] : printed;
+  return (stacks ?? waiting).map((stack) => ({
     node,
-    isRunning: Boolean(stacks),
+    isRunning: stacks !== undefined,
     stack,
   }));
+}
+
+/** Returns the handler of the story's first request that has arrived and got no reply. */
+function silentHandler(run: Repeat): StuckAt[] {
+  return run.diagnosis.marks.flatMap(({ m }) => {
+    const { src, dest: node, body, reply, arrivals } = tableOf(run.result).at(
+      m,
+    )!;
+    const process = lastProcess(run, node);
+    const stack = process && isClient(src) && arrivals > 0 &&
+      reply === undefined && handlerOf(process, body.type);
+    return stack ? { node, isRunning: false, stack, handles: body.type } : [];
+  }).slice(0, 1);
+}
+
+/** Returns an uncaught error with a line. One of the blamed node comes first. */
+function uncaughtIn(
+  { result, processes, diagnosis }: Repeat,
+): Uncaught | undefined {
+  const errors = [
+    ...[result.threadError ?? []].flat(),
+    ...processes.flatMap(({ node, report }) =>
+      (report?.uncaught ?? []).map((error) => ({ ...error, node }))
+    ),
+  ].map(({ node, text, stack = [] }) => ({ node, text, stack }))
+    .filter(({ stack }) => stack.length > 0);
+  return errors.find(({ node }) => node === diagnosis.blame?.node) ?? errors[0];
+}
+
+function unreleasedBy(
+  run: ObservedRun,
+  node: string,
+): SourceLines["unreleased"] {
+  return lastProcess(run, node)?.report?.unreleased
+    ?.map((place) => ({ node, stack: [place] }));
 }
 
 /** Removes the calls with which an earlier item's stack starts, too, and then the items without any. */

@@ -5,10 +5,11 @@ import type {
 } from "../diagnosis/analysis/source_lines.ts";
 import { isInternal, labelOf } from "../diagnosis/messages/message.ts";
 import { type Fault, MAX_SHOWN, type SentMessage } from "../runner/network.ts";
+import { tableOf } from "../runner/trace.ts";
 import type { Report, Stack } from "../runtimes/shared/observer.ts";
 import type { Place } from "../runtimes/shared/place.ts";
 import { groupBy } from "../util/group_by.ts";
-import type { ObservedRun } from "./observed_run.ts";
+import type { ObservedProcess, ObservedRun } from "./observed_run.ts";
 
 /** Programs often answer `init` in their main loop, before their usual way of sending exists. */
 const FIRST_TYPE = "init_ok";
@@ -17,6 +18,14 @@ const COUNTED_CALLS = 2;
 
 export function keyOf(...places: readonly Place[]): string {
   return places.map(({ file, line }) => `${file}:${line}`).join("\n");
+}
+
+/** Returns the line that has given Gyre's library the handler of a type. */
+export function handlerOf(
+  { report }: ObservedProcess,
+  type: unknown,
+): Stack | undefined {
+  return report?.handlers?.find(([handled]) => handled === type)?.[1];
 }
 
 export class SenderIndex {
@@ -42,8 +51,16 @@ export class SenderIndex {
     this.#stacks = printed.map(({ process, text }) =>
       written.get(process)?.get(text)?.pop()
     );
-    for (const { printed: at, line } of this.#messages) {
-      if (at !== undefined) this.#types[at] = labelOf(JSON.parse(line).body);
+    const table = tableOf(result);
+    for (const [m, { printed: at }] of this.#messages.entries()) {
+      if (at === undefined) continue;
+      const { body, request } = table.at(m)!;
+      this.#types[at] = labelOf(body);
+      // Gyre's library sends the reply that a handler has returned.
+      if (request === undefined || this.#stacks[at]?.length) continue;
+      this.#stacks[at] =
+        handlerOf(printed[at]!.process, table.at(request)!.body.type) ??
+          this.#stacks[at];
     }
     const kept = this.#messages.flatMap(({ printed }) => printed ?? []);
     const rejected = result.faults.slice(0, 1).map((fault) =>
@@ -181,7 +198,8 @@ export class SenderIndex {
   }
 
   #typesOf(place: Place): ReadonlySet<string | undefined> {
-    return this.#typesAt.get(keyOf(place)) ?? new Set();
+    // A handler belongs to one type of request, even if some of its replies are errors.
+    return !place.isHandler && this.#typesAt.get(keyOf(place)) || new Set();
   }
 }
 

@@ -8,6 +8,7 @@ import type {
   RpcOptions,
 } from "./call_options.ts";
 import { retry } from "./retry.ts";
+import { startedHere } from "./watcher.ts";
 
 /** Maelstrom's key-value stores. */
 export type KvService = "lin-kv" | "seq-kv" | "lww-kv";
@@ -81,7 +82,7 @@ export class Kv<V = unknown> {
    * @throws {RpcError} The key does not exist (code 20), or the read failed.
    */
   async read(key: Key, options: ReadOptions = {}): Promise<V> {
-    const { sync = false, ...limits } = options;
+    const { sync = false, ...limits } = startedHere(options);
     if (sync) await this.#catchUp(limits);
     const { value } = await this.#ask<{ value: V }>(
       { type: "read", key },
@@ -206,7 +207,7 @@ export class Kv<V = unknown> {
       }
       return to;
     }, {
-      ...options,
+      ...startedHere(options),
       retryIf: (error, byDefault) =>
         thrown?.error !== error && retryIf(error, byDefault),
     });

@@ -14,6 +14,8 @@ export interface LogFacts {
   type?: string;
   /** The field of the reply that is a promise. */
   field?: string | undefined;
+  /** The line of the user's code that an error comes from, such as "file:///home/me/node.ts:7:11". */
+  place?: string;
   /** The number of RPCs. */
   count?: number;
 }

@@ -55,6 +55,7 @@ import { Sender } from "./sender.ts";
 import type { NodeStats } from "./stats.ts";
 import { Timers } from "./timers.ts";
 import { setWarningLog, warnOfWallClock } from "./wall_clock.ts";
+import { reportToWatcher } from "./watcher.ts";
 
 /**
  * A Maelstrom node: answers requests with its handlers, and sends messages and
@@ -146,6 +147,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
     this.#handlers = new Handlers(this.#replier, options.maxRunning);
     this.#rpcs = new Rpcs(parts, options);
     this.#timers = new Timers(clock, log);
+    reportToWatcher(this.#handlers, this.#rpcs, this.#timers);
     this.#startedAt = clock.now();
     identities.set(this, this.#identity);
     setWarningLog(this, (text) => log.write("warn", text));

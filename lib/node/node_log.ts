@@ -49,7 +49,9 @@ export class NodeLog {
   ): void {
     this.#failures++;
     const text = `${what} failed: ${describe(error)}`;
-    this.writeWithFacts(facts, "error", text, ...errorLocation(error));
+    const [place] = errorLocation(error);
+    if (place) this.writeWithFacts({ ...facts, place }, "error", text, place);
+    else this.writeWithFacts(facts, "error", text);
     const stack = stackOf(error);
     if (stack) this.write("debug", stack);
   }

@@ -302,6 +302,8 @@ export interface StackFormat {
    * @param isDeadlocked Whether the runtime has reported a deadlock.
    */
   waitOf(lines: readonly string[], isDeadlocked: boolean): Wait | undefined;
+  /** Whether a thread waits for another one, and not for time or input. */
+  isParked?(lines: readonly string[]): boolean;
   /** Selects the threads that may be in an endless loop, given the lines of each. */
   running?(threads: readonly string[][]): string[][];
   /** Whether threads are missing in a dump. */
@@ -355,6 +357,10 @@ export interface Probe {
 export interface Observer extends Pick<Probe, "install" | "wrap"> {
   /** On this signal, it writes its report and ends the process. */
   signal?: "SIGABRT" | "SIGQUIT" | "SIGURG";
+  /** Whether it also works in real time, on all systems. */
+  isPortable?: boolean;
+  /** Whether its reports have the locks that were never released. */
+  findsLocks?: boolean;
   /** Returns `undefined` if the program's tables have an unknown format. */
   reader?(memory: Memory): MemoryReader | undefined;
   /**
@@ -383,8 +389,11 @@ export interface NodeCommand {
 export interface ProbedProgram extends NodeCommand {
   /** The source that it was built from. */
   readonly source: Source | undefined;
-  /** Whether a node has stopped answering. Only then does an observer need to report waits and loops. */
+  /** Whether a node has stopped answering. Only then does an observer need to report loops. */
   readonly isStuck?: boolean;
+  /** Whether a node may still wait for a reply. Only then does an observer need to report waits. */
+  readonly mayWait?: boolean;
+  readonly isRealTime?: boolean;
 }
 
 /** The line that has allocated memory. Some runtimes know a function, a class or a variable instead. */

@@ -1,6 +1,7 @@
 /** Judges short runs. Some of Maelstrom's checks need a long one, and some bugs need a long one to fail them. */
 import { problem } from "../checkers/finding.ts";
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
+import { provenCause } from "../diagnosis/case.ts";
 import { raceText } from "../diagnosis/words/thread_lines.ts";
 import type { TestResult } from "../runner/result.ts";
 
@@ -104,4 +105,14 @@ export function failureKind(result: TestResult): string | undefined {
   const finding = findings.find(({ outcome }) => outcome === "fail");
   if (finding) return `${finding.check}/${finding.kind}`;
   return history.length === 0 ? "set-up" : "crash";
+}
+
+/** Returns a test for the runs that may take a failure's place: they fail in the same way, and keep its cause. */
+export function shrinksFrom(
+  found: TestResult,
+): (smaller: TestResult) => boolean {
+  const [kind, cause] = [failureKind(found), provenCause(found)];
+  return (smaller) =>
+    failureKind(smaller) === kind &&
+    (cause === undefined || provenCause(smaller) === cause);
 }

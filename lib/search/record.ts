@@ -37,7 +37,7 @@ export interface SearchFacts
 /** A run that is ready to be stored. Its verdict can be printed even if `save` fails. */
 export interface RunRecord extends Pick<SearchFacts, "flags"> {
   test: EndedTest;
-  demands: Played["demands"];
+  run: Played;
   /** @param parent The directory that contains `store`. */
   save(parent: string): Promise<StoredResults & Store>;
 }
@@ -68,7 +68,7 @@ export function recordOf(
   return {
     flags: facts.flags,
     test,
-    demands: run.demands,
+    run,
     async save(parent) {
       const store = createStore(options.workload, parent);
       writeLogs(store.directory, run);

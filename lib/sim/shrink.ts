@@ -33,6 +33,8 @@ export interface ShrinkOptions {
    * @default {Infinity}
    */
   maxMs?: number;
+  /** Gets the options of each smaller simulation in which the same check fails. It is kept only if this resolves with `true`. */
+  accepts?: (options: SimulationOptions) => Promise<boolean>;
   /** Called after each simulation with the smallest one so far. */
   onRun?: (best: ShrunkSoFar) => void;
 }
@@ -205,7 +207,8 @@ class Shrinker {
     this.runs++;
     const options = { ...this.best.options, ...change };
     const result = await new Simulation(options).run();
-    const isSmaller = byImportance(result)[0]?.check === this.#check;
+    const isSmaller = byImportance(result)[0]?.check === this.#check &&
+      (await this.#limits.accepts?.(options) ?? true);
     if (isSmaller) this.best = { options, result };
     this.#limits.onRun?.({ ...this.best, runs: this.runs });
     return isSmaller;

@@ -81,10 +81,20 @@ let library: string | undefined;
 export function errorLocation(error: unknown): [place?: string] {
   library ??= (placesIn(new Error())[0] ?? "")
     .replace(/(util\/guard\.\w+)?:\d+:\d+$/, "");
-  const place = placesIn(error).find((one) =>
+  const place = [error, causeOf(error)].flatMap(placesIn).find((one) =>
     !one.startsWith(library!) && !PACKAGE.test(one)
   );
   return place === undefined ? [] : [place];
+}
+
+/** `retry` and the key-value stores wrap the error of an RPC, at most twice. */
+function causeOf(error: unknown): unknown {
+  try {
+    const { cause } = error as Error;
+    return (cause as Error).cause ?? cause;
+  } catch { // it has none, or reading it throws
+    return undefined;
+  }
 }
 
 function placesIn(error: unknown): string[] {

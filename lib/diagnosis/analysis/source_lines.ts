@@ -9,6 +9,12 @@ export interface SourceLines {
   frequent: FrequentLine[];
   neverRan: Block[];
   stuck: StuckAt[];
+  /** An error that has ended a task, if only the repeat shows it or its line. */
+  uncaught?: Uncaught | undefined;
+  /** The lines that took a lock, and returned without releasing it. */
+  unreleased?: { node: string; stack: Stack }[] | undefined;
+  /** Whether the repeat was in real time. */
+  isRealTime?: true | undefined;
   /** Set if the lines come from a run with other messages than the stored one. */
   fromOtherRun?: "all" | undefined;
   /** The reason why some or all lines are missing. */
@@ -50,6 +56,16 @@ export interface StuckAt {
   node: string;
   /** Whether it was computing, and not waiting. */
   isRunning: boolean;
+  stack: Stack;
+  /** The type of the unanswered request that it has sent just before. */
+  sent?: string;
+  /** The type of the request without a reply, if the stack is only that of its handler. */
+  handles?: string;
+}
+
+export interface Uncaught {
+  node: string;
+  text: string;
   stack: Stack;
 }
 

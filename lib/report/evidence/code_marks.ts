@@ -1,5 +1,5 @@
 /** Collects the lines of the user's code that a test's verdict names. */
-import { crashOf } from "../../diagnosis/analysis/node_error.ts";
+import { crashOf, shortened } from "../../diagnosis/analysis/node_error.ts";
 import { problemsOf } from "../../diagnosis/analysis/problems.ts";
 import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
@@ -23,7 +23,11 @@ const LABELS: Readonly<Record<Item["kind"], string>> = {
   sent: "Sent here",
   waits: "Waits here",
   runs: "Still runs here",
+  handles: "Handled here",
+  locks: "Locked here",
 };
+
+type NodeError = Omit<ThreadError, "atMs">;
 
 /** A named line, or a block of lines. */
 export interface Mark extends Place {
@@ -74,7 +78,10 @@ export function codeMarksOf(
   { stacksOf, blame }: Diagnosis,
   lines: SourceLines | undefined,
 ): Mark[] {
-  const { threadError, threadSwitch, looping } = result;
+  const { threadSwitch, looping } = result;
+  const threadError = result.threadError?.stack?.length
+    ? result.threadError
+    : lines?.uncaught;
   const stacks = result.stacks?.find(({ node }) => node === stacksOf);
   const { unit, place } = threadSwitch ?? {};
   // The messages may prove a mistake of another node.
@@ -86,8 +93,10 @@ export function codeMarksOf(
       `The run fails if a ${unit} of ${place?.node} waits before this line, and passes if none does`,
     ),
     ...errorMarks(crashOf(result), isSeparate ? undefined : threadError),
+    // The line that took a lock matters more than those that wait for it.
+    ...lines?.unreleased?.length ? observedMarks(lines) : [],
     ...stacks ? threadMarks(stacks, looping) : [],
-    ...lines ? observedMarks(lines) : [],
+    ...lines && !lines.unreleased?.length ? observedMarks(lines) : [],
     ...errorMarks(undefined, isSeparate ? threadError : undefined)
       .map((mark): Mark => ({ ...mark, tone: "related" })),
     ...raceMarks(result),
@@ -122,8 +131,8 @@ function raceMarks(result: TestResult): Mark[] {
 }
 
 export function errorMarks(
-  crash: ThreadError | undefined,
-  inThread: ThreadError | undefined,
+  crash: NodeError | undefined,
+  inThread: NodeError | undefined,
 ): Mark[] {
   const other = inThread?.text === crash?.text ? undefined : inThread;
   return [
@@ -131,6 +140,7 @@ export function errorMarks(
     ...stackMarks(
       other?.stack ?? [],
       `${other?.node} had an uncaught error here`,
+      other && shortened(other.text),
     ),
   ];
 }
@@ -156,6 +166,7 @@ function observedMarks(lines: SourceLines): Mark[] {
       repeatMarks(stack, LABELS[kind], heading).map((mark, i): Mark => ({
         ...mark,
         ...i === 0 && remark,
+        looksAhead: mark.isHandler || kind === "locks",
         ...isMinor && { tone: "related" },
       }))
     ),

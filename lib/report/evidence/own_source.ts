@@ -13,8 +13,8 @@ import {
   changedMs,
   isFile,
 } from "../../runtimes/shared/folders.ts";
+import { isOwnFile } from "../../runtimes/shared/own_files.ts";
 import { sourceAt } from "../../runtimes/source.ts";
-import { LIB } from "../../util/installation.ts";
 import { isInProject } from "./project_folders.ts";
 
 const MAX_BYTES = 1_000_000;
@@ -23,9 +23,6 @@ const MAX_LINE = 240;
 const SOURCE = /\.(go|rs|py|[cm]?[jt]sx?|java|rb|c|cc|cpp|h|hpp)$/;
 /** The compiled languages that Gyre doesn't build. */
 const COMPILED = /\.(java|c|cc|cpp|h|hpp)$/;
-/** The folders in which package managers keep other people's code. */
-const INSTALLED =
-  /[/\\](node_modules|(site|dist)-packages|vendor|pkg[/\\]mod|\.cargo|\.rustup)[/\\]/;
 /** Control characters but the tab, and those that would reorder the text. */
 const INVISIBLE = /(?!\t)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
@@ -57,8 +54,7 @@ export function readOwnSource(
     const { named, bin } = program;
     // `--bin` may name an interpreter, and an argument its script.
     const scripts = named?.args.filter((arg) => SOURCE.test(arg)) ?? [];
-    const isOwn = SOURCE.test(path) && !INSTALLED.test(path) &&
-      !path.startsWith(fileURLToPath(LIB)) &&
+    const isOwn = SOURCE.test(path) && isOwnFile(path) &&
       [named?.bin ?? bin, ...scripts].some((one) => isInProject(path, one));
     if (!isOwn || !stats.isFile() || stats.size > MAX_BYTES) return "foreign";
     const builtMs = builtMsOf(path, program);

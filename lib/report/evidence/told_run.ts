@@ -35,9 +35,10 @@ export function repeatSentences(
 ): string[] {
   if (!failed.found?.other) return [];
   const { headline } = toldRun(failed).diagnosis;
+  const time = failed.found.lines.isRealTime ? "real" : "virtual";
   const start = pace
     ? "The rest describes a repeat that differed, but failed in the same way"
-    : "The rest describes a repeat in virtual time, which failed in the same way";
+    : `The rest describes a repeat in ${time} time, which failed in the same way`;
   return headline === failed.diagnosis.headline
     ? [`${start}.`]
     : [`${start}:`, `${capitalized(headline, nodeIds)}.`];

@@ -3,6 +3,7 @@ import type {
   BlamedMessage,
   Lack,
   SourceLines,
+  StuckAt,
 } from "../../diagnosis/analysis/source_lines.ts";
 import { shown } from "../../diagnosis/words/phrases.ts";
 import { RUNTIMES } from "../../runtimes/runtimes.ts";
@@ -19,7 +20,7 @@ const MAJOR_SHARE = 0.1;
 
 /** A heading, and the places below it. */
 export interface Item {
-  kind: "sent" | "waits" | "runs";
+  kind: "sent" | "waits" | "runs" | "handles" | "locks";
   heading: string;
   /** The remark beside its line in the terminal, which has the timeline for the rest. */
   brief?: string;
@@ -46,12 +47,12 @@ export function lineCaveats(
   const { neverRan, lack } = lines;
   if (shownItems(lines).length + neverRan.length > 0) {
     return lack
-      ? [`Not checked for code that never ran: ${lackText(lack)}.`]
+      ? [`Not checked for code that never ran: ${lackText(lack, lines)}.`]
       : [];
   }
   if (places.some(({ line }) => line)) return [];
   const reason = lack
-    ? lackText(lack)
+    ? lackText(lack, lines)
     : "a repeat showed none that belongs to this failure";
   return [`No lines of your code: ${reason}.`];
 }
@@ -77,19 +78,23 @@ export function placeNamer(places: readonly Place[]): (place: Place) => string {
 }
 
 function itemsOf(lines: SourceLines): Item[] {
-  const { stuck, sent, frequent } = lines;
+  const { unreleased = [], stuck, sent, frequent } = lines;
   const hasCause = sent[0]?.role === "access";
   return [
-    ...stuck.map(({ node, isRunning, stack }): Item => ({
-      kind: isRunning ? "runs" : "waits",
-      heading: `${node} at the end of the run`,
+    ...unreleased.map(({ node, stack }): Item => ({
+      kind: "locks",
+      heading: `${node} never released this lock`,
+      brief: "Took a lock that was never released",
       stack,
     })),
+    ...stuck.map(stuckItem),
     ...sent.map((one): Item => ({
       kind: "sent",
       heading: messageText(one),
       brief: one.type === undefined
         ? "Printed the wrong output"
+        : one.stack[0]?.isHandler
+        ? `This handler replied ${shown(one.type)}`
         : `Sent ${shown(one.type)}`,
       isInTimeline: one.m !== undefined,
       isMinor: hasCause && one.role !== sent[0]!.role,
@@ -104,6 +109,25 @@ function itemsOf(lines: SourceLines): Item[] {
       return { kind: "sent", isMinor, heading, brief, stack };
     }),
   ];
+}
+
+function stuckItem({ node, isRunning, stack, sent, handles }: StuckAt): Item {
+  if (handles !== undefined) {
+    const heading = `${node} did not reply to ${shown(handles)}`;
+    return {
+      kind: "handles",
+      heading,
+      brief: "This handler sent no reply",
+      stack,
+    };
+  }
+  const after = sent === undefined ? "" : `, after sending ${shown(sent)}`;
+  return {
+    kind: isRunning ? "runs" : "waits",
+    heading: `${node} at the end of the run${after}`,
+    ...after && { brief: `Still waits here${after}` },
+    stack,
+  };
 }
 
 /** Shortens items to a number of places. The first item's caller comes before a third item. */
@@ -157,7 +181,8 @@ function messageText(
   }
 }
 
-function lackText(lack: Lack): string {
+function lackText(lack: Lack, { isRealTime }: SourceLines): string {
+  const repeat = `a repeat in ${isRealTime ? "real" : "virtual"} time`;
   switch (lack.kind) {
     case "language":
       return `Gyre finds them only in ${
@@ -175,17 +200,19 @@ function lackText(lack: Lack): string {
     case "error":
       return `Gyre could not repeat the run (${lack.reason})`;
     case "passed":
-      return "a repeat in virtual time passed, so the failure may depend on timing";
+      return `${repeat} passed, so the failure may depend on timing`;
     case "other-failure":
-      return "a repeat in virtual time failed in another way";
+      return `${repeat} failed in another way`;
     case "no-cause":
-      return "a repeat in virtual time failed without this cause; add --virtual-time";
+      return `${repeat} failed without this cause${
+        isRealTime ? "" : "; add --virtual-time"
+      }`;
     case "tool":
       return lack.reason;
     case "no-verdict":
-      return "a repeat in virtual time had no verdict";
+      return `${repeat} had no verdict`;
     case "slow":
-      return "a repeat in virtual time took too long";
+      return `${repeat} took too long`;
     case "interrupted":
       return "the repeat was interrupted";
     case "no-report":

@@ -12,6 +12,8 @@ export interface Stacks {
   threads: readonly (readonly Frame[])[];
   /** The same for the threads that were not waiting, if the runtime can tell. */
   running?: Stacks["threads"] | undefined;
+  /** The same for the threads that were waiting for another one, if the runtime can tell. */
+  parked?: Stacks["threads"] | undefined;
   /** Whether further threads are missing in the dump. */
   isPartial: boolean;
 }
@@ -37,6 +39,7 @@ export function stacksIn(
     waits: parts.flatMap((part) => waitOf(part, isDeadlocked) ?? []),
     threads: ownFrames(parts),
     running: format.running && ownFrames(format.running(parts)),
+    parked: format.isParked && ownFrames(parts.filter(format.isParked)),
     isPartial: isPartial?.(lines) ?? false,
   };
 }

@@ -68,6 +68,7 @@ export const stacks: StackFormat = {
   heading: GOROUTINE,
   framesOf,
   waitOf,
+  isParked: ([heading]) => WAITS.test(GOROUTINE.exec(heading!)![2]!),
   running,
   isPartial: (dump) =>
     !dump.some((one) =>

@@ -3,6 +3,7 @@ import { mkdirSync, symlinkSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Crash, Runtime, Variables } from "../runtime.ts";
+import { isOwnFile } from "../shared/own_files.ts";
 import { findExceptions, isException } from "../shared/stacks.ts";
 import { staleBuildOf } from "./compiled.ts";
 import { launch } from "./launch.ts";
@@ -14,7 +15,10 @@ import { projects } from "./project.ts";
 const PLACE_ABOVE = /^((?:file:\/\/|[A-Z]:\\|\/).*\.[cm]?[jt]sx?:\d+)$/;
 const PLACE_BELOW =
   /^ {4,6}at (?:.*? \(|async )?((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)?$/;
-const LIBRARY = /node_modules|[/\\]deno[/\\]npm[/\\]/;
+/** Matches an unhandled rejection in the log of Gyre's library, or another error that has a line of the user's code. */
+const LIBRARY_ERROR =
+  /^gyre\b.*? error: (a promise that nobody handles failed: .*|.*? failed: .* \(\S.*:\d+:\d+\))$/;
+const PLACE_BEHIND = / \(((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)$/;
 /** The folders of Deno's cache that hold downloads. */
 const DENO_DOWNLOADS = ["remote", "npm"];
 
@@ -44,13 +48,19 @@ export const javascript: Runtime = {
         NODE_OPTIONS: `--max-semi-space-size=1 ${env["NODE_OPTIONS"] ?? ""}`,
       },
     },
-  errors: { find: errorsIn },
+  errors: { find: errorsIn, inThread: LIBRARY_ERROR },
   probe,
   observer,
 };
 
 function errorsIn(log: readonly string[]): Crash[] {
-  return findExceptions(
+  const logged = log.flatMap((line, at) => {
+    const [, text] = LIBRARY_ERROR.exec(line) ?? [];
+    if (text === undefined) return [];
+    const places = placesIn([text], PLACE_BEHIND);
+    return { at, text: text.replace(PLACE_BEHIND, ""), places };
+  });
+  const thrown = findExceptions(
     log,
     (above, below) => [
       ...placesIn(above, PLACE_ABOVE),
@@ -63,13 +73,14 @@ function errorsIn(log: readonly string[]): Crash[] {
       (isException(line) || line.startsWith("error: ")) &&
         !/^\s*\^+$/.test(log[at + 1] ?? ""),
   );
+  return [...logged, ...thrown];
 }
 
 function placesIn(lines: readonly string[], pattern: RegExp): Crash["places"] {
   return lines.flatMap((line) => pattern.exec(line)?.[1] ?? [])
     .map((text) => {
       const [, file, line] = /^(.*?):(\d+)(:\d+)?$/.exec(text)!;
-      return { file, line: Number(line), text, isOwn: !LIBRARY.test(text) };
+      return { file, line: Number(line), text, isOwn: isOwnFile(file!) };
     });
 }
 

@@ -9,10 +9,16 @@ import { FUNCTION_START, type RawReport, translate } from "./report.ts";
 
 export const observer: Observer = {
   signal: "SIGQUIT",
-  install(folder, { isStuck }) {
+  isPortable: true,
+  install(folder, { isStuck, mayWait, isRealTime }) {
     const preload = preloadIn(folder);
     const own = dirname(preload.file);
-    const settings = JSON.stringify({ isStuck, maxRecorded: MAX_RECORDED });
+    const settings = JSON.stringify({
+      isStuck,
+      mayWait,
+      isRealTime,
+      maxRecorded: MAX_RECORDED,
+    });
     mkdirSync(own);
     for (const [path, text] of Object.entries(EMBEDDED)) {
       if (!path.startsWith("javascript/observer/")) continue;

@@ -4,7 +4,12 @@ import { basename, delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import type { NodeCommand, Variables } from "../runtime.ts";
 import { isFile } from "../shared/folders.ts";
-import { type Access, denoWrapper, nodeWrapper } from "./wrappers.ts";
+import {
+  type Access,
+  denoWrapper,
+  nodeWrapper,
+  withPermissions,
+} from "./wrappers.ts";
 
 export interface Preload {
   /** The script. The wrappers go into its folder. */
@@ -12,11 +17,14 @@ export interface Preload {
   access: Access;
 }
 
-/** Returns the command with a wrapper in place of Deno or Node.js. */
+/** Returns the command with a wrapper in place of Deno or Node.js, or on Windows with further permissions. */
 export function wrapped(
   { bin, args }: NodeCommand,
   preload: Preload,
 ): NodeCommand | undefined {
+  if (/\\deno\.(exe|cmd)$/i.test(bin)) {
+    return { bin, args: withPermissions(args, preload.access) };
+  }
   // The user's own program may be called "node", so its wrapper stays off the PATH.
   const wrapper = wrapperOf(bin, preload, "bin");
   return wrapper === undefined ? undefined : { bin: wrapper, args };

@@ -5,7 +5,7 @@ import { EMBEDDED } from "../../util/embedded.ts";
 import type { Probe } from "../runtime.ts";
 import { PROBE_FILE } from "../shared/probe.ts";
 import { loaderOf, type Preload, wrapped } from "./preload.ts";
-import { withPermissions } from "./wrappers.ts";
+import { heapLineOf } from "./probe_sites.ts";
 
 /** Compiled code would be memory of the user's functions that appears late, and inlining moves allocations. */
 const V8_FLAGS = [
@@ -21,13 +21,9 @@ const FILE = "gyre_probe.cjs";
 
 export const probe: Probe = {
   condition: "in Node.js or Deno",
-  wrap(folder, { bin, args, source }) {
-    if (source) return undefined;
-    if (/\\deno\.(exe|cmd)$/i.test(bin)) {
-      return { bin, args: withPermissions(args, join(folder, PROBE_FILE)) };
-    }
-    return wrapped({ bin, args }, preloadIn(folder));
-  },
+  reader: () => heapLineOf,
+  wrap: (folder, program) =>
+    program.source ? undefined : wrapped(program, preloadIn(folder)),
   install(folder) {
     writeFileSync(join(folder, FILE), sourceFor(join(folder, PROBE_FILE)));
     const load = loaderOf(preloadIn(folder));

@@ -1,7 +1,7 @@
 /** Translates the observer's report from positions in the running code to the user's lines. */
 import type { Place } from "../shared/place.ts";
 import { textOf } from "../shared/folders.ts";
-import type { Report, Stack } from "../shared/observer.ts";
+import { asHandler, type Report, type Stack } from "../shared/observer.ts";
 import { type CountedScript, countsOf } from "./counts.ts";
 import { originsOf, type Script } from "./source_map.ts";
 
@@ -25,6 +25,8 @@ export interface RawReport extends Pick<Report, "runtime" | "writes"> {
   /** Whether the process has ended with this report. */
   isFinal?: boolean;
   waiting?: number[];
+  parked?: number[];
+  handlers?: [type: string, stack: number][];
   running?: number;
 }
 
@@ -61,15 +63,17 @@ export function translate(raw: RawReport): Report {
     stacks,
     counts: isComplete ? counts : undefined,
     waiting: blocked((raw.waiting ?? []).map((index) => stacks[index]!)),
+    parked: (raw.parked ?? []).map((index) => stacks[index]!).filter(awaits),
+    handlers: (raw.handlers ?? []).map((
+      [type, index],
+    ) => [type, asHandler(stacks[index]!)]),
     running: stacks[raw.running ?? -1],
   };
 }
 
 /** Returns the innermost `await` of each stack. It leaves out the waits that a healthy node has, too. */
 function blocked(stacks: readonly Stack[]): Stack[] {
-  const waits = stacks.filter(([first]) =>
-    first && /\bawait\b/.test(linesUpTo(first)[0]!)
-  );
+  const waits = stacks.filter(awaits);
   const callers = waits.flatMap((stack) => stack.slice(1));
   return waits.filter((stack) =>
     !stack.some(isIdle) &&
@@ -77,6 +81,10 @@ function blocked(stacks: readonly Stack[]): Stack[] {
       file === stack[0]!.file && line === stack[0]!.line
     )
   );
+}
+
+function awaits([first]: Stack): boolean {
+  return !!first && /\bawait\b/.test(linesUpTo(first)[0]!);
 }
 
 /** Whether a line sleeps, or awaits something in a loop that may be meant to last. */

@@ -1,9 +1,9 @@
 /** Maps the code that V8 has run to the lines of the user's files. */
 import { Buffer } from "node:buffer";
 import { statSync } from "node:fs";
-import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { ancestorsOf, isFile, textOf } from "../shared/folders.ts";
+import { isFile, textOf } from "../shared/folders.ts";
+import { isOwnFile } from "../shared/own_files.ts";
 
 const BASE_64 =
   "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
@@ -41,13 +41,7 @@ export function originsOf(script: Script): Origin[][] {
 }
 
 function isOwn(file: string): boolean {
-  const isGyre = (folder: string) =>
-    ["lib/", "dist/npm/"].some((part) => file.startsWith(join(folder, part))) &&
-    /"name": "@gyre\/node"/.test(
-      textOf(join(folder, "deno.json")) + textOf(join(folder, "package.json")),
-    );
-  return isFile(file) && !/\/(node_modules|vendor)\//.test(file) &&
-    !ancestorsOf(file).some(isGyre);
+  return isFile(file) && isOwnFile(file);
 }
 
 /** Node.js replaces types with spaces. A loader that moves any word needs a source map. */

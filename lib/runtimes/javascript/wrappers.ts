@@ -87,18 +87,20 @@ exec ${quotedForSh(node)} "$@"
 `;
 }
 
-/** Adds the probe's permissions to Deno's arguments, for Windows, which can't run the script above. A node that has chosen some of them keeps its choice. */
+/** Adds permissions to Deno's arguments, for Windows, which can't run the script above. A node that has chosen some of them keeps its choice. */
 export function withPermissions(
   args: readonly string[],
-  requests: string,
+  access: Access,
 ): readonly string[] {
   const [command, ...rest] = args;
   const has = (flag: RegExp) => rest.some((arg) => flag.test(arg));
   if (command !== "run" || has(/^(--allow-all|--permission-set|-\w*[AP])/)) {
     return args;
   }
-  const canRead = has(/^(--allow-read|-\w*R\w*)$/) || requests.includes(",");
-  const read = canRead ? [] : [`--allow-read=${requests}`];
+  const added = Object.entries(access).filter(([name, value]) =>
+    !has(RegExp(`^(--allow-${name}|-\\w*${name[0]!.toUpperCase()}\\w*)$`)) &&
+    !value.includes(",")
+  ).map(([name, value]) => `--allow-${name}=${value}`);
   const sys = has(/^(--allow-sys|-\w*S)/) ? [] : ["--allow-sys"];
-  return [command, ...sys, ...read, ...rest];
+  return [command, ...sys, ...added, ...rest];
 }

@@ -1,8 +1,8 @@
 /** Tells the files of Python's libraries from the user's. */
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
+import { isOwnFile } from "../shared/own_files.ts";
 
-const INSTALLED = /(site|dist)-packages|^<frozen/;
 /** The usual places of the standard library, for a node in a container. */
 const ELSEWHERE = /[/\\]lib(64)?[/\\](python|pypy)\d/;
 
@@ -12,7 +12,7 @@ const ELSEWHERE = /[/\\]lib(64)?[/\\](python|pypy)\d/;
  * library as the interpreter itself does: that is the folder with `os.py`.
  */
 export function isLibrary(file: string): boolean {
-  if (INSTALLED.test(file)) return true;
+  if (!isOwnFile(file) || file.startsWith("<frozen")) return true;
   return isAbsolute(file) && existsSync(file)
     ? isStandard(dirname(file))
     : ELSEWHERE.test(file);

@@ -66,6 +66,7 @@ export const python: Runtime = {
     // The same files start the observer if its variable is set.
     install: probe.install!,
     signal: "SIGQUIT",
+    isPortable: true,
     functionStart: /^(async )?def /,
     errorLine:
       /^(except|finally|raise|assert False)\b|\bexit\(|\.(error|exception)\(|^if not (line|raw)\b/,

@@ -1,7 +1,10 @@
 /**
- * Observers record what a program does in the repeat of a failed run, which is always in virtual time.
- * Each writes one report when its process ends: a file `*.json` in the folder that `GYRE_REPORTS` names.
- * Until then, it should make no system call and not read the clock, because either changes the run.
+ * Observers record what a program does in the repeat of a failed run. Each writes one report when
+ * its process ends: a file `*.json` in the folder that `GYRE_REPORTS` names.
+ *
+ * In virtual time, a signal asks for the report. Until then, an observer should make no system call
+ * and not read the clock, because either changes the run. In real time, it creates the file
+ * "watching" in that folder at its start, and reports as soon as the file "end" appears there.
  */
 import type { Buffer } from "node:buffer";
 import type { Place } from "./place.ts";
@@ -9,6 +12,10 @@ import type { Place } from "./place.ts";
 export const REPORTS_VARIABLE = "GYRE_REPORTS";
 /** This variable is "1" if the report needs line counts. Without them, an observer may save time. */
 export const COUNTS_VARIABLE = "GYRE_COUNTS";
+/** This variable is "1" in real time. */
+export const REAL_TIME_VARIABLE = "GYRE_REAL_TIME";
+export const WATCHING_FILE = "watching";
+export const END_FILE = "end";
 /** An observer records no more output than this, in characters. */
 export const MAX_RECORDED = 100_000_000;
 
@@ -27,12 +34,23 @@ export interface Report {
   needsTool?: string | undefined;
   /** The handlers that were blocked at the end. Threads that sleep, or wait for input or work, don't count. */
   waiting?: readonly Stack[];
-  /** The code that the signal has interrupted, if it was computing. */
+  /** Each thread and task that was waiting at the end, whether that is healthy or not. */
+  parked?: readonly Stack[];
+  /** The errors that have ended a task, and that nobody has seen. */
+  uncaught?: readonly { text: string; stack: Stack }[];
+  /** The place at which Gyre's library got the handler of each type of request. See {@linkcode asHandler}. */
+  handlers?: readonly (readonly [type: string, stack: Stack])[];
+  /** The code that was computing at the end. */
   running?: Stack | undefined;
   /** The calls that took a lock which was never released, although they have returned. */
   unreleased?: readonly Place[] | undefined;
   /** The time at which the program was built, in ms since 1970. Newer source may have other lines. */
   builtMs?: number;
+}
+
+/** Keeps the line that has registered a handler. Its callers only set up the node. */
+export function asHandler(stack: Stack): Stack {
+  return stack.slice(0, 1).map((place) => ({ ...place, isHandler: true }));
 }
 
 /** The line numbers of a file, by whether their code ran. Lines without code may be in neither list. */

@@ -8,6 +8,8 @@ export interface Place {
   name?: string | undefined;
   /** Whether several types of messages were sent through it, as through a dispatcher. */
   isShared?: boolean;
+  /** Whether it registers a handler, whose reply Gyre's library sends. */
+  isHandler?: boolean;
   /** The start of the line's text, if Gyre has read it. */
   code?: string | undefined;
 }

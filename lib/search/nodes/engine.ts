@@ -1,6 +1,8 @@
 /** The engine for `--node` and for Gyre's own nodes: an adapter for the simulator. */
 import { writeFileSync } from "node:fs";
+import type { ObservedRun } from "../../lines/observed_run.ts";
 import type { TestOptions } from "../../runner/options.ts";
+import { pathOf } from "../../runtimes/shared/own_files.ts";
 import { type DiagramOptions, diagrams, type LogLevel } from "../../sim/mod.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
@@ -14,7 +16,7 @@ import {
 } from "../engine.ts";
 import type { WatchedWorker, WorkerError } from "../watched_worker.ts";
 import type { Workers } from "../workers.ts";
-import { usageText } from "./load.ts";
+import { urlOf, usageText } from "./load.ts";
 import type { Choices } from "./plan.ts";
 import { Tables } from "./tables.ts";
 import type { Ran, Shrank, Task } from "./tasks.ts";
@@ -63,7 +65,8 @@ export class NodeEngine implements Engine {
     const { seed } = typeof ran === "string" ? trial : ran; // a link has its own
     const optionsOf = (length: number, workload: string): TestOptions => {
       const nodeIds = Array.from({ length }, (_, i) => `n${i}`);
-      return { ...test, seed, workload, nodeIds };
+      const bin = choices.node ? pathOf(urlOf(choices.node)) : "";
+      return { ...test, bin, seed, workload, nodeIds };
     };
     if (typeof ran === "string") {
       this.#tables.addHanging();
@@ -97,6 +100,15 @@ export class NodeEngine implements Engine {
     const small = cut && await this.play({ ...found, cut });
     const fails = small !== undefined && small.result.outcome !== "valid";
     return { small: fails ? small : found, isCutShort };
+  }
+
+  async observe(run: Played): Promise<ObservedRun | undefined> {
+    const choices = { ...this.#choicesOf(run), twice: false };
+    if (run.hangs || choices.node === undefined) return undefined;
+    // Nothing here may change the verdict.
+    return await this.#workers.use((worker) =>
+      worker.ask<ObservedRun>({ task: "observe", choices })
+    ).catch(() => undefined);
   }
 
   flagsOf({ cut }: Trial): Record<string, string | undefined> {

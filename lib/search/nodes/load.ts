@@ -2,9 +2,10 @@
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
+import { isOwnFile, pathOf } from "../../runtimes/shared/own_files.ts";
+import type { Place } from "../../runtimes/shared/place.ts";
 import type { SimulationOptions } from "../../sim/mod.ts";
 import { currentProcess } from "../../stdio/current_process.ts";
-import { LIB } from "../../util/installation.ts";
 import { OptionError } from "../../util/option_error.ts";
 
 /** The exports of a node's module. */
@@ -76,8 +77,23 @@ export function errorText(error: unknown): string {
 /** Returns the frames of a stack that are in the user's modules. */
 export function framesOf(stack: string): string[] {
   return stack.split("\n").filter((line) =>
-    FRAME.test(line) && !NOT_THEIRS.some((place) => line.includes(place))
+    FRAME.test(line) && placeAt(line).length > 0
   ).map((line) => line.replace(IN_COPY, "file://$1"));
+}
+
+/** Returns the place in a frame of a stack, if that is in the user's modules. */
+export function placeAt(frame: string): Place[] {
+  const [, url, line] = PLACE.exec(frame.replace(IN_COPY, "file://$1")) ?? [];
+  return url && isOwnFile(url) ? [{ file: pathOf(url), line: +line! }] : [];
+}
+
+/** Returns the user's present calls, innermost first. */
+export function ownCalls(): Place[] {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = MAX_CALLS;
+  const { stack } = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return String(stack).split("\n").flatMap(placeAt);
 }
 
 /** The start of syntax errors in Deno before 2.9. */
@@ -90,8 +106,8 @@ export const COPIES = "gyre-sim-";
 /** Matches the URL of a translated module, which ends with the path of the original. */
 const IN_COPY = RegExp(`file://\\S*?/${COPIES}\\w+(/\\S+)\\.mjs`);
 const FRAME = /^\s+at /;
-/** Parts of the names of modules that are not the user's. */
-const NOT_THEIRS = ["ext:", "node:", LIB];
+const PLACE = /(file:\/\/.+?):(\d+):\d+\)?$/;
+const MAX_CALLS = 40;
 
 /** The flags of options that only the library can check, because they depend on the seed or the trace. */
 const FLAGS: Readonly<Record<string, string>> = {

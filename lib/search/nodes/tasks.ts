@@ -18,6 +18,8 @@ export type Task =
   }
   /** Runs a seed, and describes each step before it starts. */
   | { task: "follow"; choices: Choices }
+  /** Runs a seed, and records the user's calls behind each message. */
+  | { task: "observe"; choices: Choices }
   /** Looks for a smaller failing run. */
   | { task: "shrink"; choices: Choices; maxMs: number };
 

@@ -1,15 +1,23 @@
 /** The simulator's worker: loads nodes and runs simulations, one after the other. */
+import { provenCause } from "../../diagnosis/case.ts";
+import type { ObservedRun } from "../../lines/observed_run.ts";
 import { LOG_LEVELS } from "../../node/options.ts";
 import { guardConsole } from "../../report/terminal/safe_console.ts";
 import { requestCount, sizeText } from "../../report/text/short_run.ts";
 import type { LogLine } from "../../report/text/timeline.ts";
-import { type LogEntry, shrink, Simulation } from "../../sim/mod.ts";
+import {
+  type LogEntry,
+  shrink,
+  Simulation,
+  type SimulationOptions,
+} from "../../sim/mod.ts";
 import { nextTurn } from "../../testing/macrotask.ts";
 import { joinParent } from "../../process/worker_thread.ts";
 import type { Answer } from "../watched_worker.ts";
 import { FLOOD, withFloodLimit } from "./flood_limit.ts";
 import { beating, followed } from "./followed_node.ts";
 import { errorText, forbidProcess, framesOf, usageText } from "./load.ts";
+import { SimulationObserver } from "./observer.ts";
 import {
   changedSettings,
   linkOf,
@@ -67,7 +75,10 @@ async function planFollowed({ choices, task }: Task): Promise<Planned> {
   return { ...planned, options: { ...limited, nodeClass } };
 }
 
-async function run(task: Task & { task: "run" }): Promise<Ran> {
+async function run(
+  task: Task & { task: "run" },
+  observer?: SimulationObserver,
+): Promise<Ran> {
   const { choices, inFull, logLevel } = task;
   const planned = await planFollowed(task);
   check(planned);
@@ -80,10 +91,14 @@ async function run(task: Task & { task: "run" }): Promise<Ran> {
       if (LOG_LEVELS.indexOf(level) <= LOG_LEVELS.indexOf(logLevel!)) {
         console.error(`${atMs} ms ${node} ${level}: ${text}`);
       }
+      observer?.logged(entry);
       if (logs.length < MAX_EXPLAINED) logs.push(...logLines(entry, sent));
     },
     onTrace(line) {
-      if (line.includes('"e":"send"')) sent++;
+      if (line.includes('"e":"send"')) {
+        sent++;
+        if (trace.length < MAX_EXPLAINED) observer?.sent();
+      }
       if (inFull || trace.length < MAX_EXPLAINED) trace.push(line);
     },
   });
@@ -128,10 +143,32 @@ function logLines(
   return texts.map((text) => ({ atMs, node, text, sent }));
 }
 
+async function observe({ choices }: Task): Promise<ObservedRun> {
+  const observer = new SimulationObserver();
+  const { result, nodes } = await observer.during(() =>
+    run({ task: "run", choices, inFull: false }, observer)
+  );
+  return observer.runOf(result, nodes);
+}
+
+async function causeOf(
+  options: SimulationOptions,
+): Promise<string | undefined> {
+  const trace: string[] = [];
+  const result = await new Simulation({
+    ...options,
+    onTrace: (line) => trace.length < MAX_EXPLAINED && trace.push(line),
+  }).run();
+  return provenCause(testResultOf(result, options, trace));
+}
+
 /** Finds a smaller failing run. */
 async function shrank(task: Task & { task: "shrink" }): Promise<Shrank> {
   const { options } = await planFollowed(task);
+  const cause = await causeOf(options);
   const small = await shrink(options, {
+    ...cause &&
+      { accepts: async (smaller) => await causeOf(smaller) === cause },
     maxMs: task.maxMs,
     onRun: ({ options: { nodes, onlyFaults }, result: { faults, history } }) =>
       say({
@@ -161,6 +198,8 @@ async function answer(task: Task): Promise<unknown> {
     case "follow":
       return await runPlanned(await planFollowed(task), task.choices)
         .then(() => undefined);
+    case "observe":
+      return await observe(task);
     case "shrink":
       return await shrank(task);
   }

@@ -15,7 +15,7 @@ import {
   unlessDropped,
   type WarmUp,
 } from "../engine.ts";
-import { type Demands, failureKind } from "../judge.ts";
+import { type Demands, shrinksFrom } from "../judge.ts";
 import { WorkerError } from "../watched_worker.ts";
 import { cutRun, partsOf } from "./cut_run.ts";
 import { drawRun, type RunSpace, type ScriptedRun } from "./draw_run.ts";
@@ -114,7 +114,7 @@ export class ProgramEngine implements Engine {
     { maxMs, signal, onAttempt }: ShrinkLimits,
   ): Promise<Smallest> {
     const whole = drawRun(this.#space, found.seed);
-    const kind = failureKind(found.result);
+    const isAlike = shrinksFrom(found.result);
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
     const run = async (cut: Cut, skipsStacks = true) => {
@@ -126,7 +126,7 @@ export class ProgramEngine implements Engine {
           // A smaller run that stalls is no reason to lose the failure.
           if (error.kind !== "stalled" && !signal.aborted) throw error;
         });
-      return played && failureKind(played.result) === kind ? played : undefined;
+      return played && isAlike(played.result) ? played : undefined;
     };
     const best = await shrinkRun(whole, found, {
       run,

@@ -12,7 +12,7 @@ import {
   unlessDropped,
   type WarmUp,
 } from "../engine.ts";
-import { failureKind, hasOnlyRaces, judged } from "../judge.ts";
+import { failureKind, hasOnlyRaces, judged, shrinksFrom } from "../judge.ts";
 import { cutRun, partsOf } from "../programs/cut_run.ts";
 import { drawRun, type RunSpace } from "../programs/draw_run.ts";
 import { cutFlags, shortest } from "../programs/engine.ts";
@@ -109,10 +109,13 @@ export class RealTimeEngine implements Engine {
     const untilMs = performance.now() + maxMs;
     const isOver = () => performance.now() >= untilMs || signal.aborted;
     const { seed, demands } = found;
+    const keepsCause = shrinksFrom(found.result);
+    const isAlike = (run: Played) =>
+      failsLike(found)(run) && keepsCause(run.result);
     const best = await shrinkAtOnce(whole, found, isOver, async (cut, is) => {
       const playing = this.#play({ seed, cut, demands }, is, true);
       const run = await unlessDropped(playing);
-      return run && failsLike(found)(run) ? run : undefined;
+      return run && isAlike(run) ? run : undefined;
     }, ({ cut }) => {
       const { nodes, requests, faults } = partsOf(whole, cut);
       onAttempt(sizeText(nodes.length, requests.length, faults.length));
@@ -121,10 +124,11 @@ export class RealTimeEngine implements Engine {
     if (best.repeats) return { small: best, isCutShort };
     const small = { ...best, cut: shortest(whole, best.cut) };
     const again = await unlessDropped(this.#repeat(small));
-    const seen = again?.find(failsLike(found));
+    const recurs = again?.some(failsLike(found));
     // The load of the other attempts may have made it fail.
-    if (!seen && needsRepeat(small)) return { small: found, isCutShort };
-    return { small: again ? counted(seen ?? small, again) : small, isCutShort };
+    if (!recurs && needsRepeat(small)) return { small: found, isCutShort };
+    const shown = again && counted(again.find(isAlike) ?? small, again);
+    return { small: shown ?? small, isCutShort };
   }
 
   flagsOf({ cut }: Trial): Record<string, string | undefined> {

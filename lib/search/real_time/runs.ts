@@ -89,7 +89,8 @@ export class Runs {
   }
 }
 
-function holdsOf({ seed, pace, maxStallMs }: ScriptedRun): () => number {
+/** Returns a function that draws the time for which a node's new input is held back, in ms. */
+export function holdsOf({ seed, pace, maxStallMs }: ScriptedRun): () => number {
   const random = new Random(seed, "holds");
   return () =>
     maxStallMs && random.chance(STALL_CHANCE)

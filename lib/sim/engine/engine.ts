@@ -1,11 +1,10 @@
 /** Runs a simulation from the start of its nodes to its result. */
-import type { LogLevel } from "../../node/node.ts";
 import { isSetUpClient, SET_UP_CLIENT } from "../../maelstrom/clients.ts";
 import { maelstromServices, type Service } from "../../maelstrom/services.ts";
 import { topology } from "../../maelstrom/topology.ts";
 import { checkServices } from "../../testing/check_options.ts";
 import { nextMacrotask, nextTurn } from "../../testing/macrotask.ts";
-import { describe, stackOf } from "../../util/guard.ts";
+import { describe, errorLocation, stackOf } from "../../util/guard.ts";
 import { Random } from "../../util/random.ts";
 import {
   checkIntervention,
@@ -34,6 +33,7 @@ import type { NodeProcess, ProcessWorld } from "../cluster/node_process.ts";
 import { SetUp } from "../cluster/set_up.ts";
 import {
   type FullSimulationOptions,
+  type LogEntry,
   type SimulationOptions,
   withDefaults,
 } from "../options.ts";
@@ -553,11 +553,13 @@ export class Engine {
     // It comes first, as other violations may follow from it.
     const violation = recorder.violations.pop()!;
     recorder.violations.unshift({ ...violation, event, atMs });
-    const log = (level: LogLevel, text: string) =>
-      this.#options.onLog?.({ atMs, node: node ?? "a node", level, text });
-    log("error", `a promise that nobody handles failed: ${describe(reason)}`);
+    const log = (entry: Omit<LogEntry, "atMs" | "node">) =>
+      this.#options.onLog?.({ atMs, node: node ?? "a node", ...entry });
+    const text = `a promise that nobody handles failed: ${describe(reason)}`;
+    const [place] = errorLocation(reason);
+    log({ level: "error", text, ...place && { place } });
     const stack = stackOf(reason);
-    if (stack !== undefined) log("debug", stack);
+    if (stack !== undefined) log({ level: "debug", text: stack });
   }
 
   /** Checks the nodes at the end. */

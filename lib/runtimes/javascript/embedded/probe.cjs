@@ -1,25 +1,21 @@
 /**
  * The probe for Node.js and Deno. lib/runtimes/shared/probe.ts describes the protocol.
- * `../probe.ts` fills in the two strings in angle brackets.
+ * `../probe.ts` fills in the two strings in angle brackets, and `../probe_sites.ts` reads the stacks.
  */
 const fs = require("node:fs");
 
 const REQUESTS = "<requests>";
 const V8_FLAGS = "<flags>";
 const POLL_MS = 500;
-
-/** These match the URL of a dependency's module, and capture the dependency's name. */
-const DEPENDENCIES = [
-  /.*node_modules\/((?:@[^/]+\/)?[^/]+)/,
-  /\/npm\/[^/]+\/((?:@[^/]+\/)?[^/]+)\/\d+\.\d+\.\d/, // in Deno's cache
-  /^https:\/\/jsr\.io\/(@[^/]+\/[^/]+)/,
-  /^https?:\/\/([^?]*?[^/](?=@)|[^/]+)/,
-];
+/** A stack keeps this many of its innermost calls, so that its line stays short. */
+const MAX_CALLS = 20;
 
 const SOURCE_FILE = /^(file:|https?:|\/|\w:\\)/;
 /** The tables for input and output are the runtime's own. */
 const RUNTIME_IO =
   /^ext:core\/|^node:(net|internal\/(streams|console|process))/;
+
+const mappedLines = new Map();
 
 function print(...fields) {
   fs.writeSync(2, `gyre-probe\t${fields.join("\t")}\n`);
@@ -36,40 +32,49 @@ function guarded(step) {
   };
 }
 
-/** Returns the site that a frame's memory counts for, given the site of its caller. */
-function siteOf({ url, lineNumber, functionName }, caller) {
-  if (RUNTIME_IO.test(url)) return undefined;
-  if (!SOURCE_FILE.test(url)) return caller;
-  const dependency = DEPENDENCIES
-    .map((pattern) => pattern.exec(url.replaceAll("\\", "/"))?.[1])
-    .find(Boolean);
-  const name = functionName || "(anonymous)";
-  if (dependency && caller?.isOwn) {
-    // The user's function stays the site, with the first function that it has called.
-    return caller.dependency ? caller : { ...caller, calls: name, dependency };
+/** Returns the first line of a function, or 0. Removing types moves the lines. */
+function lineOf({ url, lineNumber, columnNumber }) {
+  if (!/tsx?$/.test(url)) return lineNumber + 1;
+  if (!process.versions.deno) return 0;
+  const key = `${url}:${lineNumber}:${columnNumber}`;
+  if (!mappedLines.has(key)) {
+    // Deno applies its source map to the stack of any script with that name.
+    const stack = require("node:vm").runInThisContext(
+      `${" ".repeat(Math.max(0, columnNumber))}new Error().stack`,
+      { filename: url, lineOffset: lineNumber },
+    );
+    mappedLines.set(key, Number(/:(\d+):\d+$/m.exec(stack)?.[1] ?? 0));
   }
-  const path = url.startsWith("file:")
-    ? require("node:url").fileURLToPath(url)
-    : url;
-  // Removing types moves the lines.
-  const line = /tsx?$/.test(path) ? "" : lineNumber + 1;
-  return { path, line, name, dependency, isOwn: !dependency };
+  return mappedLines.get(key);
+}
+
+/** Adds a frame to its callers. Of consecutive calls in one file, the first and the last stay. */
+function withFrame(callers, frame) {
+  const { url, functionName } = frame;
+  if (RUNTIME_IO.test(url)) return [];
+  if (!SOURCE_FILE.test(url)) return callers;
+  const isThird = callers.at(-1)?.[0] === url && callers.at(-2)?.[0] === url;
+  return [
+    ...callers.slice(1 - MAX_CALLS, isThird ? -1 : undefined),
+    [url, lineOf(frame), functionName],
+  ];
 }
 
 function report(_error, { profile }) {
   const live = new Map();
-  const visit = ({ callFrame, selfSize, children }, caller) => {
-    if (callFrame.url.endsWith("/gyre_probe.cjs")) return;
-    const site = siteOf(callFrame, caller);
-    if (site && selfSize) {
-      const { path, line, name, calls, dependency } = site;
-      const fields = [path, line, name, calls, "", dependency].join("\t");
-      live.set(fields, (live.get(fields) ?? 0) + selfSize);
+  const visit = ({ callFrame, selfSize, children }, callers) => {
+    if (callFrame.url.endsWith("gyre_probe.cjs")) return;
+    const calls = withFrame(callers, callFrame);
+    if (calls.length > 0 && selfSize) {
+      const stack = JSON.stringify(calls);
+      live.set(stack, (live.get(stack) ?? 0) + selfSize);
     }
-    for (const child of children) visit(child, site);
+    for (const child of children) visit(child, calls);
   };
-  visit(profile.head);
-  for (const [fields, bytes] of live) print(0, bytes, fields);
+  visit(profile.head, []);
+  for (const [stack, bytes] of live) {
+    fs.writeSync(2, `gyre-heap\t${bytes}\t${stack}\n`);
+  }
   print("end", "JavaScript");
 }
 

@@ -2,21 +2,38 @@
 const fs = require("node:fs");
 
 /** `../../observer.ts` fills these in. */
-const { isStuck, maxRecorded } = "<settings>";
+const { isStuck, mayWait, isRealTime, maxRecorded } = "<settings>";
 /** Loops may cause many reports, so those have only the first writes. */
 const EARLY_WRITES = 1000;
+const POLL_MS = 20;
+
+/** Calls `report` when Gyre asks for it. */
+function onRequest(folder, report) {
+  if (!isRealTime) return process.on("SIGQUIT", report);
+  fs.writeFileSync(`${folder}/watching`, "");
+  const { setInterval, clearInterval } = require("node:timers");
+  const timer = setInterval(() => {
+    if (!fs.existsSync(`${folder}/end`)) return;
+    clearInterval(timer);
+    report();
+  }, POLL_MS);
+  timer.unref();
+}
 
 function start() {
-  const path = `${process.env.GYRE_REPORTS}/${process.pid}.json`;
+  const folder = process.env.GYRE_REPORTS;
+  const path = `${folder}/${process.pid}.json`;
   const { guarded, stacks } = require("./stacks.cjs");
   const { countedScripts, scripts } = require("./inspector.cjs");
   const writes = require("./writes.cjs").watchWrites(maxRecorded);
-  const waiting = isStuck ? require("./waits.cjs").watchWaits() : () => [];
+  const handlers = require("./library.cjs").watchLibrary();
+  const waits = mayWait ? require("./waits.cjs").watchWaits() : () => ({});
   const common = {
     runtime: "JavaScript",
     isMapped: "deno" in process.versions,
     stacks,
     scripts,
+    handlers,
   };
   const save = (fields) =>
     fs.writeFileSync(path, JSON.stringify({ ...common, ...fields }));
@@ -25,13 +42,13 @@ function start() {
       save({ running, writes: writes.slice(0, EARLY_WRITES) })
     );
   }
-  process.on(
-    "SIGQUIT",
+  onRequest(
+    folder,
     guarded(() => {
       save({
         isFinal: true,
         writes,
-        waiting: waiting(writes),
+        ...waits(writes),
         scripts: countedScripts(),
       });
       // A launcher such as npm must stay until the node has reported.

@@ -2,8 +2,8 @@
 const { fileURLToPath } = require("node:url");
 
 const MAX_CALLS = 40;
-/** Matches the files of packages, also in Deno's cache, and those of the observer. */
-const LIBRARY = /\/(node_modules|deno\/npm|gyre_observer)\//;
+/** Matches the observer's files, and most packages, which are not worth recording. Gyre leaves out the others. */
+const LIBRARY = /[/\\](node_modules|deno\/npm|gyre_observer)[/\\]/;
 
 /** The different stacks so far, and the index of each by its text. */
 const stacks = [];
@@ -11,8 +11,8 @@ const indices = new Map();
 
 /** Returns the path of a script, if that may be the user's. */
 function ownPath(name) {
-  if (!/^(file:|\/)/.test(name) || LIBRARY.test(name)) return undefined;
-  return name.startsWith("/") ? name : fileURLToPath(name);
+  if (!/^(file:|\/|\w:\\)/.test(name) || LIBRARY.test(name)) return undefined;
+  return name.startsWith("file:") ? fileURLToPath(name) : name;
 }
 
 function callSites(limit = MAX_CALLS) {

@@ -1,4 +1,4 @@
-/** Finds the places at which the handlers of unanswered requests wait for a promise. */
+/** Finds the places at which the program waits for a promise, and those of unanswered requests among them. */
 const { promiseHooks } = require("node:v8");
 const { after, guarded, stackIndex, stacks } = require("./stacks.cjs");
 
@@ -12,8 +12,8 @@ let parsed, inherited;
 
 const placeOf = (stack) => String(stacks[stack][0]);
 
-/** Returns the stacks that wait for a request to which none of the writes replies. */
-function waiting(writes) {
+/** Returns the stacks of all waits, and of those for a request to which none of the writes replies. */
+function waits(writes) {
   const answered = new Set();
   writes.map(([, text]) => text).join("").split("\n").forEach(
     guarded((line) => {
@@ -21,12 +21,14 @@ function waiting(writes) {
       answered.add(`${dest} ${body.in_reply_to}`);
     }),
   );
-  const open = [...pending.values()].filter(({ request }) =>
-    !answered.has(request)
-  );
-  return [...new Set(open.map(({ stack }) => stack))].filter((stack) =>
-    !idle.has(placeOf(stack))
-  );
+  const all = [...pending.values()];
+  const open = all.filter(({ request }) => request && !answered.has(request));
+  return {
+    parked: all.map(({ stack }) => stack),
+    waiting: [...new Set(open.map(({ stack }) => stack))].filter((stack) =>
+      !idle.has(placeOf(stack))
+    ),
+  };
 }
 
 function watchWaits() {
@@ -40,8 +42,8 @@ function watchWaits() {
     init: guarded((promise, parent) => {
       if (!parent) return;
       const [stack, request] = [stackIndex(), parsed ?? inherited];
-      if (request) pending.set(promise, { stack, request });
-      else idle.add(placeOf(stack));
+      pending.set(promise, { stack, request });
+      if (!request) idle.add(placeOf(stack));
     }),
     before(promise) {
       inherited = pending.get(promise)?.request;
@@ -50,7 +52,7 @@ function watchWaits() {
     after: () => inherited = undefined,
     settled: (promise) => pending.delete(promise),
   });
-  return waiting;
+  return waits;
 }
 
 module.exports = { watchWaits };

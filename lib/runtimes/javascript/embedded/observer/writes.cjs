@@ -71,18 +71,10 @@ function watchDeno(deno) {
   });
 }
 
-/** Gyre's library writes in batches, but it encodes each message during the user's call. */
-function watchLibrary() {
-  after(JSON, "stringify", (text) => {
-    if (!text?.startsWith('{"src":')) return;
-    const sites = callSites();
-    const sender = sites.find((site) => site.getFunctionName() === "transmit");
-    const folder = /^(.*\/)node\/sender\.[jt]s$/.exec(sender?.getFileName())
-      ?.[1];
-    if (!folder) return;
-    library = folder;
-    add(`${text}\n`, sites);
-  });
+/** Records a message that Gyre's library has encoded. It will write that later, in a batch. */
+function addOfLibrary(folder, line, sites) {
+  library = folder;
+  add(`${line}\n`, sites);
 }
 
 /** Returns the list to which it adds the writes. */
@@ -101,8 +93,7 @@ function watchWrites(maxRecorded) {
   after(fs, "writeFileSync", (_, fd, data) => fd === 1 && record(textOf(data)));
   if (process.versions.deno) watchDeno(Deno);
   guarded(require("node:module").syncBuiltinESMExports)(); // it throws in Deno 2.7
-  watchLibrary();
   return writes;
 }
 
-module.exports = { watchWrites };
+module.exports = { addOfLibrary, watchWrites };

@@ -10,6 +10,7 @@ import _thread
 import atexit
 import os
 import sys
+import time
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -21,6 +22,10 @@ if TYPE_CHECKING:
 MAX_RECORDED = 100_000_000
 # The number of callers that are kept for the place at which a task was created.
 ORIGIN_DEPTH = 2
+POLL_SECONDS = 0.02
+# A node is in a loop if it runs this many lines in this time, and prints nothing.
+LOOP_LINES = 5000
+LOOP_SECONDS = 0.2
 LIBRARIES = (os.path.dirname(os.__file__) + os.sep, os.path.dirname(__file__), "<")
 
 own_files: dict[str, bool] = {}
@@ -31,6 +36,9 @@ stacks: dict[Stack, int] = {}
 text_writes: list[tuple[int, str]] = []
 byte_writes: list[tuple[int, str]] = []
 recorded = 0
+# The number of lines that have run, and the thread of the last one.
+steps = 0
+last_thread = 0
 # Lines may run unseen in a forked process, or under another tracer.
 sees_all_lines = os.environ["GYRE_COUNTS"] == "1"
 set_trace = sys.settrace
@@ -110,6 +118,9 @@ def trace_call(frame: FrameType, event: str, argument: Any) -> Any:
 
 
 def trace_line(frame: FrameType, event: str, argument: Any) -> Any:
+    global steps, last_thread
+    steps += 1
+    last_thread = _thread.get_ident()
     ran.add((frame.f_code.co_filename, frame.f_lineno))
     return trace_line
 
@@ -139,25 +150,44 @@ def trace_threads(name: str) -> None:
     setattr(_thread, name, start_traced)
 
 
+def looping_thread() -> int | None:
+    steps_before, recorded_before = steps, recorded
+    time.sleep(LOOP_SECONDS)
+    is_busy = steps - steps_before >= LOOP_LINES and recorded == recorded_before
+    return last_thread if is_busy else None
+
+
 def start(folder: str) -> None:
-    def report(main_frame: FrameType | None = None) -> None:
-        threads = {**sys._current_frames(), _thread.get_ident(): main_frame}
+    def report(frame: FrameType | None = None, looping: int | None = None) -> None:
+        frames = {**sys._current_frames(), _thread.get_ident(): frame}
+        running = stack_of(callers(frames.pop(looping, None))) if looping else ()
         set_trace(None)
         # One of the user's files may have the name of a standard module.
         sys.path[:] = [path for path in sys.path if not is_own(path + os.sep)]
         from .report import write_report
 
-        write_report(folder, [callers(frame) for frame in threads.values()])
+        write_report(folder, [callers(one) for one in frames.values()], running)
 
-    def end(signal: int, frame: FrameType | None) -> None:
+    def end(frame: FrameType | None, looping: int | None = None) -> None:
         try:
-            report(frame)
+            report(frame, looping)
         finally:
             os._exit(0)
 
-    _signal.signal(_signal.SIGQUIT, end)
+    def await_end() -> None:
+        while not os.path.exists(f"{folder}/end"):
+            time.sleep(POLL_SECONDS)
+        end(None, looping_thread())
+
+    if os.environ["GYRE_REAL_TIME"] == "1":
+        open(f"{folder}/watching", "w").close()
+        # The module threading doesn't list this thread, so a node that joins all can end.
+        _thread.start_new_thread(await_end, ())
+    else:
+        _signal.signal(_signal.SIGQUIT, lambda _, frame: end(frame))
     atexit.register(report)
-    os.register_at_fork(before=lose_sight)
+    if hasattr(os, "register_at_fork"):
+        os.register_at_fork(before=lose_sight)
     sys.set_coroutine_origin_tracking_depth(ORIGIN_DEPTH)
     watch_stream(sys.stdout)
     watch_stream(sys.stdout.buffer)

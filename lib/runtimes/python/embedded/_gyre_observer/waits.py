@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ast
 import gc
+import itertools
 import linecache
 import re
 from types import CoroutineType, FrameType, FunctionType, ModuleType
@@ -30,7 +31,7 @@ def blocked_handlers(
 ) -> list[list[FrameType]]:
     """Returns their frames, innermost first."""
     set_up = set(CLIENT.findall("".join(filter(SET_UP.search, output))))
-    latest = {stack_of(frames): frames for frames in threads + tasks()}
+    latest = {stack_of(frames): frames for frames in threads}
     return [
         frames
         for frames in latest.values()
@@ -51,6 +52,14 @@ def chain_of(coroutine: Any) -> list[FrameType]:
     if type(coroutine) is not CoroutineType or not coroutine.cr_frame:
         return []
     return [*chain_of(coroutine.cr_await), coroutine.cr_frame]
+
+
+def has_time_limit(frames: list[FrameType]) -> bool:
+    """Whether a library's call that the user's code waits for ends by itself."""
+    calls = itertools.takewhile(lambda one: not is_own(one.f_code.co_filename), frames)
+    return any(
+        one.f_code.co_name == "sleep" or one.f_locals.get("timeout") for one in calls
+    )
 
 
 def is_blocked(frames: list[FrameType]) -> bool:

@@ -1,0 +1,83 @@
+/** Finds the place at which the sender of an unanswered request still waits. */
+import type { StuckAt } from "../diagnosis/analysis/source_lines.ts";
+import {
+  isClient,
+  labelOf,
+  type TracedMessage,
+} from "../diagnosis/messages/message.ts";
+import type { Diagnosis } from "../diagnosis/diagnose.ts";
+import type { TestResult } from "../runner/result.ts";
+import { tableOf } from "../runner/trace.ts";
+import { textOf } from "../runtimes/shared/folders.ts";
+import type { Stack } from "../runtimes/shared/observer.ts";
+import type { Place } from "../runtimes/shared/place.ts";
+import { groupBy } from "../util/group_by.ts";
+import { lastProcess, type ObservedRun, observerOf } from "./observed_run.ts";
+import { Outline } from "./outline.ts";
+import { keyOf, type SenderIndex } from "./senders.ts";
+
+/** Matches a line whose wait ends by itself. */
+const TIMED = /sleep|delay|tick|time(out|r|\.)|\.C\b|\bwait(_for|\(\d)/i;
+
+/** Returns the marked requests of nodes whose reply never arrived. */
+export function openRequests(
+  result: TestResult,
+  { marks }: Diagnosis,
+): TracedMessage[] {
+  return marks.map(({ m }) => tableOf(result).at(m)!)
+    .filter((one) => isOpen(one, result));
+}
+
+/**
+ * No observer can tell which thread has sent a message. So a wait counts if it follows the send in
+ * the same function, and as many threads wait there as requests from that line are unanswered.
+ */
+export function waitingSender(
+  run: ObservedRun,
+  index: SenderIndex,
+  request: TracedMessage,
+): StuckAt | undefined {
+  const { src: node, m, body } = request;
+  const process = lastProcess(run, node);
+  const parked = process?.stacks?.parked ?? process?.report?.parked ?? [];
+  const sent = tableOf(run.result).messages.filter(({ src }) => src === node);
+  for (const place of parked.length > 0 ? index.wholeOf(m) : []) {
+    const through = sent.filter((one) =>
+      index.wholeOf(one.m).some((call) => keyOf(call) === keyOf(place))
+    );
+    // This call and its callers serve all requests, as a main loop does.
+    if (through.some(({ dest }) => isClient(dest))) break;
+    const { length } = through.filter((one) => isOpen(one, run.result));
+    const follows = followerOf(place, observerOf(process!).functionStart);
+    const groups = groupBy(
+      parked.filter((stack) => stack.some(follows)),
+      ([innermost]) => keyOf(innermost!),
+    );
+    const [stack] = [...groups.values()]
+      .find((group) => group.length === length && !isTimed(group[0]!)) ?? [];
+    if (stack) return { node, isRunning: false, stack, sent: labelOf(body) };
+  }
+  return undefined;
+}
+
+function isOpen(message: TracedMessage, result: TestResult): boolean {
+  const table = tableOf(result);
+  return !isClient(message.src) && table.isRequest(message) &&
+    !table.at(message.reply)?.arrivals;
+}
+
+/** Returns a test for the lines from a place to the end of its function. */
+function followerOf(
+  { file = "", line = 0 }: Place,
+  functionStart: RegExp,
+): (place: Place) => boolean {
+  const outline = new Outline(textOf(file), functionStart);
+  const [start] = outline.functionsAround(line);
+  return (place) =>
+    place.file === file && place.line! >= line &&
+    outline.functionsAround(place.line!)[0] === start;
+}
+
+function isTimed([{ file = "", line = 0 } = {}]: Stack): boolean {
+  return TIMED.test(new Outline(textOf(file)).text(line));
+}
