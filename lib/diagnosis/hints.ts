@@ -5,6 +5,7 @@ import { groupBy } from "../util/group_by.ts";
 import { listed } from "../util/listed.ts";
 import type { Case } from "./case.ts";
 import { hangLines } from "./hang_hint.ts";
+import { mutualWaitNotes } from "./mutual_wait.ts";
 import { hintOf } from "./notes.ts";
 import type { Note } from "./words/note.ts";
 import { shown } from "./words/phrases.ts";
@@ -44,6 +45,7 @@ export function cautionsOf(result: TestResult): Note[] {
   return [
     ...hint("held-back", heldBackHint(result)),
     ...hint("thread-error", error ? [threadErrorText(error)] : []),
+    ...mutualWaitNotes(result, "Hint"),
     ...hint("stuck", hang.length > 0 ? hang : blockedHint(result)),
   ];
 }

@@ -9,6 +9,7 @@ import { firstStuck } from "./analysis/stuck.ts";
 import type { Case } from "./case.ts";
 import { ALL_RULES } from "./causes/programs.ts";
 import type { AnyCause } from "./detectors/cause.ts";
+import { mutualWaitNotes } from "./mutual_wait.ts";
 import type { Trail } from "./trail/trail.ts";
 import { fixNotes, fixText } from "./words/fix_words.ts";
 import type { Note } from "./words/note.ts";
@@ -38,6 +39,7 @@ export function failureNotes(run: Case, bin: string): Note[] {
     ...causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) =>
       causeNotes(cause, result)
     ),
+    ...mutualWaitNotes(result, "Seen"),
     ...threadSwitch ? [switchNote(threadSwitch)] : [],
     ...threadErrorNotes(result),
     ...languageNotes(run, bin),

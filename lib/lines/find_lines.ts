@@ -20,7 +20,7 @@ import {
   InterruptedBuild,
   UnbuiltProgram,
 } from "../runtimes/shared/toolchain.ts";
-import { neverRan } from "./never_ran.ts";
+import { type Interests, neverRan } from "./never_ran.ts";
 import { type ObservedRun, observedRun, type Subject } from "./observed_run.ts";
 import { type Places, placesOf, quoter, type Repeat } from "./places.ts";
 import { matchMessages } from "./same_run.ts";
@@ -125,9 +125,8 @@ export async function findLines(
     places.lines.isRealTime = isRealTime;
     found = inFailedRun(failed, first, places);
     const { isOmission, keepsCallback } = first.diagnosis.symptoms!;
-    // A block must be tied to a function or a message of the story.
-    const isTied = keepsCallback ||
-      blamedIn(first, places).length + typesIn(first).length > 0;
+    const { blamed, types } = tiesOf(first, places);
+    const isTied = keepsCallback || blamed.length + types.length > 0;
     if (!isOmission || !isTied) return found;
 
     const counted = source && !buildsFirst
@@ -135,8 +134,7 @@ export async function findLines(
       : first;
     const all = counted === first ? places : placesOf(counted);
     const blocks = neverRan(counted, options, {
-      blamed: blamedIn(counted, all),
-      types: typesIn(counted),
+      ...tiesOf(counted, all),
       helperFiles: all.helperFiles,
       keepsCallback,
     });
@@ -259,12 +257,18 @@ function graded(
   return { ...run, diagnosis };
 }
 
-/** Returns the places that a repeat's story names. */
+/** Returns the places and messages of a repeat's story. A block that never ran must be tied to one. */
+function tiesOf(run: Repeat, places: Places): Pick<Interests, "blamed" | "types"> {
+  // A sender that still waits explains why nothing else has happened.
+  const waits = places.lines.stuck.filter(({ sent }) => sent !== undefined)
+    .map(({ stack }) => stack[0]!);
+  return waits.length > 0
+    ? { blamed: waits, types: [] }
+    : { blamed: blamedIn(run, places), types: typesIn(run) };
+}
+
 function blamedIn({ result }: Repeat, { lines, shared }: Places): Place[] {
   const { sent, stuck, frequent } = lines;
-  // A sender that still waits explains why nothing else has happened.
-  const waiting = stuck.filter((one) => one.sent !== undefined);
-  if (waiting.length > 0) return waiting.flatMap(({ stack }) => stack);
   return [
     ...[...sent, ...stuck, ...frequent.slice(0, 1)].flatMap(({ stack }) =>
       stack

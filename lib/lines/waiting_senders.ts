@@ -6,6 +6,7 @@ import {
   type TracedMessage,
 } from "../diagnosis/messages/message.ts";
 import type { Diagnosis } from "../diagnosis/diagnose.ts";
+import { lastRequestOf } from "../diagnosis/mutual_wait.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { textOf } from "../runtimes/shared/folders.ts";
@@ -19,13 +20,16 @@ import { keyOf, type SenderIndex } from "./senders.ts";
 /** Matches a line whose wait ends by itself. */
 const TIMED = /sleep|delay|tick|time(out|r|\.)|\.C\b|\bwait(_for|\(\d)/i;
 
-/** Returns the marked requests of nodes whose reply never arrived. */
+/** Returns the requests whose reply never arrived: the last one of a stuck node, and the marked ones. */
 export function openRequests(
   result: TestResult,
-  { marks }: Diagnosis,
+  { marks, symptoms }: Diagnosis,
 ): TracedMessage[] {
-  return marks.map(({ m }) => tableOf(result).at(m)!)
-    .filter((one) => isOpen(one, result));
+  const last = symptoms?.silent && lastRequestOf(result, symptoms.silent);
+  const marked = marks.map(({ m }) => tableOf(result).at(m)!);
+  return [...last ? [last] : [], ...marked].filter((one) =>
+    isOpen(one, result)
+  );
 }
 
 /**
@@ -45,8 +49,8 @@ export function waitingSender(
     const through = sent.filter((one) =>
       index.wholeOf(one.m).some((call) => keyOf(call) === keyOf(place))
     );
-    // This call and its callers serve all requests, as a main loop does.
-    if (through.some(({ dest }) => isClient(dest))) break;
+    // A shared helper says nothing, and a main loop waits in a healthy node, too.
+    if (through.some(({ dest }) => isClient(dest))) continue;
     const { length } = through.filter((one) => isOpen(one, run.result));
     const follows = followerOf(place, observerOf(process!).functionStart);
     const groups = groupBy(

@@ -7,9 +7,16 @@ export interface LogFacts {
    * - `early-read`: the node's ids were read before `init`.
    * - `timeouts`: `count` RPCs timed out.
    * - `failure`: code threw an error.
+   * - `rejection`: nobody has handled a rejected promise.
    * - `planned-failure`: a callback threw because of a simulated fault.
    */
-  kind: "no-reply" | "early-read" | "timeouts" | "failure" | "planned-failure";
+  kind:
+    | "no-reply"
+    | "early-read"
+    | "timeouts"
+    | "failure"
+    | "rejection"
+    | "planned-failure";
   /** The type of the request whose handler returned nothing or failed. */
   type?: string;
   /** The field of the reply that is a promise. */

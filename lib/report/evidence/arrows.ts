@@ -177,7 +177,7 @@ function errorsOf(result: TestResult): Period[] {
   const events: Period[] = [];
   if (error) {
     const { node, atMs: fromMs, stack: [place] = [] } = error;
-    const what = crash ? `${node} crashes` : "an uncaught error";
+    const what = crash ? `${node} crashes` : `${node} has an uncaught error`;
     const text = place ? `${what} at ${fileAndLine(place)}` : what;
     events.push({ kind: "error", fromMs, node, text });
   }

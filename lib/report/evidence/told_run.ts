@@ -4,6 +4,8 @@ import type {
   SourceLines,
 } from "../../diagnosis/analysis/source_lines.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import type { Note } from "../../diagnosis/words/note.ts";
+import { threadErrorText } from "../../diagnosis/words/thread_lines.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { capitalized } from "../text/verdict.ts";
@@ -26,6 +28,14 @@ export interface ToldRun {
 /** Returns the repeat that has shown the lines, if it differs from the failed run. */
 export function toldRun(failed: ToldRun): ToldRun {
   return { ...failed, ...failed.found?.other };
+}
+
+/** States the error of a task that only the repeat has shown. */
+export function uncaughtNotes({ result, found }: ToldRun): Note[] {
+  const error = found?.lines.uncaught;
+  if (!error || result.threadError) return [];
+  const text = threadErrorText({ ...error, atMs: 0 }, false);
+  return [{ label: "Seen", kind: "thread-error", text }];
 }
 
 /** Says that the repeat is described, if it is. Its problem follows if that has other words. */

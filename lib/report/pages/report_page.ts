@@ -11,7 +11,7 @@ import { arrowsOf, periodsOf } from "../evidence/arrows.ts";
 import { codeMarksOf, type Mark } from "../evidence/code_marks.ts";
 import { type FoundLines, toldRun } from "../evidence/told_run.ts";
 import { plainText } from "../text/event_words.ts";
-import { lineCaveats } from "../text/place_lines.ts";
+import { lineCaveats, lockCaveats } from "../text/place_lines.ts";
 import { requestCount, sizeText } from "../text/short_run.ts";
 import type { LogLine } from "../text/timeline.ts";
 import { chartsOf } from "./charts.ts";
@@ -170,6 +170,7 @@ function caveatsOf(
   const { threadSwitch, races = [] } = result;
   const forLines = races.find(({ forLines }) => forLines)?.forLines;
   const caveats = [
+    ...lockCaveats(result, diagnosis, found?.lines),
     ...found ? lineCaveats(found.lines, marks) : [],
     ...!found && options.named && diagnosis.needsLines ? [NO_REPEAT] : [],
     ...threadSwitch?.place && !threadSwitch.place.frames[0]?.line

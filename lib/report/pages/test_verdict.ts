@@ -10,6 +10,7 @@ import {
   type FoundLines,
   repeatSentences,
   toldRun,
+  uncaughtNotes,
 } from "../evidence/told_run.ts";
 import {
   briefVerdict,
@@ -53,6 +54,7 @@ export function verdictOf(
         : [],
       ...repeat ? [{ text: repeat }] : [],
       ...notes.filter(({ text }) => text !== ""),
+      ...uncaughtNotes(toldRun(failed)),
       ...rows.length > 0 ? [{ label: "More", text: "", rows } as const] : [],
       ...stuck ? [{ text: sentence }] : [],
       ...rest.length > 0 ? [{ text: rest.join(" ") }] : [],

@@ -8,10 +8,11 @@ import {
   repeatSentences,
   type ToldRun,
   toldRun,
+  uncaughtNotes,
 } from "../evidence/told_run.ts";
 import type { Tone } from "../terminal/verdict_colour.ts";
 import type { Frame } from "../text/frame.ts";
-import { lineCaveats } from "../text/place_lines.ts";
+import { lineCaveats, lockCaveats } from "../text/place_lines.ts";
 import type { LogLine } from "../text/timeline.ts";
 import { eventsOf } from "./events.ts";
 import { sourceRows } from "./source_rows.ts";
@@ -57,14 +58,17 @@ export function storyLines(story: Story, style: Style): string[] {
     : partsOf(story, style);
   const repeat = repeatSentences(story, options)
     .flatMap((text) => sentenceRows(text, style));
+  const uncaught = uncaughtNotes(toldRun(story))
+    .flatMap((note) => noteRows(note, style));
   const remarks = [
+    ...lockCaveats(result, diagnosis, found?.lines),
     ...found ? lineCaveats(found.lines, marks) : [],
     ...frame.isComplete ? [] : remarksOf(story, style),
   ].flatMap((text) => sentenceRows(text, style));
   const withSource = (source: readonly string[]) => [
     ...repeat.length > 0 ? ["", ...repeat] : [],
     ...details,
-    ...[...before, source, ...after]
+    ...[...before, uncaught, source, ...after]
       .flatMap((part) => part.length > 0 ? ["", ...part] : []),
     "",
     ...remarks,

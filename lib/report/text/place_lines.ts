@@ -2,10 +2,14 @@
 import type {
   BlamedMessage,
   Lack,
+  SentBy,
   SourceLines,
   StuckAt,
 } from "../../diagnosis/analysis/source_lines.ts";
+import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import { lockWaitsOf } from "../../diagnosis/symptoms.ts";
 import { shown } from "../../diagnosis/words/phrases.ts";
+import type { TestResult } from "../../runner/result.ts";
 import { RUNTIMES } from "../../runtimes/runtimes.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
 import type { Place } from "../../runtimes/shared/place.ts";
@@ -57,6 +61,19 @@ export function lineCaveats(
   return [`No lines of your code: ${reason}.`];
 }
 
+/** Warns that the lines of a deadlock may be innocent, unless the line that kept the lock is known. */
+export function lockCaveats(
+  result: TestResult,
+  { stacksOf }: Diagnosis,
+  lines: SourceLines | undefined,
+): string[] {
+  return lockWaitsOf(result, stacksOf) && !lines?.unreleased?.length
+    ? [
+      "These lines only wait for a lock. The mistake may be at the line that took it, which Gyre doesn't know.",
+    ]
+    : [];
+}
+
 /** Returns a function that names a place by its line, and by as much of its path as tells it from the others. */
 export function placeNamer(places: readonly Place[]): (place: Place) => string {
   const files = [...new Set(places.map(({ file = "" }) => file))];
@@ -91,11 +108,7 @@ function itemsOf(lines: SourceLines): Item[] {
     ...sent.map((one): Item => ({
       kind: "sent",
       heading: messageText(one),
-      brief: one.type === undefined
-        ? "Printed the wrong output"
-        : one.stack[0]?.isHandler
-        ? `This handler replied ${shown(one.type)}`
-        : `Sent ${shown(one.type)}`,
+      brief: briefOf(one),
       isInTimeline: one.m !== undefined,
       isMinor: hasCause && one.role !== sent[0]!.role,
       stack: one.stack,
@@ -109,6 +122,15 @@ function itemsOf(lines: SourceLines): Item[] {
       return { kind: "sent", isMinor, heading, brief, stack };
     }),
   ];
+}
+
+function briefOf({ type, stack: [place] }: SentBy): string {
+  if (place?.isHandler) {
+    return `This handler returned ${type ? shown(type) : "the wrong reply"}`;
+  }
+  return type === undefined
+    ? "Printed the wrong output"
+    : `Sent ${shown(type)}`;
 }
 
 function stuckItem({ node, isRunning, stack, sent, handles }: StuckAt): Item {

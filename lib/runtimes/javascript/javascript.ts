@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Crash, Runtime, Variables } from "../runtime.ts";
-import { isOwnFile } from "../shared/own_files.ts";
+import { isOwnFile, pathOf } from "../shared/own_files.ts";
 import { findExceptions, isException } from "../shared/stacks.ts";
 import { staleBuildOf } from "./compiled.ts";
 import { launch } from "./launch.ts";
@@ -17,7 +17,7 @@ const PLACE_BELOW =
   /^ {4,6}at (?:.*? \(|async )?((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)?$/;
 /** Matches an unhandled rejection in the log of Gyre's library, or another error that has a line of the user's code. */
 const LIBRARY_ERROR =
-  /^gyre\b.*? error: (a promise that nobody handles failed: .*|.*? failed: .* \(\S.*:\d+:\d+\))$/;
+  /^[^:]* error: (a promise that nobody handles failed: .*|(?:the (?:handler of|reply to) ".*?"|\w+ work|an RPC callback) failed: .*:\d+:\d+\))$/;
 const PLACE_BEHIND = / \(((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)$/;
 /** The folders of Deno's cache that hold downloads. */
 const DENO_DOWNLOADS = ["remote", "npm"];
@@ -80,7 +80,8 @@ function placesIn(lines: readonly string[], pattern: RegExp): Crash["places"] {
   return lines.flatMap((line) => pattern.exec(line)?.[1] ?? [])
     .map((text) => {
       const [, file, line] = /^(.*?):(\d+)(:\d+)?$/.exec(text)!;
-      return { file, line: Number(line), text, isOwn: isOwnFile(file!) };
+      const isOwn = isOwnFile(file!);
+      return { file: pathOf(file!), line: Number(line), text, isOwn };
     });
 }
 

@@ -7,8 +7,7 @@ import {
   type Report,
   type Stack,
 } from "../../runtimes/shared/observer.ts";
-import type { LogEntry } from "../../sim/mod.ts";
-import { ownCalls, placeAt } from "./load.ts";
+import { ownCalls } from "./load.ts";
 
 export class SimulationObserver implements Watcher<Stack> {
   startedBy: Stack | undefined;
@@ -18,7 +17,6 @@ export class SimulationObserver implements Watcher<Stack> {
   readonly #indices = new Map<string, number>();
   /** The index of each message's stack. */
   readonly #senders: number[] = [];
-  #error: LogEntry | undefined;
 
   calls(): Stack {
     return ownCalls();
@@ -46,10 +44,6 @@ export class SimulationObserver implements Watcher<Stack> {
     this.#senders.push(this.#indices.get(key)!);
   }
 
-  logged(entry: LogEntry): void {
-    if (entry.place !== undefined) this.#error ??= entry;
-  }
-
   runOf(simulated: TestResult, nodes: number): ObservedRun {
     const processes = Array.from({ length: nodes }, (_, i) => {
       const node = `n${i}`;
@@ -65,7 +59,6 @@ export class SimulationObserver implements Watcher<Stack> {
   }
 
   #reportOf(node: string, { messages }: TestResult): Report {
-    const error = this.#error?.node === node ? this.#error : undefined;
     return {
       runtime: "JavaScript",
       stacks: this.#stacks,
@@ -73,9 +66,6 @@ export class SimulationObserver implements Watcher<Stack> {
         src === node ? [[this.#senders[m]!, `${line}\n`] as const] : []
       ),
       handlers: [...this.#handlers],
-      uncaught: error
-        ? [{ text: error.text, stack: placeAt(error.place!) }]
-        : [],
     };
   }
 }

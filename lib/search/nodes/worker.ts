@@ -5,6 +5,7 @@ import { LOG_LEVELS } from "../../node/options.ts";
 import { guardConsole } from "../../report/terminal/safe_console.ts";
 import { requestCount, sizeText } from "../../report/text/short_run.ts";
 import type { LogLine } from "../../report/text/timeline.ts";
+import type { ThreadError } from "../../runner/log_errors.ts";
 import {
   type LogEntry,
   shrink,
@@ -16,7 +17,13 @@ import { joinParent } from "../../process/worker_thread.ts";
 import type { Answer } from "../watched_worker.ts";
 import { FLOOD, withFloodLimit } from "./flood_limit.ts";
 import { beating, followed } from "./followed_node.ts";
-import { errorText, forbidProcess, framesOf, usageText } from "./load.ts";
+import {
+  errorText,
+  forbidProcess,
+  framesOf,
+  placeAt,
+  usageText,
+} from "./load.ts";
 import { SimulationObserver } from "./observer.ts";
 import {
   changedSettings,
@@ -85,13 +92,14 @@ async function run(
   const trace: string[] = [];
   const logs: LogLine[] = [];
   let sent = 0;
+  let threadError: ThreadError | undefined;
   const simulated = await runPlanned(planned, choices, {
     onLog(entry) {
       const { atMs, node, level, text } = entry;
       if (LOG_LEVELS.indexOf(level) <= LOG_LEVELS.indexOf(logLevel!)) {
         console.error(`${atMs} ms ${node} ${level}: ${text}`);
       }
-      observer?.logged(entry);
+      threadError ??= threadErrorOf(entry);
       if (logs.length < MAX_EXPLAINED) logs.push(...logLines(entry, sent));
     },
     onTrace(line) {
@@ -117,7 +125,10 @@ async function run(
   return {
     // A challenge's hints need the faults and messages of the runs that pass, too.
     result: isShown || choices.challenge
-      ? testResultOf(result, options, trace.slice(0, MAX_EXPLAINED))
+      ? {
+        ...testResultOf(result, options, trace.slice(0, MAX_EXPLAINED)),
+        threadError,
+      }
       : { ...EMPTY_RESULT, outcome: "valid" },
     logs: isShown ? logs : [],
     seed: options.seed,
@@ -127,6 +138,16 @@ async function run(
     link: hasLink ? await linkOf(workload, options) : undefined,
     trace: inFull ? trace : [],
   };
+}
+
+/** Returns an unhandled rejection, or another error with a line of the user's code. */
+function threadErrorOf(
+  { atMs, node, text, kind, place = "" }: LogEntry,
+): ThreadError | undefined {
+  const stack = placeAt(place);
+  return kind === "rejection" || stack.length > 0
+    ? { atMs, node, text, stack }
+    : undefined;
 }
 
 /**

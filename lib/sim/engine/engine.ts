@@ -557,7 +557,7 @@ export class Engine {
       this.#options.onLog?.({ atMs, node: node ?? "a node", ...entry });
     const text = `a promise that nobody handles failed: ${describe(reason)}`;
     const [place] = errorLocation(reason);
-    log({ level: "error", text, ...place && { place } });
+    log({ level: "error", kind: "rejection", text, ...place && { place } });
     const stack = stackOf(reason);
     if (stack !== undefined) log({ level: "debug", text: stack });
   }
