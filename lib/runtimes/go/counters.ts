@@ -56,7 +56,8 @@ export async function filesWithCounters(
       `-var=${name}`,
       path,
     ]);
-    files.set(path, text + recordOf(name, file));
+    // The tool puts a line before a byte order mark, which Go allows only at the start.
+    files.set(path, text.replace("\uFEFF", "") + recordOf(name, file));
   }
   return files;
 }
