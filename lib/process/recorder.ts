@@ -72,6 +72,7 @@ export class Recorder {
         stacks: this.#stacks,
         writes: this.#writes,
         counts: this.#reader.counts(),
+        unreleased: this.#reader.unreleased(),
       };
       writeFileSync(path, JSON.stringify(report));
     } catch {

@@ -30,7 +30,7 @@ export class Observation {
     this.#folder = folder;
   }
 
-  /** Looks at a thread that has stopped. Returns whether it stands before a write to stdout. */
+  /** Looks at a thread that has stopped, and writes its report if it exits. Returns whether it stands before a write to stdout. */
   noteWrite(thread: Thread, status: Status): boolean {
     if (hasEnded(status)) return false;
     const { pid } = thread.process;
@@ -41,9 +41,10 @@ export class Observation {
     ) this.#recorders.get(pid)?.undo();
     if (event !== EVENT.SECCOMP) return false;
     thread.loadRegisters();
-    if (
-      thread.get(REGISTERS.call) !== SYSCALL.write || thread.int(0) !== STDOUT
-    ) return false;
+    const call = thread.get(REGISTERS.call);
+    // Go exits by itself if all its goroutines are blocked.
+    if (call === SYSCALL.exit_group) this.#save(pid);
+    if (call !== SYSCALL.write || thread.int(0) !== STDOUT) return false;
     if (!this.#recorders.has(pid)) {
       const { runtime, path } = executableOf(pid);
       this.#recorders.set(
@@ -63,11 +64,14 @@ export class Observation {
 
   /** Writes the reports, once. */
   end(): void {
-    if (this.#hasEnded) return;
+    for (const pid of this.#recorders.keys()) this.#save(pid);
     this.#hasEnded = true;
-    for (const [pid, recorder] of this.#recorders) {
-      recorder?.save(join(this.#folder, `${pid}.json`));
-    }
+  }
+
+  #save(pid: number): void {
+    if (this.#hasEnded) return;
+    this.#recorders.get(pid)?.save(join(this.#folder, `${pid}.json`));
+    this.#recorders.delete(pid);
   }
 }
 

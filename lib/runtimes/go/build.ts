@@ -11,7 +11,7 @@ import {
 } from "../shared/toolchain.ts";
 import { filesWithCounters } from "./counters.ts";
 import { withOverlay } from "./overlay.ts";
-import { filesWithSwitches } from "./switches.ts";
+import { filesWithHeldLocks, filesWithSwitches } from "./switches.ts";
 import {
   libraryFiles,
   missingFunction,
@@ -25,6 +25,7 @@ const DEBUG_FLAGS = ["-gcflags=all=-N -l", "-ldflags=", "-trimpath=false"];
 /** The template with which `go list` prints the paths of the files in a package `main`. */
 const MAIN_FILES =
   '{{if eq .Name "main"}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\\n"}}{{end}}{{end}}';
+const LOCK = /\bR?Lock\(\)/;
 const SETTINGS = [
   "GOHOSTOS",
   "GOHOSTARCH",
@@ -72,7 +73,7 @@ function reasonOf({ output }: BuildFailure): string | undefined {
   return output.split("\n").find((line) => line[0] !== "#");
 }
 
-/** The target "race" falls back to "plain", and "wasm-with-switches" to "wasm". */
+/** The target "race" falls back to "plain", and "wasm-with-switches" to "wasm". An observed one may only count lines. */
 async function buildTarget(
   source: Source,
   target: Target,
@@ -115,6 +116,20 @@ async function buildTarget(
         : target.endsWith("observed")
         ? await filesWithCounters(source, inputs, env)
         : new Map<string, string>();
+      if (
+        kind?.endsWith("observed") &&
+        [...files.values()].some((text) => LOCK.test(text))
+      ) {
+        const changed = await withOverlay(
+          new Map([...files, ...library]),
+          (flags) =>
+            filesWithHeldLocks(source, [...flags, ...inputs], {
+              host,
+              target: env,
+            }),
+        );
+        for (const [path, text] of changed) files.set(path, text);
+      }
       if (isProbed) {
         files.set(
           resolve(source.folder, probe),
@@ -140,6 +155,13 @@ async function buildTarget(
       );
     });
   const command = isWasm ? WASM_COMMAND : "go build";
+  if (target.endsWith("observed")) {
+    await compile(target).catch((error) => {
+      if (!(error instanceof BuildFailure)) throw error;
+      return compile();
+    });
+    return command;
+  }
   if (target !== "race" && target !== "wasm-with-switches") {
     await compile();
     return target === "debug" ? `${command} without optimization` : command;

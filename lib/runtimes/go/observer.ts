@@ -3,6 +3,7 @@ import type { Memory, MemoryReader } from "../shared/observer.ts";
 import type { Observer } from "../runtime.ts";
 import { readCounters } from "./counters.ts";
 import { lineTableOf } from "./line_table.ts";
+import { readUnreleased } from "./unreleased.ts";
 
 const MAX_DEPTH = 100;
 /** In WebAssembly, the arguments of a write lie at most this far below its result, in bytes. */
@@ -46,6 +47,7 @@ function reader(memory: Memory): MemoryReader | undefined {
         { file, line, name },
       ) => ({ file, line, name })),
     counts: () => readCounters(memory),
+    unreleased: () => readUnreleased(memory),
   };
 }
 

@@ -1,4 +1,4 @@
-/** Adds a chance to switch goroutines before each of the user's locks. In WebAssembly, nothing else preempts them. */
+/** Adds code at the user's locks: a chance to switch goroutines, or a record of the locks that are left held. */
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
@@ -9,8 +9,19 @@ import { runTool } from "../shared/toolchain.ts";
 import { withOverlay } from "./overlay.ts";
 import { MAELSTROM } from "./stacks.ts";
 
-const HOLD = EMBEDDED["go/hold/hold.go"];
-const REWRITER = EMBEDDED["go/rewriter/main.go"];
+const CODE = {
+  hold: EMBEDDED["go/hold/hold.go"],
+  held: EMBEDDED["go/held/held.go"],
+};
+const REWRITER = [
+  EMBEDDED["go/rewriter/main.go"],
+  EMBEDDED["go/rewriter/held.go"],
+];
+
+/** Adds a chance to switch goroutines before each lock. In WebAssembly, nothing else preempts them. */
+export const filesWithSwitches = rewrite.bind(null, "hold");
+/** Records the locks that calls leave held. */
+export const filesWithHeldLocks = rewrite.bind(null, "held");
 
 /**
  * Returns the new texts of the files that have locks, by their paths.
@@ -19,7 +30,8 @@ const REWRITER = EMBEDDED["go/rewriter/main.go"];
  * @param env The variables for this system, and those for the program's.
  * @throws {BuildFailure}
  */
-export async function filesWithSwitches(
+async function rewrite(
+  mode: keyof typeof CODE,
   source: Source,
   inputs: readonly string[],
   env: Record<"host" | "target", Record<string, string>>,
@@ -27,21 +39,28 @@ export async function filesWithSwitches(
   // Only the user's version of Go can read its own compiled packages.
   const folder = workFolder(
     "go",
-    await runTool(source, ["go", "version"]) + REWRITER,
+    await runTool(source, ["go", "version"]) + REWRITER.join(),
   );
-  const [main, tool] = [join(folder, "main.go"), join(folder, "rewriter.exe")];
+  const tool = join(folder, "rewriter.exe");
   if (!existsSync(tool)) {
     const draft = `${tool}.${process.pid}`;
+    const files = new Map(
+      REWRITER.map((text, i) => [join(folder, `${i}.go`), text]),
+    );
     await withOverlay(
-      new Map([[main, REWRITER]]),
+      files,
       (flags) =>
-        runTool(source, ["go", "build", ...flags, "-o", draft, main], env.host),
+        runTool(
+          source,
+          ["go", "build", ...flags, "-o", draft, ...files.keys()],
+          env.host,
+        ),
     );
     renameSync(draft, tool);
   }
-  const json = await runTool(source, [tool, ...inputs], {
+  const json = await runTool(source, [tool, mode, ...inputs], {
     ...env.target,
-    GYRE_HOLD: HOLD.slice(HOLD.indexOf("\n//line ")),
+    GYRE_CODE: CODE[mode].slice(CODE[mode].indexOf("\n//line ")),
     GYRE_LIBRARY: MAELSTROM.source,
   });
   return new Map(Object.entries(JSON.parse(json)));

@@ -84,4 +84,6 @@ export interface MemoryReader {
   placesAt(address: number): Stack;
   /** Returns `undefined` if the program has no counters. */
   counts(): LineCounts[] | undefined;
+  /** Returns the calls that left a lock held for which a thread waits. */
+  unreleased(): Place[];
 }

@@ -1,8 +1,10 @@
-// The rewriter inserts a call of _gyreHold before each lock of a program, and prints the changed
-// files as JSON. It inserts no line breaks, so the user's lines keep their numbers.
+// The rewriter inserts code at the locks of a program, and prints the changed files as JSON.
+// It inserts no line breaks, so the user's lines keep their numbers.
 //
-// Its arguments name the program, as for go build. The variable GYRE_HOLD has the code of
-// _gyreHold, and GYRE_LIBRARY matches the symbols of a library that stays as it is.
+// Its first argument is "hold" for a call of _gyreHold before each lock, or "held" for a record of
+// the locks that calls leave held. The others name the program, as for go build, and may start with
+// an overlay. The variable GYRE_CODE has the code that the insertions call, and GYRE_LIBRARY matches
+// the symbols of a library that stays as it is.
 //
 // It is compiled for the language version of the user's module, so it has no generics.
 package main
@@ -24,9 +26,12 @@ import (
 )
 
 const holdImports = `; import (_gyreRuntime "runtime"; _gyreDebug "runtime/debug"; _gyreTime "time")`
+const heldImports = `; import (_gyreRuntime "runtime"; _gyreSync "sync")`
 
 var lock = regexp.MustCompile(`\.(Try)?R?Lock$|^\(\*sync\.Map\b|^(\(\*)?sync/atomic\.`)
 var library = regexp.MustCompile(os.Getenv("GYRE_LIBRARY"))
+var set = token.NewFileSet()
+var overlay struct{ Replace map[string]string }
 
 // listedPackage is a package in the output of go list.
 type listedPackage struct {
@@ -52,20 +57,43 @@ func check(err error) {
 	}
 }
 
+// read returns the text that the compiler sees at a path.
+func read(path string) []byte {
+	if other, ok := overlay.Replace[path]; ok {
+		path = other
+	}
+	text, err := os.ReadFile(path)
+	check(err)
+	return text
+}
+
 func main() {
 	log.SetFlags(0)
+	insertions, imports := holdInsertions, holdImports
+	if os.Args[1] == "held" {
+		insertions, imports = heldInsertions, heldImports
+	}
+	if os.Args[2] == "-overlay" {
+		check(json.Unmarshal(read(os.Args[3]), &overlay))
+	}
 	args := []string{"list", "-buildvcs=false", "-deps", "-export", "-json"}
-	list := exec.Command("go", append(args, os.Args[1:]...)...)
+	list := exec.Command("go", append(args, os.Args[2:]...)...)
 	list.Stderr = os.Stderr
 	listed, err := list.Output()
 	check(err)
-	set, exports, changed := token.NewFileSet(), map[string]string{}, map[string]string{}
+	exports, changed := map[string]string{}, map[string]string{}
 	open := func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) }
 	config := types.Config{
 		Importer: importer.ForCompiler(set, "gc", open),
 		Sizes:    types.SizesFor("gc", "wasm"),
 		Error:    func(error) {},
 	}
+	info := &types.Info{
+		Uses:       map[*ast.Ident]types.Object{},
+		Types:      map[ast.Expr]types.TypeAndValue{},
+		Selections: map[*ast.SelectorExpr]*types.Selection{},
+	}
+	var own [][]*ast.File
 	for packages := json.NewDecoder(bytes.NewReader(listed)); packages.More(); {
 		var p listedPackage
 		check(packages.Decode(&p))
@@ -75,23 +103,26 @@ func main() {
 		}
 		var files []*ast.File
 		for _, name := range p.GoFiles {
-			file, err := parser.ParseFile(set, filepath.Join(p.Dir, name), nil, 0)
+			path := filepath.Join(p.Dir, name)
+			file, err := parser.ParseFile(set, path, read(path), 0)
 			check(err)
 			files = append(files, file)
 		}
-		info := &types.Info{
-			Uses:  map[*ast.Ident]types.Object{},
-			Types: map[ast.Expr]types.TypeAndValue{},
-		}
 		config.Check(p.ImportPath, set, files, info) // the compiler has accepted it
-		end := os.Getenv("GYRE_HOLD")
+		for _, file := range files {
+			findHandovers(file, info)
+		}
+		own = append(own, files)
+	}
+	for _, files := range own {
+		end := os.Getenv("GYRE_CODE")
 		for _, file := range files {
 			added, place := insertions(file, info), set.File(file.Package)
 			if len(added) == 0 {
 				continue
 			}
 			if end != "" {
-				added[file.Name.End()] = holdImports
+				added[file.Name.End()] = imports
 			}
 			changed[place.Name()], end = textWith(added, place)+end, ""
 		}
@@ -101,18 +132,15 @@ func main() {
 
 // textWith returns the text of a file with its insertions.
 func textWith(added map[token.Pos]string, file *token.File) string {
-	old, err := os.ReadFile(file.Name())
-	check(err)
 	var text []byte
-	for i, b := range append(old, '\n') {
+	for i, b := range append(read(file.Name()), '\n') {
 		text = append(append(text, added[file.Pos(i)]...), b)
 	}
 	return string(text)
 }
 
-// insertions returns the code to insert at each position of a file.
-func insertions(file *ast.File, info *types.Info) map[token.Pos]string {
-	added := map[token.Pos]string{}
+// walk visits each node of a file. A path ends with the node, after its ancestors.
+func walk(file *ast.File, visit func(path []ast.Node)) {
 	var path []ast.Node
 	ast.Inspect(file, func(node ast.Node) bool {
 		if node == nil {
@@ -120,6 +148,16 @@ func insertions(file *ast.File, info *types.Info) map[token.Pos]string {
 			return true
 		}
 		path = append(path, node)
+		visit(path)
+		return true
+	})
+}
+
+// holdInsertions returns the code to insert at each position of a file.
+func holdInsertions(file *ast.File, info *types.Info) map[token.Pos]string {
+	added := map[token.Pos]string{}
+	walk(file, func(path []ast.Node) {
+		node := path[len(path)-1]
 		for i := len(path) - 1; i > 0 && isLock(node, info); i-- {
 			switch outer := path[i].(type) {
 			case *ast.ForStmt:
@@ -129,7 +167,7 @@ func insertions(file *ast.File, info *types.Info) map[token.Pos]string {
 			case *ast.DeferStmt:
 				if outer.Call == node {
 					added[outer.End()] = "; defer _gyreHold()"
-					return true
+					return
 				}
 			}
 			if canPrecede(path[i], path[i-1]) {
@@ -137,7 +175,6 @@ func insertions(file *ast.File, info *types.Info) map[token.Pos]string {
 				break
 			}
 		}
-		return true
 	})
 	return added
 }
