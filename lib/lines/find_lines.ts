@@ -258,7 +258,10 @@ function graded(
 }
 
 /** Returns the places and messages of a repeat's story. A block that never ran must be tied to one. */
-function tiesOf(run: Repeat, places: Places): Pick<Interests, "blamed" | "types"> {
+function tiesOf(
+  run: Repeat,
+  places: Places,
+): Pick<Interests, "blamed" | "types"> {
   // A sender that still waits explains why nothing else has happened.
   const waits = places.lines.stuck.filter(({ sent }) => sent !== undefined)
     .map(({ stack }) => stack[0]!);

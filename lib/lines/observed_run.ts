@@ -27,7 +27,7 @@ import { startInRealTime, startWithStacks } from "./watched_process.ts";
 /** One start of a node's program. */
 export interface ObservedProcess {
   node: string;
-  /** It is missing if the program crashed, or had no observer. */
+  /** It is missing if the program had no observer, and may be if it crashed. */
   report?: Report | undefined;
   /** The stacks that its runtime has printed at the end, if it may wait for a reply. */
   stacks?: Stacks | undefined;

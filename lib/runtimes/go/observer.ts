@@ -11,6 +11,7 @@ const MAX_FRAME = 256;
 
 export const observer: Observer = {
   reader,
+  findsLocks: true,
   functionStart: /\bfunc\b/,
   errorLine:
     /\w*err\w* != nil|\bif\b.*!ok\b|\brecover\(\)|\berrors\.|\b(panic|Fatal\w*|Panic\w*|Exit|Errorf|NewRPCError)\(|^return\b.*\berr/i,

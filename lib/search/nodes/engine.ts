@@ -24,6 +24,8 @@ import { EMPTY_RESULT } from "./test_result.ts";
 
 /** The time after which a step counts as hanging when a stalled seed runs again, in s. */
 const FOLLOW_SECONDS = 5;
+/** Capturing stacks is slow, so only this part of a flood is played again. */
+const OBSERVED_FLOOD = 0.05;
 
 /** The simulations that a command line asks for. */
 export interface NodeSettings {
@@ -103,7 +105,8 @@ export class NodeEngine implements Engine {
   }
 
   async observe(run: Played): Promise<ObservedRun | undefined> {
-    const choices = { ...this.#choicesOf(run), twice: false };
+    const floodShare = run.result.failure ? OBSERVED_FLOOD : undefined;
+    const choices = { ...this.#choicesOf(run), twice: false, floodShare };
     if (run.hangs || choices.node === undefined) return undefined;
     // Nothing here may change the verdict.
     return await this.#workers.use((worker) =>

@@ -7,10 +7,16 @@ export const FLOOD = "flood";
 /** Each node may take this many steps in a simulated second, and more for each request and peer. */
 const MAX_STEPS = { perSecond: 10_000, perRequest: 8 };
 
-export function withFloodLimit(options: SimulationOptions): SimulationOptions {
+/** @param share The part of the usual limit that applies. */
+export function withFloodLimit(
+  options: SimulationOptions,
+  share = 1,
+): SimulationOptions {
   const { nodes = 3, operations = 100, checks = [] } = options;
-  const maxSteps = nodes *
-    (MAX_STEPS.perSecond + MAX_STEPS.perRequest * operations * nodes);
+  const maxSteps = Math.ceil(
+    share * nodes *
+      (MAX_STEPS.perSecond + MAX_STEPS.perRequest * operations * nodes),
+  );
   const limit = (): Check => {
     let [steps, sinceMs] = [0, 0];
     return {

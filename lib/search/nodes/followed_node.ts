@@ -1,8 +1,11 @@
 /** Nodes that report their progress. */
 import { AsyncLocalStorage } from "node:async_hooks";
+import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
 import { type AnyNode, idOf, Node } from "../../node/node.ts";
-import type { NodeOptions } from "../../node/options.ts";
-import type { SendBody } from "../../node/handler.ts";
+import type { HandlerOptions, NodeOptions } from "../../node/options.ts";
+import type { Handler, SendBody } from "../../node/handler.ts";
+import type { Body } from "../../rpc/message.ts";
+import { ownCalls } from "./load.ts";
 
 /** The number of messages and delayed functions between two reports. */
 const BEAT = 1000;
@@ -45,6 +48,8 @@ export function followed(
   return class FollowedNode extends Node {
     /** The causes of the messages that the node has sent, by `msg_id`. */
     readonly #origins: Map<number, string | undefined> = new Map();
+    /** The description of its latest input. */
+    #step = "";
 
     #begins(what: string, from: string | undefined): void {
       const of = from === undefined ? "" : `, for the request ${from}`;
@@ -56,8 +61,21 @@ export function followed(
     override receive(line: string, readableAt?: number): void {
       const id = Number(/"in_reply_to":(\d+)/.exec(line)?.[1]);
       const from = this.#origins.get(id);
-      this.#begins(`handling ${line}`, from);
+      this.#step = `handling ${line}`;
+      this.#begins(this.#step, from);
       origin.run(from ?? line, () => super.receive(line, readableAt));
+    }
+
+    override on<B = Body>(
+      type: string,
+      handler: Handler<B>,
+      options?: HandlerOptions,
+    ): void {
+      const place = placeText();
+      super.on<B>(type, (request, limits) => {
+        this.#begins(`${this.#step}, in the handler${place}`, undefined);
+        return handler(request, limits);
+      }, options);
     }
 
     override send(dest: string, body: SendBody): number {
@@ -67,18 +85,26 @@ export function followed(
     }
 
     override every(ms: number, fn: () => unknown): () => void {
+      const place = placeText();
       return super.every(ms, () => {
-        this.#begins(`running a task of every ${ms} ms`, undefined);
+        this.#begins(`running a task of every ${ms} ms${place}`, undefined);
         return fn();
       });
     }
 
     override after(ms: number, fn: () => unknown): () => void {
       const from = origin.getStore();
+      const place = placeText();
       return super.after(ms, () => {
-        this.#begins(`running a task scheduled ${ms} ms before`, from);
+        this.#begins(`running a task scheduled ${ms} ms before${place}`, from);
         return fn();
       });
     }
   };
+}
+
+/** Names the user's present line, if there is one. */
+function placeText(): string {
+  const [place] = ownCalls();
+  return place ? ` at ${fileAndLine(place)}` : "";
 }

@@ -68,6 +68,8 @@ export interface Choices {
   replay?: string | undefined;
   /** Whether to run the seed twice, and compare the traces. */
   twice?: boolean | undefined;
+  /** The part of the limit for floods that applies; by default all of it. */
+  floodShare?: number | undefined;
 }
 
 /** The name of a workload that the node's module defines. */

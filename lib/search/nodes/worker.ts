@@ -78,7 +78,7 @@ async function planFollowed({ choices, task }: Task): Promise<Planned> {
     : beating(() => say({ alive: undefined }));
   const limited = choices.node === undefined
     ? options
-    : withFloodLimit(options);
+    : withFloodLimit(options, choices.floodShare);
   return { ...planned, options: { ...limited, nodeClass } };
 }
 

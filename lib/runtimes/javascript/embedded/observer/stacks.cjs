@@ -5,6 +5,9 @@ const MAX_CALLS = 40;
 /** Matches the observer's files, and most packages, which are not worth recording. Gyre leaves out the others. */
 const LIBRARY = /[/\\](node_modules|deno\/npm|gyre_observer)[/\\]/;
 
+/** Matches the files of Gyre's library that serve a node. Their callers only start the program. */
+const SERVING = /\/lib\/stdio\/\w+\.[jt]s$/;
+
 /** The different stacks so far, and the index of each by its text. */
 const stacks = [];
 const indices = new Map();
@@ -26,7 +29,14 @@ function callSites(limit = MAX_CALLS) {
   }
 }
 
-function stackIndex(sites = callSites()) {
+/** Returns the present calls, without those that have only started Gyre's library. */
+function nodeCalls() {
+  const sites = callSites();
+  const end = sites.findIndex((site) => SERVING.test(site.getFileName()));
+  return end === -1 ? sites : sites.slice(0, end);
+}
+
+function stackIndex(sites = nodeCalls()) {
   const calls = sites.map((
     site,
   ) => [
@@ -63,4 +73,12 @@ function after(object, name, listener) {
   });
 }
 
-module.exports = { after, callSites, guarded, ownPath, stackIndex, stacks };
+module.exports = {
+  after,
+  callSites,
+  guarded,
+  nodeCalls,
+  ownPath,
+  stackIndex,
+  stacks,
+};
