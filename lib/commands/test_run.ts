@@ -172,8 +172,8 @@ async function play(
         `${TEST.name}: the rest of the log of ${node} is not stored: ${reason}`,
       );
     },
-    onLog(node, text) {
-      logs.add({ atMs: machine.time.nowUs() / 1000, node, text });
+    onLog(node, text, isDump) {
+      logs.add({ atMs: machine.time.nowUs() / 1000, node, text, isDump });
       if (options.logStderr) note(`${node}: ${text}`);
     },
   });

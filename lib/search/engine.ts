@@ -56,6 +56,8 @@ export function unlessDropped<T>(run: Promise<T>): Promise<T | undefined> {
 export interface ShrinkLimits {
   maxMs: number;
   signal: AbortSignal;
+  /** The kind of cause that a smaller run must prove. */
+  cause?: string | undefined;
   /** Called after each attempt, with the size of the smallest run so far. */
   onAttempt(size: string): void;
 }

@@ -107,12 +107,10 @@ export function failureKind(result: TestResult): string | undefined {
   return history.length === 0 ? "set-up" : "crash";
 }
 
-/** Returns a test for the runs that may take a failure's place: they fail in the same way, and keep its cause. */
-export function shrinksFrom(
-  found: TestResult,
-): (smaller: TestResult) => boolean {
-  const [kind, cause] = [failureKind(found), provenCause(found)];
-  return (smaller) =>
-    failureKind(smaller) === kind &&
-    (cause === undefined || provenCause(smaller) === cause);
+/** Whether a smaller run shows a cause. Any run does if there is none. */
+export function keepsCause(
+  result: TestResult,
+  cause: string | undefined,
+): boolean {
+  return cause === undefined || provenCause(result) === cause;
 }

@@ -1,5 +1,6 @@
 /** The steps of `gyre sim`: search, repeat, shrink, explain and store. */
 import { relative } from "node:path";
+import { provenCause } from "../diagnosis/case.ts";
 import type { Store, StoredResults } from "../report/store/store.ts";
 import {
   type CommandResult,
@@ -12,7 +13,7 @@ import type { TestResult } from "../runner/result.ts";
 import { plural } from "../util/plural.ts";
 import { beyondChallenge } from "./beyond_challenge.ts";
 import type { Engine, Played, Smallest } from "./engine.ts";
-import { failureKind, hasOnlyRaces } from "./judge.ts";
+import { failureKind, hasOnlyRaces, keepsCause } from "./judge.ts";
 import type { SearchPlan } from "./plan.ts";
 import { CROWDED } from "./programs/draw_run.ts";
 import { MAX_RUNS } from "./real_time/engine.ts";
@@ -256,16 +257,28 @@ export class Search {
     return (await this.#unlessInterrupted(playing))?.result;
   }
 
-  #shrink(found: Played): Promise<Smallest | undefined> {
+  /**
+   * The way to the smallest run may lead through runs that prove no cause. So the cause is demanded
+   * only if it got lost, except in real time, where one attempt takes all the time.
+   */
+  async #shrink(found: Played): Promise<Smallest | undefined> {
     const { engine, signal } = this.#context;
     this.#progress(`Seed ${found.seed} fails. Shrinking`);
-    const shrinking = engine.shrink(found, {
-      maxMs: this.#plan.shrinkMs,
-      signal,
-      onAttempt: (size) =>
-        this.#progress(`Seed ${found.seed} fails. Shrinking: ${size}`),
-    });
-    return this.#unlessInterrupted(shrinking);
+    const untilMs = performance.now() + this.#plan.shrinkMs;
+    const shrink = (cause?: string) =>
+      this.#unlessInterrupted(engine.shrink(found, {
+        maxMs: Math.max(0, Math.round(untilMs - performance.now())),
+        signal,
+        cause,
+        onAttempt: (size) =>
+          this.#progress(`Seed ${found.seed} fails. Shrinking: ${size}`),
+      }));
+    const cause = provenCause(found.result);
+    if (engine.isRealTime) return await shrink(cause);
+    const smallest = await shrink();
+    return !smallest || keepsCause(smallest.small.result, cause)
+      ? smallest
+      : await shrink(cause);
   }
 
   /** A data race has its lines already, and so has a crash beside one. */

@@ -404,7 +404,10 @@ test("sim: an endless loop is ended after --stall-seconds, and the output names 
   for (
     const [{ code, stdout, stderr }, began] of [
       [many, "handling "],
-      [slept, "running a task scheduled 5 ms before, for the request "],
+      [
+        slept,
+        "running a task scheduled 5 ms before at loop later.ts:4, for the request ",
+      ],
       [asked, `handling \\{.*"type":"ts_ok".*, for the request `],
     ] as const
   ) {

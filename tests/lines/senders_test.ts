@@ -20,11 +20,17 @@ function shown(...writes: [types: string, stack: string][]) {
       writes: texts.map((lines, i) => [i, `${lines.join("\n")}\n`]),
     },
   };
-  const messages = texts.flat().map((line, printed) => ({ line, printed }));
+  const messages = texts.flat().map((line, printed) => ({
+    src: "n0",
+    dest: "n1",
+    sentUs: 0,
+    line,
+    printed,
+  }));
   const index = new SenderIndex({
     processes: [process],
     printed: messages.map(({ line: text }) => ({ process, text })),
-    result: { messages, faults: [] },
+    result: { messages, faults: [], history: [] },
   } as unknown as ObservedRun);
   return messages.map((_, m) =>
     index.ofMessage(m).map(({ file, line }) => `${file}:${line}`).join(" ")

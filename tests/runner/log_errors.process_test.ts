@@ -128,7 +128,7 @@ test("a crash has the user's calls, but only those of the failed thread", () => 
   const stacks = {
     Python: ["a.py:3", "a.py:4"],
     "Python, in a thread and a library": ["a.py:7"],
-    Deno: ["file:///app/node.ts:15"],
+    Deno: ["/app/node.ts:15"],
     Rust: ["src/main.rs:2"],
     "Go, with many goroutines": ["/app/main.go:7"],
     "Java, with a long stack and a cause": ["A.java:9999"],

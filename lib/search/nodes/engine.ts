@@ -86,12 +86,12 @@ export class NodeEngine implements Engine {
 
   async shrink(
     found: Played,
-    { maxMs, onAttempt }: ShrinkLimits,
+    { maxMs, cause, onAttempt }: ShrinkLimits,
   ): Promise<Smallest> {
     const choices = this.#choicesOf(found);
     const { cut, isCutShort } = await this.#workers.use((worker) =>
       worker.ask<Shrank>(
-        { task: "shrink", choices, maxMs },
+        { task: "shrink", choices, maxMs, cause },
         (answer) => "left" in answer && onAttempt(answer.left),
       )
     ).catch((error: WorkerError): Shrank => {

@@ -21,7 +21,12 @@ export type Task =
   /** Runs a seed, and records the user's calls behind each message. */
   | { task: "observe"; choices: Choices }
   /** Looks for a smaller failing run. */
-  | { task: "shrink"; choices: Choices; maxMs: number };
+  | {
+    task: "shrink";
+    choices: Choices;
+    maxMs: number;
+    cause: string | undefined;
+  };
 
 /** The result of `run`. */
 export interface Ran extends Omit<ShortRun, "options"> {

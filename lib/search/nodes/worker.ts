@@ -186,7 +186,7 @@ async function causeOf(
 /** Finds a smaller failing run. */
 async function shrank(task: Task & { task: "shrink" }): Promise<Shrank> {
   const { options } = await planFollowed(task);
-  const cause = await causeOf(options);
+  const { cause } = task;
   const small = await shrink(options, {
     ...cause &&
       { accepts: async (smaller) => await causeOf(smaller) === cause },

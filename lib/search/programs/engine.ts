@@ -1,5 +1,6 @@
 /** The engine for `--bin`: programs in any language, in virtual time. */
 import { sizeText } from "../../report/text/short_run.ts";
+import type { TestResult } from "../../runner/result.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
 import {
   type Cut,
@@ -15,7 +16,7 @@ import {
   unlessDropped,
   type WarmUp,
 } from "../engine.ts";
-import { type Demands, shrinksFrom } from "../judge.ts";
+import { type Demands, failureKind, keepsCause } from "../judge.ts";
 import { WorkerError } from "../watched_worker.ts";
 import { cutRun, partsOf } from "./cut_run.ts";
 import { drawRun, type RunSpace, type ScriptedRun } from "./draw_run.ts";
@@ -111,10 +112,12 @@ export class ProgramEngine implements Engine {
 
   async shrink(
     found: ProgramRun,
-    { maxMs, signal, onAttempt }: ShrinkLimits,
+    { maxMs, signal, cause, onAttempt }: ShrinkLimits,
   ): Promise<Smallest> {
     const whole = drawRun(this.#space, found.seed);
-    const isAlike = shrinksFrom(found.result);
+    const isAlike = (result: TestResult) =>
+      failureKind(result) === failureKind(found.result) &&
+      keepsCause(result, cause);
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
     const run = async (cut: Cut, skipsStacks = true) => {

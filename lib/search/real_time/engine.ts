@@ -12,7 +12,7 @@ import {
   unlessDropped,
   type WarmUp,
 } from "../engine.ts";
-import { failureKind, hasOnlyRaces, judged, shrinksFrom } from "../judge.ts";
+import { failureKind, hasOnlyRaces, judged, keepsCause } from "../judge.ts";
 import { cutRun, partsOf } from "../programs/cut_run.ts";
 import { drawRun, type RunSpace } from "../programs/draw_run.ts";
 import { cutFlags, shortest } from "../programs/engine.ts";
@@ -103,15 +103,14 @@ export class RealTimeEngine implements Engine {
 
   async shrink(
     found: ProgramRun,
-    { maxMs, signal, onAttempt }: ShrinkLimits,
+    { maxMs, signal, cause, onAttempt }: ShrinkLimits,
   ): Promise<Smallest> {
     const whole = drawRun(this.#space, found.seed);
     const untilMs = performance.now() + maxMs;
     const isOver = () => performance.now() >= untilMs || signal.aborted;
     const { seed, demands } = found;
-    const keepsCause = shrinksFrom(found.result);
     const isAlike = (run: Played) =>
-      failsLike(found)(run) && keepsCause(run.result);
+      failsLike(found)(run) && keepsCause(run.result, cause);
     const best = await shrinkAtOnce(whole, found, isOver, async (cut, is) => {
       const playing = this.#play({ seed, cut, demands }, is, true);
       const run = await unlessDropped(playing);

@@ -7,7 +7,7 @@ export function setUp(node: Node): void {
   node.on("broadcast", ({ body: { message } }) => {
     seen.add(message);
     for (const peer of node.nodeIds.filter((id) => id !== node.nodeId)) {
-      // Bug (not named): a lost message is never sent again.
+      // Bug: a lost message is never sent again.
       node.send(peer, { type: "tell", message });
     }
     return {};
