@@ -182,10 +182,15 @@ async function repeatInRealTime(
     1,
     Math.min(ATTEMPTS.most, Math.floor(ATTEMPTS.withinMs / elapsedMs)),
   );
+  const inRealTime = {
+    ...options,
+    pace: undefined,
+    endsFloods: hadFlood(summary),
+  };
   failed.announce?.(elapsedMs, attempts);
   for (let left = attempts - 1;; left--) {
     try {
-      const run = await repeat(failed, { ...options, pace: undefined }, signal);
+      const run = await repeat(failed, inRealTime, signal);
       if (run.diagnosis.cause || !summary.diagnosis.cause) return run;
       throw new NoLines({ kind: "no-cause" });
     } catch (error) {
@@ -214,7 +219,7 @@ async function repeat(
     source,
     runtimes: runtimesOf(options.bin, source),
     // In real time, Python tells a loop by the number of lines that run.
-    needsCounts: isOmission || isStuck && !options.pace,
+    needsCounts: isOmission || hadFlood(summary) || isStuck && !options.pace,
     isStuck,
     mayWait: isStuck || openRequests(result, summary.diagnosis).length > 0,
     holdMs,
@@ -235,12 +240,8 @@ function graded(
   const expected = summary.diagnosis.symptoms!;
   const { diagnosis } = grade(run.result);
   const { symptoms } = diagnosis;
-  // In real time, a flood ends in all kinds of failures, but virtual time stops it early.
-  const hadFlood = summary.diagnosis.notes.some(({ kind = "" }) =>
-    kind in FLOOD_RULES
-  );
   const isAlike = symptoms &&
-    (areAlike(symptoms, expected) || symptoms.isFlood && hadFlood);
+    (areAlike(symptoms, expected) || symptoms.isFlood && hadFlood(summary));
   if (!isAlike) {
     const outcome = symptoms ? "invalid" : run.result.outcome;
     throw new NoLines({
@@ -255,6 +256,11 @@ function graded(
     throw new NoLines({ kind: "no-report" });
   }
   return { ...run, diagnosis };
+}
+
+/** In real time, a flood ends in all kinds of failures, but its repeat is stopped early. */
+function hadFlood({ diagnosis }: Diagnosed): boolean {
+  return diagnosis.notes.some(({ kind = "" }) => kind in FLOOD_RULES);
 }
 
 /** Returns the places and messages of a repeat's story. A block that never ran must be tied to one. */

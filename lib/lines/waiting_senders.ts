@@ -10,7 +10,6 @@ import { lastRequestOf } from "../diagnosis/mutual_wait.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { textOf } from "../runtimes/shared/folders.ts";
-import type { Stack } from "../runtimes/shared/observer.ts";
 import type { Place } from "../runtimes/shared/place.ts";
 import { groupBy } from "../util/group_by.ts";
 import { lastProcess, type ObservedRun, observerOf } from "./observed_run.ts";
@@ -53,12 +52,15 @@ export function waitingSender(
     if (through.some(({ dest }) => isClient(dest))) continue;
     const { length } = through.filter((one) => isOpen(one, run.result));
     const follows = followerOf(place, observerOf(process!).functionStart);
-    const groups = groupBy(
-      parked.filter((stack) => stack.some(follows)),
-      ([innermost]) => keyOf(innermost!),
-    );
-    const [stack] = [...groups.values()]
-      .find((group) => group.length === length && !isTimed(group[0]!)) ?? [];
+    // The calls inside that function are only helpers, such as one that reads a message.
+    const waits = parked.flatMap((stack) => {
+      const at = stack.findIndex(follows);
+      return at === -1 || stack.slice(0, at + 1).some(isTimed)
+        ? []
+        : { stack: stack.slice(at), key: keyOf(...stack.slice(0, at + 1)) };
+    });
+    const { stack } = [...groupBy(waits, ({ key }) => key).values()]
+      .find((group) => group.length === length)?.[0] ?? {};
     if (stack) return { node, isRunning: false, stack, sent: labelOf(body) };
   }
   return undefined;
@@ -82,6 +84,6 @@ function followerOf(
     outline.functionsAround(place.line!)[0] === start;
 }
 
-function isTimed([{ file = "", line = 0 } = {}]: Stack): boolean {
+function isTimed({ file = "", line = 0 }: Place): boolean {
   return TIMED.test(new Outline(textOf(file)).text(line));
 }

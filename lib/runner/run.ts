@@ -198,7 +198,8 @@ export class TestRun {
   /** Ends a test that the nodes' own messages would keep from ending in virtual time. */
   #checkFlood(): void {
     const { kept, betweenNodes } = this.#messages;
-    const flood = this.#options.pace &&
+    const { pace, endsFloods } = this.#options;
+    const flood = (pace || endsFloods) &&
       findFlood(kept, this.#load.history.length);
     if (!flood) return;
     this.#isFlooded = true;

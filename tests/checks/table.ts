@@ -212,7 +212,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     does:
       "all that Gyre prints about faulty nodes in Python, Go and JavaScript",
     stage: "systems",
-    full: tests("gallery/*.system"),
+    full: tests("gallery/programs.system", "gallery/wrong_rules.system"),
     short: tests("gallery/programs.system"),
   },
   "exercise": {
@@ -239,6 +239,7 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     shortTests: [
       "it installs",
       "Deno: test and sim .* Python",
+      "Node.js: a wrong reply",
       "test all",
       "wrapper",
       "no process is left",
@@ -393,6 +394,12 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     does: "gyre test's verdicts on programs in Python against Maelstrom's",
     stage: "quiet",
     full: tests("runner/programs.system"),
+  },
+  "real-time-lines": {
+    does: "whether the gallery's nodes get their lines without the tracer",
+    stage: "quiet",
+    full: tests("gallery/real_time.system"),
+    reuses: BINARY,
   },
   "callbacks": {
     does: "gyre test -w callbacks with right and wrong solutions in Python",

@@ -1,5 +1,6 @@
 /** The steps of a learner, on any system. They need Go, Python and Node.js. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { match } from "node:assert/strict";
 import { sep } from "node:path";
 import { isWindows } from "../../lib/process/system/system.ts";
 import { quoted } from "../../lib/util/shell.ts";
@@ -21,13 +22,17 @@ export function smokeTest(host: Host): void {
     test(`test and sim tell a correct node in ${language} from one that crashes`, (learner) =>
       testAndSim(learner, file));
   }
+  test("a wrong reply gets its line in Python and JavaScript", wrongReply);
   test("a printed command repeats a failure in each shell", repeat);
   test(
     "leaks names the line in each language, and passes correct nodes",
     leaks,
   );
   test("test all runs a repository", repository);
-  test("the node of a new project passes the command in its README", project);
+  test(
+    "the node of a new project passes the command in its README, and a wrong reply gets its line",
+    project,
+  );
   test("a node behind a wrapper ends with the test", (learner) =>
     linger(learner, false));
   test("a node behind a wrapper ends when Gyre is killed", (learner) =>
@@ -67,6 +72,18 @@ async function testAndSim(learner: Learner, file: string): Promise<void> {
     const output = await learner.expect(code, `${command} -- crash`);
     const [verdict = ""] = /crashed: .*/.exec(output) ?? [];
     assert(verdict.includes(placeOf(learner, file, "crashes here")), output);
+  }
+}
+
+async function wrongReply(learner: Learner): Promise<void> {
+  for (const file of [NODES.Python, NODES.JavaScript]) {
+    assertStringIncludes(
+      await learner.expect(
+        1,
+        `${learner.gyre} test 1 --bin ${file} ${SHORT} -- wrong`,
+      ),
+      `\n  ${placeOf(learner, file, "is wrong here")}`,
+    );
   }
 }
 
@@ -131,6 +148,13 @@ async function project(learner: Learner): Promise<void> {
   const [command] = /^.*gyre test .*?(?= --time-limit)/m.exec(readme)!;
   const output = await learner.expect(0, `${command} ${SHORT}`, "mine");
   assertStringIncludes(output, "Valid");
+  const file = learner.gyre === "gyre" ? "node.ts" : "node.mjs";
+  const source = learner.read(`mine/${file}`);
+  learner.write(`mine/${file}`, source.replace("({ echo })", "({ echo: 0 })"));
+  match(
+    await learner.expect(1, `${command} ${SHORT}`, "mine"),
+    RegExp(`\n  ${file}:\\d+\n[^]*> +\\d+ \\|.*echo: 0`),
+  );
 }
 
 /** Runs a node that outlives its input. The end of its connection shows that it has ended. */

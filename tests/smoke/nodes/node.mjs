@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Solves challenge 1. The argument "crash" or "leak" adds that fault.
+// Solves challenge 1. The argument "crash", "wrong" or "leak" adds that fault.
 import process from "node:process";
 import { createInterface } from "node:readline";
 
@@ -12,7 +12,11 @@ function handle(line) { // leaks here
   if (type === "echo" && fault === "crash") echo.reverse(); // crashes here
   if (fault === "leak") kept.push(message);
   const body = { type: `${type}_ok`, in_reply_to: msg_id, echo };
-  console.log(JSON.stringify({ src: dest, dest: src, body }));
+  const send = () =>
+    console.log(JSON.stringify({ src: dest, dest: src, body }));
+  if (type !== "echo" || fault !== "wrong") return send();
+  body.echo = "wrong";
+  send(); // is wrong here
 }
 
 createInterface({ input: process.stdin }).on("line", handle);

@@ -1,9 +1,14 @@
-# Solves challenges 1 and 2. The argument "crash" or "leak" adds that fault.
+# Solves challenges 1 and 2. The argument "crash", "wrong" or "leak" adds that fault.
 import json
 import sys
 
 fault = sys.argv[1] if len(sys.argv) > 1 else None
 kept = []  # leaks here
+
+
+def send(request, body):
+    print(json.dumps({"src": request["dest"], "dest": request["src"], "body": body}), flush=True)
+
 
 for count, line in enumerate(sys.stdin):
     message = json.loads(line)
@@ -15,6 +20,9 @@ for count, line in enumerate(sys.stdin):
         reply["echo"] = body["echo"]
         if fault == "crash":
             json.loads(body["echo"])  # crashes here
+        if fault == "wrong":
+            send(message, {**reply, "echo": "wrong"})  # is wrong here
+            continue
     if fault == "leak":
         kept.append(message)
-    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
+    send(message, reply)

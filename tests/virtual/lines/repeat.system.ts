@@ -100,16 +100,41 @@ Deno.test("repeat: the lines of another history stay with its own messages", asy
   match(other.stdout, /"other".*\[echo\.py:/);
 });
 
-Deno.test("repeat: without virtual time, one line says so", async () => {
+const NO_TRACER = { GYRE_NATIVE: "off" };
+const IN_REAL_TIME = "test 1 --time-limit 1 --seed 1 --bin";
+
+Deno.test("repeat: without the tracer, it is in real time, and its duration is announced", async () => {
   using project = new Project(FILES);
-  const { stdout } = await project.gyre("test 1 --time-limit 1 --bin echo.py", {
-    GYRE_NATIVE: "off",
-  });
-  match(
-    stdout,
-    /\nNo lines of your code: they need a repeat in virtual time, but /,
+  const { stdout, stderr } = await project.gyre(
+    `${IN_REAL_TIME} echo.py`,
+    NO_TRACER,
   );
-  assertEquals(project.read("starts"), "x");
+  match(stderr, /repeats the run in real time: about \d s/);
+  match(stdout, RegExp(`> +${REPLY} \\||echo\\.py:${REPLY}\n`));
+  assertEquals(project.read("starts"), "xx");
+});
+
+Deno.test("repeat: in real time, a short run that passes is tried again", async () => {
+  using project = new Project(FILES);
+  const { stdout } = await project.gyre(
+    `${IN_REAL_TIME} echo.py -- passes`,
+    NO_TRACER,
+  );
+  match(stdout, /\nNo lines of your code: a repeat in real time passed/);
+  match(project.read("starts"), /^x{3,5}$/);
+});
+
+Deno.test("repeat: in real time, it ends at the first message of a node without an observer", async () => {
+  using project = new Project({
+    ...FILES,
+    "run.sh": '#!/bin/sh\nexec python3 -E "$(dirname "$0")/echo.py"\n',
+  });
+  const { stdout } = await project.gyre(
+    `${IN_REAL_TIME} run.sh -- dawdles`,
+    NO_TRACER,
+  );
+  match(stdout, /\nNo lines of your code: Gyre could not observe /);
+  assertEquals(project.read("starts"), "xx");
 });
 
 Deno.test("repeat: a table only prints the command for the lines", async () => {

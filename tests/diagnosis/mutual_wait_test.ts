@@ -1,0 +1,39 @@
+/** Nodes that wait for each other, and stuck nodes that only look like it. */
+import { doesNotMatch, match } from "node:assert";
+import type { FakeProgram } from "../runner/fake_machine.ts";
+import { testProgram } from "../runner/test_program.ts";
+
+const TEST = "3b --node-count 3 --time-limit 2 --rate 20 --latency 100";
+const WAIT = /seem to wait for each other's replies: n\d sent "copy" to n\d/;
+const never = () => new Promise<never>(() => {});
+
+Deno.test("mutual wait: nodes that handle one message at a time wait for each other", async () => {
+  const program: FakeProgram = (node) => {
+    let turn: Promise<unknown> = Promise.resolve();
+    const seen: unknown[] = [];
+    return ({ type, message }) =>
+      turn = turn.then(async () => {
+        if (message !== undefined) seen.push(message);
+        if (type === "broadcast") {
+          await node.call(node.peers[0]!, { type: "copy", message });
+        }
+        return type === "read" ? { messages: seen } : {};
+      });
+  };
+  match((await testProgram(TEST, program)).text, WAIT);
+});
+
+Deno.test("mutual wait: stuck nodes whose messages never needed a reply don't wait", async () => {
+  const program: FakeProgram = (node) => {
+    let sent = 0;
+    return ({ type, message }) => {
+      if (type === "copy" || sent === 3) return never();
+      if (type !== "broadcast") return type === "read" ? { messages: [] } : {};
+      node.call(node.peers[0]!, { type: "copy", message });
+      return ++sent === 3 ? never() : {};
+    };
+  };
+  const { text } = await testProgram(TEST, program);
+  match(text, /stuck|No final read/);
+  doesNotMatch(text, WAIT);
+});

@@ -1,0 +1,53 @@
+/** Without the tracer, the gallery's nodes in Python and JavaScript name their marked lines, too. */
+import { byForm } from "../support/form.ts";
+import { outcome } from "../support/outcome.ts";
+import { GYRE } from "../virtual/native/gyre.ts";
+import { entriesIn, type Entry } from "./entry.ts";
+import { assertBugNamed, folderFor } from "./transcript.ts";
+
+/** The runs mostly wait, so several share the machine. */
+const AT_ONCE = 3;
+const SHORT =
+  /^(first_offset|task_dies|flood_never_remembers|kafka_overwrites)\./;
+
+/** In real time, the nodes keep up with this flood. Maelstrom accepts the run, and a pass has no lines. */
+const PASSES = "flood_of_errors.cjs";
+
+const entries = [...entriesIn("programs"), ...entriesIn("entries")].filter((
+  { name, bug },
+) =>
+  bug?.isNamed && name !== PASSES && /\.(py|cjs)$/.test(name) &&
+  byForm(SHORT, /./).test(name)
+);
+
+async function check(entry: Entry): Promise<void> {
+  const args = entry.commands[0]!.filter((arg, i, all) =>
+    arg !== "--virtual-time" && arg !== "--date" && all[i - 1] !== "--date"
+  );
+  const { stdout, stderr } = await outcome([...GYRE, ...args], {
+    cwd: folderFor(entry, entry.source),
+    env: { GYRE_NATIVE: "off" },
+  });
+  try {
+    assertBugNamed(entry, stdout);
+  } catch (cause) {
+    throw new Error(`gyre ${args.join(" ")}\n${stderr}${stdout}`, { cause });
+  }
+}
+
+Deno.test("gallery in real time", async (t) => {
+  const left = entries.values();
+  await Promise.all(Array.from({ length: AT_ONCE }, async () => {
+    for (const entry of left) {
+      await t.step({
+        name: entry.name,
+        fn: () => check(entry),
+        ...{
+          sanitizeOps: false,
+          sanitizeResources: false,
+          sanitizeExit: false,
+        },
+      });
+    }
+  }));
+});

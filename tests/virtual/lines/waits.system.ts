@@ -1,0 +1,79 @@
+/** The line at which the sender of a lost message still waits, and loops without the tracer. */
+import { assert, assertEquals } from "@std/assert";
+import { byForm } from "../../support/form.ts";
+import { Project } from "../project.ts";
+import { linesOf, marked, nodeFile } from "./truth.ts";
+
+const LOSSY =
+  "test 3c --seed 1 --node-count 2 --time-limit 1 --rate 30 --recovery-time 1";
+const NO_TRACER = { GYRE_NATIVE: "off" };
+/** The ways to wait that are no evidence: they end by themselves, or are for the next job. */
+const INNOCENT = {
+  "waits.py": ["timeout", "sleep", "worker"],
+  "waits.cjs": ["sleep"],
+};
+
+for (const [file, innocent] of Object.entries(INNOCENT)) {
+  const source = nodeFile(file);
+  const find = async (command: string, style: string, env = {}) => {
+    using project = new Project({ [file]: source });
+    const { stdout } = await project.gyre(
+      `${command} --bin ${file} -- ${style}`,
+      env,
+    );
+    const lines = linesOf(project);
+    const stuck = lines.stuck.map((
+      { stack, isRunning },
+    ) => [stack[0]!.line, isRunning]);
+    return { ...lines, stuck, stdout };
+  };
+
+  Deno.test(`${file}: a sender that waits for its lost message is named, in both kinds of time`, async () => {
+    for (const env of [{}, NO_TRACER]) {
+      const time = env === NO_TRACER ? "" : " --virtual-time";
+      const { stuck, stdout } = await find(LOSSY + time, "waits", env);
+      assertEquals(stuck, [[...marked(source, "waits"), false]], stdout);
+    }
+  });
+
+  for (const style of innocent) {
+    Deno.test(`${file}: a sender's "${style}" is not named`, async () => {
+      const { stuck, sent, stdout } = await find(
+        `${LOSSY} --virtual-time`,
+        style,
+      );
+      assertEquals(stuck, [], stdout);
+      assert(sent.some(({ role }) => role === "lost"), stdout);
+    });
+  }
+
+  Deno.test(
+    `${file}: without the tracer, an endless loop runs, and doesn't wait`,
+    {
+      ignore: byForm(true, false),
+    },
+    async () => {
+      const command = "test 3a --seed 1 --time-limit 1 --recovery-time 0.1";
+      using project = new Project({ [file]: source });
+      const { stdout } = await project.gyre(
+        `${command} --bin ${file} -- loop`,
+        NO_TRACER,
+      );
+      const [line] = marked(source, "loops");
+      assert(RegExp(`> +${line} \\|[^]*Still runs here`).test(stdout), stdout);
+      assert(!stdout.includes("Waits here"), stdout);
+    },
+  );
+}
+
+Deno.test("without the tracer, a node that is killed reports first", {
+  ignore: byForm(true, false),
+}, async () => {
+  using project = new Project({ "waits.py": nodeFile("waits.py") });
+  const { stdout } = await project.gyre(
+    "test 3b --seed 1 --node-count 2 --time-limit 4 --recovery-time 0.5 --nemesis kill --nemesis-interval 1 --bin waits.py -- sleep",
+    NO_TRACER,
+  );
+  // The value was acknowledged by a process that has not lasted.
+  assert(linesOf(project).sent.some(({ role }) => role !== "reply"), stdout);
+});
