@@ -56,7 +56,7 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
   const code = cause ? ALL_RULES[cause.kind].code : "stuck";
   const isCutShort = outcome === "unknown" && problemsOf(result).length === 0;
   if (
-    outcome !== "valid" && code === "frequent" ||
+    code === "frequent" ||
     isCutShort && run.table.perRequest >= STORM_PER_REQUEST
   ) {
     return { key: "flood", isFlood: true, isOmission: true };

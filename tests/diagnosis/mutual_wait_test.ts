@@ -14,8 +14,8 @@ Deno.test("mutual wait: nodes that handle one message at a time wait for each ot
     return ({ type, message }) =>
       turn = turn.then(async () => {
         if (message !== undefined) seen.push(message);
-        if (type === "broadcast") {
-          await node.call(node.peers[0]!, { type: "copy", message });
+        for (const peer of type === "broadcast" ? node.peers : []) {
+          await node.call(peer, { type: "copy", message });
         }
         return type === "read" ? { messages: seen } : {};
       });

@@ -467,6 +467,12 @@ Deno.test("stale reads violate linearizability, and shrink reduces the run to a 
   assert(small.onlyOperations!.length <= 4, `${small.onlyOperations}`);
   assert(small.nodes! <= 2 && runs > 10, `${small.nodes} nodes, ${runs} runs`);
   assertEquals((await new Simulation(small).run()).hash, result.hash);
+  const accepts = ({ nodes }: SimulationOptions) =>
+    Promise.resolve(nodes === 4);
+  assertEquals(
+    (await shrink(options, { accepts, maxRuns: 8 })).options.nodes,
+    4,
+  );
   await assertRejects(
     () => shrink({ ...options, services: () => ({}), onlyOperations: [] }),
     Error,

@@ -99,7 +99,7 @@ Deno.test("a timer that is never stopped leaks in its handler, and not in the li
   type Removed = number;
 
   node.on("echo", ({ body }: { body: Removed }) => { // leaks
-    node.every(86_400_000, () => console.error(body));
+    node.every(86_400_000, () => console.error("tick"));
     return body;
   });
 }

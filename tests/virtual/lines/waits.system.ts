@@ -53,7 +53,8 @@ for (const [file, innocent] of Object.entries(INNOCENT)) {
       ignore: byForm(true, false),
     },
     async () => {
-      const command = "test 3a --seed 1 --time-limit 1 --recovery-time 0.1";
+      const command =
+        "test 3b --node-count 2 --seed 1 --time-limit 1 --recovery-time 0.1";
       using project = new Project({ [file]: source });
       const { stdout } = await project.gyre(
         `${command} --bin ${file} -- loop`,
