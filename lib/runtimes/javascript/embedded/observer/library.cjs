@@ -1,5 +1,5 @@
 /** Watches Gyre's own library. `lib/node/watcher.ts` describes its side. */
-const { after, nodeCalls, stackIndex } = require("./stacks.cjs");
+const { after, fileOf, nodeCalls, stackIndex } = require("./stacks.cjs");
 const { addOfLibrary } = require("./writes.cjs");
 
 /** Returns the list to which it adds the type and the stack of each handler. */
@@ -15,8 +15,7 @@ function watchLibrary() {
     if (!text?.startsWith('{"src":')) return;
     const sites = nodeCalls();
     const sender = sites.find((site) => site.getFunctionName() === "transmit");
-    const [, folder] =
-      /^(.*\/)node\/sender\.[jt]s$/.exec(sender?.getFileName()) ?? [];
+    const [, folder] = /^(.*\/)node\/sender\.[jt]s$/.exec(fileOf(sender)) ?? [];
     if (folder) {
       addOfLibrary(folder, text, sites.concat(watcher.startedBy ?? []));
     }

@@ -18,6 +18,11 @@ function ownPath(name) {
   return name.startsWith("file:") ? fileURLToPath(name) : name;
 }
 
+/** Returns the file of a call with forward slashes. Deno gives a path on Windows, and not a URL. */
+function fileOf(site) {
+  return site?.getFileName()?.replaceAll("\\", "/") ?? "";
+}
+
 function callSites(limit = MAX_CALLS) {
   const { prepareStackTrace, stackTraceLimit } = Error;
   try {
@@ -32,7 +37,7 @@ function callSites(limit = MAX_CALLS) {
 /** Returns the present calls, without those that have only started Gyre's library. */
 function nodeCalls() {
   const sites = callSites();
-  const end = sites.findIndex((site) => SERVING.test(site.getFileName()));
+  const end = sites.findIndex((site) => SERVING.test(fileOf(site)));
   return end === -1 ? sites : sites.slice(0, end);
 }
 
@@ -76,6 +81,7 @@ function after(object, name, listener) {
 module.exports = {
   after,
   callSites,
+  fileOf,
   guarded,
   nodeCalls,
   ownPath,

@@ -1,7 +1,9 @@
 /** Records the writes to stdout, each with its stack. */
 const { Buffer } = require("node:buffer");
 const fs = require("node:fs");
-const { after, callSites, guarded, stackIndex } = require("./stacks.cjs");
+const { after, callSites, fileOf, guarded, stackIndex } = require(
+  "./stacks.cjs",
+);
 
 const writes = [];
 /** The number of characters that may still be recorded. */
@@ -23,7 +25,7 @@ function add(text, sites) {
 
 function record(text) {
   const sites = callSites();
-  const files = sites.map((site) => site.getFileName() ?? "");
+  const files = sites.map(fileOf);
   // One hooked function may call another, and the library's messages are recorded already.
   const isNested =
     sites.filter((site, i) =>
