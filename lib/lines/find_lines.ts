@@ -10,6 +10,7 @@ import type { Machine } from "../process/machine.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { firstLine, isWebAssembly } from "../process/program_file.ts";
 import type { FoundLines } from "../report/evidence/told_run.ts";
+import { isHeavy } from "../runner/flood.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
@@ -185,7 +186,7 @@ async function repeatInRealTime(
   const inRealTime = {
     ...options,
     pace: undefined,
-    endsFloods: hadFlood(summary),
+    expectsFlood: hadFlood(summary) && isHeavy(failed.result),
   };
   failed.announce?.(elapsedMs, attempts);
   for (let left = attempts - 1;; left--) {

@@ -15,6 +15,7 @@ import { exactContentOf } from "../diagnosis/messages/relevance.ts";
 import { MessageTable } from "../diagnosis/messages/table.ts";
 import { groupBy } from "../util/group_by.ts";
 import type { SentMessage } from "./network.ts";
+import type { TestResult } from "./result.ts";
 import { bodyOf, eventsOf } from "./trace.ts";
 
 /** The number of messages between two checks. */
@@ -53,6 +54,23 @@ export function findFlood(
     check < 1 && messages.length % ERROR_INTERVAL === 0;
   if (countsErrors && hasErrorLoop(messages)) return "errors";
   return isDue && areTooMany(messages, requests) ? "too-many" : undefined;
+}
+
+/** Whether the messages of a run in real time would have held up virtual time. */
+export function isHeavy(
+  { messagesBetweenNodes, elapsedMs }: TestResult,
+): boolean {
+  return 1000 * messagesBetweenNodes / elapsedMs >= MIN_PER_SECOND;
+}
+
+/** Notices the start of a flood that an earlier run has shown. In real time, backlogs hide its pattern. */
+export function findKnownFlood(
+  { length }: readonly SentMessage[],
+  requests: number,
+): Flood | undefined {
+  return length >= Math.max(INTERVAL, STORM_PER_REQUEST * requests)
+    ? "too-many"
+    : undefined;
 }
 
 function hasErrorLoop(messages: readonly SentMessage[]): boolean {

@@ -36,8 +36,8 @@ export interface TestOptions extends WorkloadOptions, Caveats {
   script?: Script | undefined;
   /** Whether the test stops soon after its history proves a failure. */
   failFast?: boolean;
-  /** Whether a flood ends the test in real time, too. */
-  endsFloods?: boolean;
+  /** Whether a test in real time repeats one with a flood. It then ends at the flood's start. */
+  expectsFlood?: boolean;
   /** Whether stuck nodes are ended without being asked for their stacks, which takes time. */
   skipsStacks?: boolean;
   /** Whether requests that never got a reply are sent again at the end. The test fails if one hangs again. */

@@ -15,7 +15,7 @@ import {
   provenFailures,
 } from "./conclusion.ts";
 import { type FailureWatch, failureWatch } from "./fail_fast/watch.ts";
-import { findFlood, tooManyText } from "./flood.ts";
+import { findFlood, findKnownFlood, tooManyText } from "./flood.ts";
 import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
 import { MessageLog } from "./message_log.ts";
@@ -198,9 +198,9 @@ export class TestRun {
   /** Ends a test that the nodes' own messages would keep from ending in virtual time. */
   #checkFlood(): void {
     const { kept, betweenNodes } = this.#messages;
-    const { pace, endsFloods } = this.#options;
-    const flood = (pace || endsFloods) &&
-      findFlood(kept, this.#load.history.length);
+    const { pace, expectsFlood } = this.#options;
+    const find = pace ? findFlood : expectsFlood ? findKnownFlood : undefined;
+    const flood = find?.(kept, this.#load.history.length);
     if (!flood) return;
     this.#isFlooded = true;
     this.cutShort(tooManyText(betweenNodes, this.progress.nowMs, flood));

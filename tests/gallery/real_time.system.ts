@@ -7,8 +7,7 @@ import { assertBugNamed, folderFor } from "./transcript.ts";
 
 /** The runs mostly wait, so several share the machine. */
 const AT_ONCE = 3;
-const SHORT =
-  /^(first_offset|task_dies|flood_never_remembers|kafka_overwrites)\./;
+const SHORT = /^(first_offset|task_dies|kafka_overwrites)\./;
 
 /** In real time, the nodes keep up with this flood. Maelstrom accepts the run, and a pass has no lines. */
 const PASSES = "flood_of_errors.cjs";
