@@ -19,8 +19,7 @@ export function lastRequestOf(
   if (messages.length < messageCount) return undefined;
   const table = tableOf(result);
   const last = table.messages.findLast(({ src }) => src === node);
-  const isOpen = last && table.isRequest(last) && last.reply === undefined;
-  return isOpen &&
+  return last && table.isRequest(last) &&
       history.some(({ node: asked, unanswered, completedAt }) =>
         asked === node && unanswered && completedAt > last.sentMs + SILENT_MS
       )
@@ -67,6 +66,7 @@ function circleFrom(
 /** A node that has gone on after such a message before doesn't wait for its reply. */
 function needsReply(request: TracedMessage, result: TestResult): boolean {
   return isBetweenNodes(request) && request.arrivals > 0 &&
+    request.reply === undefined &&
     !tableOf(result).internal.some((one) =>
       one !== request && one.src === request.src &&
       one.body.type === request.body.type && one.reply === undefined &&

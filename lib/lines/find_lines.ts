@@ -269,10 +269,10 @@ function tiesOf(
   run: Repeat,
   places: Places,
 ): Pick<Interests, "blamed" | "types"> {
-  // A sender that still waits explains why nothing else has happened.
+  // A sender that still waits explains why a lost message was not repeated.
   const waits = places.lines.stuck.filter(({ sent }) => sent !== undefined)
     .map(({ stack }) => stack[0]!);
-  return waits.length > 0
+  return waits.length > 0 && !run.diagnosis.symptoms!.silent
     ? { blamed: waits, types: [] }
     : { blamed: blamedIn(run, places), types: typesIn(run) };
 }

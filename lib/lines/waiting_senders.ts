@@ -19,43 +19,50 @@ import { keyOf, type SenderIndex } from "./senders.ts";
 /** Matches a line whose wait ends by itself. */
 const TIMED = /sleep|delay|tick|time(out|r|\.)|\.C\b|\bwait(_for|\(\d)/i;
 
-/** Returns the requests whose reply never arrived: the last one of a stuck node, and the marked ones. */
+/** Returns the requests whose senders may still wait: a stuck node's last one, and the marked ones without a reply. */
 export function openRequests(
   result: TestResult,
-  { marks, symptoms }: Diagnosis,
+  diagnosis: Diagnosis,
 ): TracedMessage[] {
-  const last = symptoms?.silent && lastRequestOf(result, symptoms.silent);
-  const marked = marks.map(({ m }) => tableOf(result).at(m)!);
-  return [...last ? [last] : [], ...marked].filter((one) =>
-    isOpen(one, result)
-  );
+  const marked = diagnosis.marks.map(({ m }) => tableOf(result).at(m)!);
+  return [
+    ...[lastOfStuck(result, diagnosis) ?? []].flat(),
+    ...marked.filter((one) => isOpen(one, result)),
+  ];
 }
 
 /**
  * No observer can tell which thread has sent a message. So a wait counts if it follows the send in
  * the same function, and as many threads wait there as requests from that line are unanswered.
+ * After a stuck node's last message, a wait with a time limit counts, too, and so does one for a
+ * reply that has arrived, as the node may not have read it.
  */
 export function waitingSender(
-  run: ObservedRun,
+  run: ObservedRun & { diagnosis: Diagnosis },
   index: SenderIndex,
   request: TracedMessage,
 ): StuckAt | undefined {
   const { src: node, m, body } = request;
   const process = lastProcess(run, node);
-  const parked = process?.stacks?.parked ?? process?.report?.parked ?? [];
+  const isLast = request === lastOfStuck(run.result, run.diagnosis);
+  const { parked: untimed = [], sleeping = [] } = process?.report ?? {};
+  const parked = process?.stacks?.parked ??
+    untimed.concat(isLast ? sleeping : []);
   const sent = tableOf(run.result).messages.filter(({ src }) => src === node);
-  for (const place of parked.length > 0 ? index.wholeOf(m) : []) {
+  for (const place of process?.report ? index.wholeOf(m) : []) {
     const through = sent.filter((one) =>
       index.wholeOf(one.m).some((call) => keyOf(call) === keyOf(place))
     );
     // A shared helper says nothing, and a main loop waits in a healthy node, too.
     if (through.some(({ dest }) => isClient(dest))) continue;
-    const { length } = through.filter((one) => isOpen(one, run.result));
+    const { length } = through.filter((one) =>
+      one === request || isOpen(one, run.result)
+    );
     const follows = followerOf(place, observerOf(process!).functionStart);
     // The calls inside that function are only helpers, such as one that reads a message.
     const waits = parked.flatMap((stack) => {
       const at = stack.findIndex(follows);
-      return at === -1 || stack.slice(0, at + 1).some(isTimed)
+      return at === -1 || !isLast && stack.slice(0, at + 1).some(isTimed)
         ? []
         : { stack: stack.slice(at), key: keyOf(...stack.slice(0, at + 1)) };
     });
@@ -64,6 +71,15 @@ export function waitingSender(
     if (stack) return { node, isRunning: false, stack, sent: labelOf(body) };
   }
   return undefined;
+}
+
+function lastOfStuck(
+  result: TestResult,
+  { symptoms }: Diagnosis,
+): TracedMessage | undefined {
+  return symptoms?.silent === undefined
+    ? undefined
+    : lastRequestOf(result, symptoms.silent);
 }
 
 function isOpen(message: TracedMessage, result: TestResult): boolean {

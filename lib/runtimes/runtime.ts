@@ -396,6 +396,9 @@ export interface ProbedProgram extends NodeCommand {
   readonly isRealTime?: boolean;
 }
 
+/** The name of a site's function if it has none. */
+export const ANONYMOUS = "(anonymous)";
+
 /** The line that has allocated memory. Some runtimes know a function, a class or a variable instead. */
 export interface Site extends Place {
   /** The function or the class, if the line is not that of the allocation. */

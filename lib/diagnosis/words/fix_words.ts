@@ -67,7 +67,11 @@ export function fixText(remedy: Remedy, usesLibrary = false): string {
     case "start-empty":
       return "error 20 only says that a key has no value yet: continue with an empty one, such as 0";
     case "create-key":
-      return "a cas got error 20, because its key has no value yet: set 'create_if_not_exists'";
+      return `a cas got error 20, because its key has no value yet: ${
+        usesLibrary
+          ? "use kv.update, or kv.createIfNotExists"
+          : "set 'create_if_not_exists', or with Gyre's library use kv.update"
+      }`;
     case "own-ids":
       return `different nodes make the same ids: build each id from the 'node_id' from "init", a separator and a counter, as in "n1-7"`;
     case "id-as-string":

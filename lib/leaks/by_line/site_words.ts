@@ -1,7 +1,7 @@
 /** Formats the growing sites for a verdict. */
 import { basename } from "node:path";
 import { sourceLine } from "../../report/text/source_line.ts";
-import type { Site } from "../../runtimes/runtime.ts";
+import { ANONYMOUS, type Site } from "../../runtimes/runtime.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import type { GrownSite } from "../verdict.ts";
 import { leakyLibraryOf } from "./probes.ts";
@@ -96,8 +96,10 @@ export function siteLocation({ file, line, name }: Site): string {
 function codeOf({ file, line, name, variable }: Site): string {
   if (variable !== undefined) return variable;
   if (file === undefined) return "";
-  if (name !== undefined) return `in function ${name}`;
-  return sourceLine(file, line) ?? "";
+  const code = sourceLine(file, line);
+  // The first line of a function without a name says more.
+  if (name === ANONYMOUS && code) return `in the function of ${code}`;
+  return name === undefined ? code ?? "" : `in function ${name}`;
 }
 
 /** Says where to look for the cause of a leak, unless a leaky library is known to be it. */

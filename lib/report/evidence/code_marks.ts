@@ -7,6 +7,7 @@ import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
+import type { Wait } from "../../runtimes/runtime.ts";
 import type { Stack } from "../../runtimes/shared/observer.ts";
 import type { Place } from "../../runtimes/shared/place.ts";
 import { groupBy } from "../../util/group_by.ts";
@@ -181,6 +182,11 @@ function threadMarks(stacks: Stacks, looping: string | undefined): Mark[] {
   const { node, unit, waits, threads, running } = stacks;
   const loops = node === looping ? running ?? threads : [];
   const byLine = groupBy(waits, ({ frame }) => `${frame.file}:${frame.line}`);
+  // Of the threads at one lock, the deepest is the most likely to hold it already.
+  const callsTo = ({ frame, isLock }: Wait) =>
+    threads.filter(([first]) =>
+      isLock && first!.file === frame.file && first!.line === frame.line
+    ).sort((a, b) => b.length - a.length)[0]?.slice(0, 2) ?? [frame];
   return [
     ...loops.slice(0, MAX_PLACES).flatMap((stack) =>
       stackMarks(
@@ -191,10 +197,10 @@ function threadMarks(stacks: Stacks, looping: string | undefined): Mark[] {
     ),
     ...[...byLine.values()].slice(0, MAX_PLACES).flatMap((group) =>
       stackMarks(
-        [group[0]!.frame],
+        callsTo(group[0]!),
         LABELS.waits,
         `${plural(group.length, unit)} of ${node}, in ${group[0]!.call}`,
-      ).map((mark) => ({ ...mark, looksAhead: group[0]!.isLock }))
+      ).map((mark, i) => ({ ...mark, looksAhead: i === 0 && group[0]!.isLock }))
     ),
   ];
 }

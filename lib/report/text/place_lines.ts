@@ -125,6 +125,9 @@ function itemsOf(lines: SourceLines): Item[] {
 }
 
 function briefOf({ type, stack: [place] }: SentBy): string {
+  if (place?.isHandler && type === "error") {
+    return "This handler ended with an error";
+  }
   if (place?.isHandler) {
     return `This handler returned ${type ? shown(type) : "the wrong reply"}`;
   }

@@ -1,5 +1,5 @@
 /** Reads the lines in which `embedded/probe.cjs` reports the memory of each stack. */
-import type { ProbeLine, Site } from "../runtime.ts";
+import { ANONYMOUS, type ProbeLine, type Site } from "../runtime.ts";
 import {
   GYRE_PACKAGE,
   isGyreFile,
@@ -42,9 +42,8 @@ function siteOf(calls: readonly Call[]): Site {
   return {
     file: pathOf(url),
     ...line > 0 && { line },
-    // The first line of a function without a name says more.
-    ...(name || line === 0) && { name: name || "(anonymous)" },
-    ...called && { calls: called[2] || "(anonymous)" },
+    name: name || ANONYMOUS,
+    ...called && { calls: called[2] || ANONYMOUS },
     ...(called || at === -1) &&
       { dependency: dependencyAt(called?.[0] ?? url) },
   };

@@ -36,6 +36,8 @@ export interface Report {
   waiting?: readonly Stack[];
   /** Each thread and task that was waiting at the end, whether that is healthy or not. */
   parked?: readonly Stack[];
+  /** The threads and tasks whose wait has a time limit, if the observer can tell them from the others. */
+  sleeping?: readonly Stack[];
   /** The errors that have ended a task, and that nobody has seen. */
   uncaught?: readonly { text: string; stack: Stack }[];
   /** The place at which Gyre's library got the handler of each type of request. See {@linkcode asHandler}. */

@@ -78,3 +78,16 @@ Deno.test("without the tracer, a node that is killed reports first", {
   // The value was acknowledged by a process that has not lasted.
   assert(linesOf(project).sent.some(({ role }) => role !== "reply"), stdout);
 });
+
+Deno.test("a stuck node's last wait is named although it has a time limit", async () => {
+  const source = nodeFile("waits.py");
+  using project = new Project({ "waits.py": source });
+  const { stdout } = await project.gyre(
+    "test 3b --seed 1 --node-count 2 --time-limit 2 --virtual-time --bin waits.py -- inline",
+  );
+  assertEquals(
+    linesOf(project).stuck.map(({ stack }) => stack[0]!.line),
+    marked(source, "has a limit"),
+    stdout,
+  );
+});

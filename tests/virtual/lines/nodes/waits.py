@@ -18,8 +18,8 @@ def send(dest, **body):
 def call(value):
     acks[value + 1] = threading.Event()
     send(peer, type="tell", message=value, msg_id=value + 1)
-    if style == "timeout":
-        acks[value + 1].wait(3600)
+    if style in ("timeout", "inline"):
+        acks[value + 1].wait(3600)  # has a limit
     elif style == "sleep":
         time.sleep(3600)
     else:
@@ -51,7 +51,9 @@ for line in sys.stdin:
         threading.Thread(target=read, args=[request], daemon=True).start()
     else:
         send(request["src"], type=body["type"] + "_ok", in_reply_to=body["msg_id"])
-    if body["type"] == "broadcast" and style == "worker":
+    if body["type"] == "broadcast" and style == "inline":
+        call(body["message"])
+    elif body["type"] == "broadcast" and style == "worker":
         jobs.put(body["message"])
     elif body["type"] == "broadcast":
         threading.Thread(target=call, args=[body["message"]], daemon=True).start()

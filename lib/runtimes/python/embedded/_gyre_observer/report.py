@@ -37,13 +37,13 @@ def write_report(
         "stacks": [places_of(stack) for stack in list(stacks)],
         "writes": writes,
         "waiting": [places_of(stack_of(frames)) for frames in handlers],
-        "parked": [
-            places_of(stack_of(frames))
-            for frames in threads
-            if not has_time_limit(frames)
-        ],
+        "parked": [],
+        "sleeping": [],
         "uncaught": [error_of(task) for task in dead_tasks()],
     }
+    for frames in threads:
+        kind = "sleeping" if has_time_limit(frames) else "parked"
+        report[kind].append(places_of(stack_of(frames)))
     if running:
         report["running"] = places_of(running)
     if sees_all_lines and "multiprocessing.spawn" not in sys.modules:
