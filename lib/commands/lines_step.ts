@@ -1,13 +1,10 @@
 /** The step after the verdict of `gyre test` or `gyre sim`, which adds the lines of the user's code. */
 import { join, relative } from "node:path";
 import { leadOf } from "../inspect/lead.ts";
-import {
-  type FailedRun,
-  findLines,
-  lackOfObserver,
-  linesIn,
-} from "../lines/find_lines.ts";
+import { findLines, linesIn } from "../lines/find_lines.ts";
+import { lackOfObserver } from "../lines/observable.ts";
 import type { ObservedRun } from "../lines/observed_run.ts";
+import type { FailedRun } from "../lines/repeat.ts";
 import type { Machine } from "../process/machine.ts";
 import type { FoundLines } from "../report/evidence/told_run.ts";
 import { REPEAT_FILE } from "../report/store/messages_file.ts";

@@ -670,9 +670,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
    */
   unhandled(reason: unknown): void {
     if (isShutDown(reason)) return;
-    this.#log.failed("a promise that nobody handles", reason, {
-      kind: "rejection",
-    });
+    this.#log.failed("a promise that nobody handles", reason);
   }
 
   /**

@@ -20,6 +20,9 @@ const MAX_PLACES = 4;
 /** The largest number of calls of a stack that are shown. */
 const MAX_CALLS = 3;
 
+/** Matches the function that Go's compiler makes of a `go` statement. */
+const GO_STATEMENT = /\.gowrap\d+$/;
+
 const LABELS: Readonly<Record<Item["kind"], string>> = {
   sent: "Sent here",
   waits: "Waits here",
@@ -186,7 +189,9 @@ function threadMarks(stacks: Stacks, looping: string | undefined): Mark[] {
   const callsTo = ({ frame, isLock }: Wait) =>
     threads.filter(([first]) =>
       isLock && first!.file === frame.file && first!.line === frame.line
-    ).sort((a, b) => b.length - a.length)[0]?.slice(0, 2) ?? [frame];
+    ).sort((a, b) => b.length - a.length)[0]?.filter(({ name }) =>
+      !GO_STATEMENT.test(name)
+    ).slice(0, 2) ?? [frame];
   return [
     ...loops.slice(0, MAX_PLACES).flatMap((stack) =>
       stackMarks(

@@ -50,8 +50,9 @@ export function verdictText(story: Story, style: Style): string[] {
 /** Returns the lines after the opening. Blank lines separate their parts. */
 export function storyLines(story: Story, style: Style): string[] {
   const { frame, options, startedMs, found } = story;
-  if (frame.isComplete && !found) return [];
   const { result, diagnosis } = toldRun(story);
+  const locks = lockCaveats(result, diagnosis, found?.lines);
+  if (frame.isComplete && !found) return locks;
   const marks = codeMarksOf(result, diagnosis, found?.lines);
   const { details, before, after } = frame.isComplete
     ? { details: [], before: [], after: [] }
@@ -61,7 +62,7 @@ export function storyLines(story: Story, style: Style): string[] {
   const uncaught = uncaughtNotes(toldRun(story))
     .flatMap((note) => noteRows(note, style));
   const remarks = [
-    ...lockCaveats(result, diagnosis, found?.lines),
+    ...locks,
     ...found ? lineCaveats(found.lines, marks) : [],
     ...frame.isComplete ? [] : remarksOf(story, style),
   ].flatMap((text) => sentenceRows(text, style));

@@ -69,7 +69,7 @@ export function lockCaveats(
 ): string[] {
   return lockWaitsOf(result, stacksOf) && !lines?.unreleased?.length
     ? [
-      "These lines only wait for a lock. The mistake may be at the line that took it, which Gyre doesn't know.",
+      "The lines that wait for a lock may be correct: they only wait. Gyre doesn't know which line took it.",
     ]
     : [];
 }

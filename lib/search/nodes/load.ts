@@ -78,13 +78,24 @@ export function errorText(error: unknown): string {
 export function framesOf(stack: string): string[] {
   return stack.split("\n").filter((line) =>
     FRAME.test(line) && placeAt(line).length > 0
-  ).map((line) => line.replace(IN_COPY, "file://$1"));
+  ).map(inOriginal);
 }
 
 /** Returns the place in a frame of a stack, if that is in the user's modules. */
 export function placeAt(frame: string): Place[] {
-  const [, url, line] = PLACE.exec(frame.replace(IN_COPY, "file://$1")) ?? [];
+  const [, url, line] = PLACE.exec(inOriginal(frame)) ?? [];
   return url && isOwnFile(url) ? [{ file: pathOf(url), line: +line! }] : [];
+}
+
+/** Replaces the URL of a translated module. Its path has no colon after a drive's letter. */
+function inOriginal(frame: string): string {
+  return frame.replace(
+    IN_COPY,
+    (_, path: string) =>
+      `file://${
+        process.platform === "win32" ? path.replace(/^\/\w/, "$&:") : path
+      }`,
+  );
 }
 
 /** Returns the user's present calls, innermost first. */
@@ -104,7 +115,7 @@ const NO_NAME =
 /** The prefix of the temporary directory with translated modules. */
 export const COPIES = "gyre-sim-";
 /** Matches the URL of a translated module, which ends with the path of the original. */
-const IN_COPY = RegExp(`file://\\S*?/${COPIES}\\w+(/\\S+)\\.mjs`);
+const IN_COPY = RegExp(`file://.*?/${COPIES}\\w+(/.+)\\.mjs(?=:\\d)`);
 const FRAME = /^\s+at /;
 const PLACE = /(file:\/\/.+?):(\d+):\d+\)?$/;
 const MAX_CALLS = 40;

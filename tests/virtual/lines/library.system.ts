@@ -52,11 +52,11 @@ async function projectOf(runtime: string): Promise<Project> {
   return project;
 }
 
-/** The short form tries each quick mistake in one kind of project. */
+/** The short form tries two quick mistakes in each kind of project. */
 function mistakesFor(kind: number): string[] {
   const names = readdirSync(FOLDER).sort();
   return isFull ? names : names.filter((name) => !SLOW.includes(name))
-    .filter((_, i) => i % 2 === kind);
+    .filter((_, i) => i % 4 === kind);
 }
 
 for (const [i, [runtime, kind]] of Object.entries(KINDS).entries()) {

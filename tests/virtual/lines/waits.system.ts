@@ -36,7 +36,7 @@ for (const [file, innocent] of Object.entries(INNOCENT)) {
     }
   });
 
-  for (const style of innocent) {
+  for (const style of byForm(innocent.slice(-1), innocent)) {
     Deno.test(`${file}: a sender's "${style}" is not named`, async () => {
       const { stuck, sent, stdout } = await find(
         `${LOSSY} --virtual-time`,

@@ -181,7 +181,7 @@ def start(folder: str) -> None:
 
     if os.environ["GYRE_REAL_TIME"] == "1":
         open(f"{folder}/watching", "w").close()
-        # The module threading doesn't list this thread, so a node that joins all can end.
+        # threading doesn't list this thread, so a node that joins all can end.
         _thread.start_new_thread(await_end, ())
     else:
         _signal.signal(_signal.SIGQUIT, lambda _, frame: end(frame))
