@@ -7,7 +7,8 @@ import { assertBugNamed, folderFor } from "./transcript.ts";
 
 /** The runs mostly wait, so several share the machine. */
 const AT_ONCE = 3;
-const SHORT = /^(first_offset|task_dies|kafka_overwrites)\./;
+/** The short form has no races, whose repeat may differ on a busy machine. */
+const SHORT = /^(task_dies|kafka_forwards_wrongly)\./;
 
 /** In real time, the nodes keep up with this flood. Maelstrom accepts the run, and a pass has no lines. */
 const PASSES = "flood_of_errors.cjs";

@@ -179,7 +179,9 @@ Deno.test(
     await assertTrueSenders(project, 3);
     await project.gyre(`${SINGLE} --bin mine/main.ts`);
     assertEquals(
-      linesOf(project).stuck.map(({ stack }) => stack[0]!.line),
+      linesOf(project).stuck.filter(({ handles }) => !handles).map((
+        { stack },
+      ) => stack[0]!.line),
       marked(source, "wait"),
     );
   },

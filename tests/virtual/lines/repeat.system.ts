@@ -170,3 +170,23 @@ Deno.test("repeat: the verdict comes first, and Ctrl-C then skips only the lines
   match(stdout, /failed[^]*the repeat was interrupted\.\n[^]*Details: /);
   assertEquals((await project.gyre("show")).code, 0);
 });
+
+Deno.test("repeat: without the tracer, Rust gets none, as it could give no line", async () => {
+  using project = new Project({
+    "main.rs": `fn main() {
+    for _ in std::io::stdin().lines() {
+        println!("no JSON");
+    }
+}
+`,
+  });
+  const { stdout, stderr } = await project.gyre(
+    `${IN_REAL_TIME} main.rs`,
+    NO_TRACER,
+  );
+  match(
+    stdout,
+    /\nNo lines of your code: they need a repeat in virtual time, but /,
+  );
+  doesNotMatch(stderr, /repeats the run/);
+});

@@ -1,5 +1,6 @@
 /** The line at which the sender of a lost message still waits, and loops without the tracer. */
 import { assert, assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
 import { byForm } from "../../support/form.ts";
 import { Project } from "../project.ts";
 import { linesOf, marked, nodeFile } from "./truth.ts";
@@ -90,4 +91,16 @@ Deno.test("a stuck node's last wait is named although it has a time limit", asyn
     marked(source, "has a limit"),
     stdout,
   );
+});
+
+Deno.test("if the line that kept a lock is not known, the others are said only to wait", async () => {
+  const source = nodeFile("waits.py").replace(
+    "def read(request):",
+    "def read(request, kept=threading.Lock()):\n    kept.acquire()",
+  );
+  using project = new Project({ "waits.py": source });
+  const { stdout } = await project.gyre(
+    "test 3b --seed 1 --node-count 2 --time-limit 2 --virtual-time --bin waits.py -- waits",
+  );
+  match(stdout, /kept\.acquire\(\)[^]*may be correct: they only wait\./);
 });
