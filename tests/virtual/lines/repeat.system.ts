@@ -127,7 +127,7 @@ Deno.test("repeat: in real time, a short run that passes is tried again", async 
 Deno.test("repeat: in real time, it ends at the first message of a node without an observer", async () => {
   using project = new Project({
     ...FILES,
-    "run.sh": '#!/bin/sh\nexec python3 -E "$(dirname "$0")/echo.py"\n',
+    "run.sh": '#!/bin/sh\nexec python3 -E "$(dirname "$0")/echo.py" "$@"\n',
   });
   const { stdout } = await project.gyre(
     `${IN_REAL_TIME} run.sh -- dawdles`,

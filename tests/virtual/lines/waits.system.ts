@@ -76,8 +76,13 @@ Deno.test("without the tracer, a node that is killed reports first", {
     "test 3b --seed 1 --node-count 2 --time-limit 4 --recovery-time 0.5 --nemesis kill --nemesis-interval 1 --bin waits.py -- sleep",
     NO_TRACER,
   );
-  // The value was acknowledged by a process that has not lasted.
-  assert(linesOf(project).sent.some(({ role }) => role !== "reply"), stdout);
+  const file = linesOf(project).fromOtherRun ? "repeat" : "messages";
+  const shown = await project.gyre(
+    `show store/latest/${file}.jsonl --json --type tell`,
+  );
+  const sent = shown.stdout.trim().split("\n").map((line) => JSON.parse(line))
+    .filter(({ body }) => body?.type === "tell");
+  assert(sent.length > 0 && sent.every(({ sentBy }) => sentBy), stdout);
 });
 
 Deno.test("a stuck node's last wait is named although it has a time limit", async () => {
