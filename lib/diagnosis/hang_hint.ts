@@ -4,6 +4,7 @@ import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { type Unanswered, unansweredOf } from "../runner/unanswered.ts";
 import { plural } from "../util/plural.ts";
+import { hasIgnoredNode, lockWaitsOf } from "./analysis/stuck.ts";
 import { missingReply } from "./detectors/missing_reply.ts";
 import { isInternal } from "./messages/message.ts";
 import { subjectOf } from "./messages/subject.ts";
@@ -16,20 +17,17 @@ import { stacksLines } from "./words/thread_lines.ts";
  * messages and the node's stacks. Returns no lines if there is none.
  */
 export function hangLines(result: TestResult): string[] {
-  const { history, faults, stacks = [] } = result;
-  // A node whose output is ignored only seems to be stuck, and so may its peers.
-  if (faults.some(({ kind }) => kind === "invalid-output")) return [];
-  const stacksOf = ({ entries }: Unanswered) =>
-    stacks.find(({ node }) => node === entries[0]!.node);
+  const { history, stacks = [] } = result;
+  if (hasIgnoredNode(result)) return [];
   // Final requests follow a recovery period. If a thread still waits for a lock
   // after that, an earlier fault is no excuse.
   const hasRecovered = history.some(({ final }) => final);
   const found = unansweredOf(result).find((one) =>
     !one.isExcused ||
-    hasRecovered && stacksOf(one)?.waits.some(({ isLock }) => isLock)
+    hasRecovered && lockWaitsOf(result, one.entries[0]!.node)
   );
   if (found === undefined) return [];
-  const own = stacksOf(found);
+  const own = stacks.find(({ node }) => node === found.entries[0]!.node);
   return [
     headingOf(found),
     ...messageLines(found.entries[0]!, result),

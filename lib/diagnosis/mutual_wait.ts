@@ -2,6 +2,7 @@
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { listed } from "../util/listed.ts";
+import { hasIgnoredNode } from "./analysis/stuck.ts";
 import { REACTION_MS } from "./messages/links.ts";
 import { isBetweenNodes, type TracedMessage } from "./messages/message.ts";
 import type { Note } from "./words/note.ts";
@@ -31,10 +32,9 @@ export function mutualWaitNotes(
   result: TestResult,
   label: "Seen" | "Hint",
 ): Note[] {
-  // A node whose output is ignored only seems to be stuck.
-  const isIgnored = result.faults.some(({ kind }) => kind === "invalid-output");
+  if (hasIgnoredNode(result)) return [];
   const silent = result.history.filter(({ unanswered }) => unanswered);
-  const nodes = isIgnored ? [] : [...new Set(silent.map(({ node }) => node))];
+  const nodes = [...new Set(silent.map(({ node }) => node))];
   const circle = nodes.map((node) => circleFrom(result, node)).find(Boolean);
   if (circle === undefined) return [];
   const sends = circle.map((one) =>

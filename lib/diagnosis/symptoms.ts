@@ -1,11 +1,10 @@
 /** Decides which lines a failure needs, and whether a repeat has failed in the same way. */
 import type { FindingKind } from "../checkers/facts.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
-import type { TestResult } from "../runner/result.ts";
-import type { Stacks } from "../runner/threads/stacks.ts";
 import { RUNTIMES } from "../runtimes/runtimes.ts";
 import { exitOf } from "./analysis/node_error.ts";
 import { natureOf, problemsOf, silentNode } from "./analysis/problems.ts";
+import { lockWaitsOf } from "./analysis/stuck.ts";
 import type { Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
 import { ALL_RULES } from "./causes/programs.ts";
@@ -95,16 +94,6 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
 export function areAlike(one: Symptoms, other: Symptoms): boolean {
   return one.key === other.key || one.key === other.unexplainedKey ||
     other.key === one.unexplainedKey;
-}
-
-/** Returns the stacks of a node if one of its threads waits for a lock. */
-export function lockWaitsOf(
-  { stacks = [] }: TestResult,
-  node: string | undefined,
-): Stacks | undefined {
-  return stacks.find((one) =>
-    one.node === node && one.waits.some(({ isLock }) => isLock)
-  );
 }
 
 /** Whether a verdict already has the lines of a crash, a race, a deadlock or a loop. */

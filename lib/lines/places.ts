@@ -64,10 +64,11 @@ export function placesOf(run: Repeat): Places {
         index.isShared(stack[0]!),
     );
   sent.sort((a, b) => rank(a) - rank(b));
-  const waiting = openRequests(run.result, run.diagnosis).slice(0, MAX_OPEN)
-    .flatMap((request) => waitingSender(run, index, request) ?? []);
+  const open = isFlood ? [] : openRequests(run.result, run.diagnosis);
   const stuck = [
-    ...isFlood ? [] : waiting,
+    ...open.slice(0, MAX_OPEN).flatMap((request) =>
+      waitingSender(run, index, request) ?? []
+    ),
     ...silent ? stuckAt(run, silent) : [],
     ...silentHandler(run),
   ];

@@ -57,7 +57,7 @@ export interface StuckAt {
   /** Whether it was computing, and not waiting. */
   isRunning: boolean;
   stack: Stack;
-  /** The type of the unanswered request that it has sent just before. */
+  /** The type of the request that it has sent just before. */
   sent?: string;
   /** The type of the request without a reply, if the stack is only that of its handler. */
   handles?: string;

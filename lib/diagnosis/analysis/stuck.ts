@@ -11,19 +11,30 @@ export interface Stuck {
   waitsForLock: boolean;
 }
 
+/** Whether Maelstrom ignores a node's output. That node then only seems to be stuck, and so may its peers. */
+export function hasIgnoredNode({ faults }: TestResult): boolean {
+  return faults.some(({ kind }) => kind === "invalid-output");
+}
+
+/** Returns the stacks of a node if one of its threads waits for a lock. */
+export function lockWaitsOf(
+  { stacks = [] }: TestResult,
+  node: string | undefined,
+): Stacks | undefined {
+  return stacks.find((one) =>
+    one.node === node && one.waits.some(({ isLock }) => isLock)
+  );
+}
+
 /**
  * A node is stuck if it never answered its final request, or its last requests of
  * one type although no fault explains that. A single one may just have been
  * dropped, so it counts only if a thread waits for a lock.
  */
 export function stuckOf(result: TestResult): Stuck | undefined {
-  const { history, faults, stacks = [] } = result;
-  // A node whose output is ignored only seems to be stuck, and so may its peers.
-  if (faults.some(({ kind }) => kind === "invalid-output")) return undefined;
-  const waitsForLock = (id: string) =>
-    stacks.some(({ node, waits }) =>
-      node === id && waits.some(({ isLock }) => isLock)
-    );
+  const { history } = result;
+  if (hasIgnoredNode(result)) return undefined;
+  const waitsForLock = (id: string) => lockWaitsOf(result, id) !== undefined;
   const last = unansweredOf(result).filter(({ entries, isStuck, isExcused }) =>
     isStuck && !isExcused &&
     (entries.length > 1 || waitsForLock(entries[0]!.node))
@@ -41,9 +52,9 @@ export function stuckOf(result: TestResult): Stuck | undefined {
 
 /** Returns the stacks that say most about a run that did not pass. */
 export function firstStuck(result: TestResult): Stacks | undefined {
-  // A node whose output is ignored only seems to be stuck, and so may its peers.
-  const isIgnored = result.faults.some(({ kind }) => kind === "invalid-output");
-  const stuck = isIgnored && !result.looping ? [] : stuckNodes(result);
+  const stuck = hasIgnoredNode(result) && !result.looping
+    ? []
+    : stuckNodes(result);
   return stuck.find(({ node }) => node === result.looping) ??
     stuck.find(({ waits }) => waits.length > 0) ?? stuck[0];
 }

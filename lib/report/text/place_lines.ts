@@ -6,8 +6,8 @@ import type {
   SourceLines,
   StuckAt,
 } from "../../diagnosis/analysis/source_lines.ts";
+import { lockWaitsOf } from "../../diagnosis/analysis/stuck.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
-import { lockWaitsOf } from "../../diagnosis/symptoms.ts";
 import { shown } from "../../diagnosis/words/phrases.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { RUNTIMES } from "../../runtimes/runtimes.ts";

@@ -34,7 +34,7 @@ export interface Report {
   needsTool?: string | undefined;
   /** The handlers that were blocked at the end. Threads that sleep, or wait for input or work, don't count. */
   waiting?: readonly Stack[];
-  /** Each thread and task that was waiting at the end, whether that is healthy or not. */
+  /** The threads and tasks that were waiting at the end, whether that is healthy or not, except those in `sleeping`. */
   parked?: readonly Stack[];
   /** The threads and tasks whose wait has a time limit, if the observer can tell them from the others. */
   sleeping?: readonly Stack[];

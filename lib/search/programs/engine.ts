@@ -115,8 +115,9 @@ export class ProgramEngine implements Engine {
     { maxMs, signal, cause, onAttempt }: ShrinkLimits,
   ): Promise<Smallest> {
     const whole = drawRun(this.#space, found.seed);
+    const kind = failureKind(found.result);
     const isAlike = (result: TestResult) =>
-      failureKind(result) === failureKind(found.result) &&
+      failureKind(result) === kind &&
       keepsCause(result, cause);
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
