@@ -89,7 +89,8 @@ const FLAGS = {
     help: "run in real time, as where virtual time can't run the program",
   },
   strict: {
-    help: "also fail for a leak that needs a service that doesn't answer",
+    help:
+      "also fail for a leak that needs a service that doesn't answer, or answers late or twice",
   },
   seed: { ...TEST.flags.seed, help: "repeat an earlier run" },
   date,
@@ -102,7 +103,7 @@ const LEAKS: CommandLine<typeof FLAGS> = {
   name: "gyre leaks",
   does: COMMANDS.leaks,
   about:
-    "Runs a cluster with lost messages, in good health, in a long outage, and with services that don't answer, and names the lines whose memory keeps growing. A program that can't take a probe, such as a built binary, is judged by the size of one node.",
+    "Runs a cluster with lost messages, in good health, in a long outage, with late and repeated replies, and with services that don't answer, and names the lines whose memory keeps growing. A program that can't take a probe, such as a built binary, is judged by the size of one node.",
   usage: TEST.usage!,
   flags: FLAGS,
   notes: [

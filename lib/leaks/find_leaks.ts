@@ -61,8 +61,10 @@ function withSilentServices(passed: LeakResult, other: LeakResult): LeakResult {
   const { verdict, samples, byLine } = other;
   if (verdict.verdict === "leak") return other;
   const lost = samples.at(-1)?.unanswered ?? 0;
-  const { lingering } = byLine!;
-  return noting(passed, { withSilentServices: { verdict, lost, lingering } });
+  const { lingering, lateReplies } = byLine!;
+  return noting(passed, {
+    withSilentServices: { verdict, lost, lingering, lateReplies },
+  });
 }
 
 function probeFailureOf({ verdict }: LeakResult): string | undefined {

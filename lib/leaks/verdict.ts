@@ -10,7 +10,7 @@ import type { Sample } from "./sample.ts";
 export interface Leak {
   verdict: "leak";
   resource: keyof Usage;
-  /** The thing that the resource grows with: unanswered messages, clients' requests, or only time. It is missing if the run ended too early to tell. */
+  /** The thing that the resource grows with: messages that are lost, late or repeated, clients' requests, or only time. It is missing if the run ended too early to tell. */
   per: "message" | "request" | "hour" | undefined;
   /** The growth for each message or request, or else in an hour. */
   each: number;
@@ -24,8 +24,8 @@ export interface Leak {
    */
   needsLoss?: true;
   /**
-   * Set if the leak occurs only when a service doesn't answer. Maelstrom's
-   * services always answer.
+   * Set if the leak occurs only when a service doesn't answer, or answers late
+   * or twice. Maelstrom's services always answer, and only once.
    */
   needsSilentService?: true;
 }
@@ -52,6 +52,14 @@ export interface Lingering {
   stayMs: number;
 }
 
+/** The extent of a check with late and repeated replies that has found no leak. */
+export interface LateReplies {
+  /** The number of such replies in the trial. */
+  count: number;
+  /** The reason why the check has no result. */
+  unchecked?: NoVerdict | undefined;
+}
+
 /** The findings of a run with probes. */
 export interface ByLine {
   /** The scenarios that found no leak. */
@@ -72,12 +80,15 @@ export interface ByLine {
   stuck?: readonly GrownSite[];
   /** For a pass: the sites that have grown with new data, with and without loss. */
   data?: readonly GrownSite[];
+  /** For a pass of nodes that have peers. */
+  lateReplies?: LateReplies | undefined;
   /** Whether the lost messages were requests to services. */
   silencesServices?: boolean | undefined;
   /** For a pass of nodes that call services: the result of a further run in which those don't answer. */
   withSilentServices?: {
     verdict: NoLeak | NoVerdict;
     lost: number;
+    lateReplies?: LateReplies | undefined;
     lingering?: Lingering | undefined;
   };
   nodes: number;

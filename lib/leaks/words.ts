@@ -11,7 +11,7 @@ import {
   NOT_CHECKED,
 } from "../report/terminal/command_result.ts";
 import { amount, counted, duration } from "./amounts.ts";
-import type { LineSample } from "./by_line/samples.ts";
+import { isAboutReplies, type LineSample } from "./by_line/samples.ts";
 import { siteTable } from "./by_line/site_words.ts";
 import { lineWords, TOPICS } from "./by_line/words.ts";
 import { sizeWords } from "./by_size/words.ts";
@@ -110,9 +110,10 @@ function errorLines(
 /** Describes the state of a run. */
 export function progressText(sample: Sample | LineSample): string {
   const { ms, unanswered, bytes } = sample;
-  const size = `${counted(unanswered, "lost message")}, at ${
-    amount("bytes", bytes)
-  }`;
+  const faults = "question" in sample && isAboutReplies(sample.question)
+    ? counted(sample.released, "delayed message")
+    : counted(unanswered, "lost message");
+  const size = `${faults}, at ${amount("bytes", bytes)}`;
   return "question" in sample
     ? `${counted(sample.nodes, "node")}, ${TOPICS[sample.question]}: ${
       counted(sample.rounds, "round")

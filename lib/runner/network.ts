@@ -63,7 +63,7 @@ export interface TestNetworkOptions {
   /** The services, by id. */
   services: Readonly<Record<string, Service>>;
   /** Returns the extra delay of each copy of a message between nodes and services, in µs. */
-  delaysUs?: ((src: string, dest: string) => number[]) | undefined;
+  delaysUs?: ((message: Message) => number[]) | undefined;
   /** Whether clients stay, so that a late reply is no fault. */
   keepsClients?: boolean;
   /** Whether only Gyre has the workload. Faults then don't say what Maelstrom would do. */
@@ -243,7 +243,7 @@ export class TestNetwork {
     if (delaysUs === undefined || isClient(src)) {
       return mailbox.put({ sent, message }, sentUs + latencyMs * 1000);
     }
-    const delays = delaysUs(src, dest);
+    const delays = delaysUs(message);
     if (delays.length === 0) sent.lost = "loss";
     // A delayed message waits outside the mailbox, where it would hold up all others.
     for (const us of delays) us === 0 ? put() : time.schedule(sentUs + us, put);

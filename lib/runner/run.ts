@@ -155,7 +155,7 @@ export class TestRun {
       isOwnWorkload: isOwnWorkload(this.#options.workload),
       services: maelstromServices(new Random(seed, "services")),
       delaysUs: nemesis instanceof ScriptedNemesis
-        ? (src, dest) => nemesis.delaysUs(src, dest)
+        ? ({ src, dest }) => nemesis.delaysUs(src, dest)
         : undefined,
       onSend: (message) => {
         if (this.#isFlooded) return;

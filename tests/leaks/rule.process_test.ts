@@ -55,6 +55,8 @@ function stateOf(shape: Shape, left = 1): string {
     samples.push({
       ...{ ...noCounts(), ms: 0, bytes: 0, threads: 0, files: 0, writes: 0 },
       ...{ question: "lost", nodes: 3, rounds, isQuiet, delivered: 0 },
+      answers: 0,
+      released: 0,
       unanswered: 100 * rounds,
       live: live(sites, isQuiet ? left : 1),
       control: live(control),

@@ -3,6 +3,7 @@
  * probe in each node.
  */
 import type { Operation } from "../../checkers/history.ts";
+import { isReply } from "../../diagnosis/messages/linker.ts";
 import { maelstromServices } from "../../maelstrom/services.ts";
 import { isOwnWorkload } from "../../maelstrom/workloads.ts";
 import { topology } from "../../maelstrom/topology.ts";
@@ -14,9 +15,11 @@ import type { NodeErrors } from "../../runner/result.ts";
 import { askOnce } from "../../runner/set_up.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
 import { PROBE_POLL_MS } from "../../runtimes/shared/probe.ts";
+import { stringifyExact } from "../../util/exact_json.ts";
 import { Random } from "../../util/random.ts";
 import { isTooLarge, type LeakOptions } from "../sample.ts";
 import { failureOf, type NoVerdict } from "../verdict.ts";
+import { HeldReplies } from "./held_replies.ts";
 import type { Activity, Meter } from "./meter.ts";
 import { Probes } from "./probes.ts";
 import { lengthOf, type Phase, PHASE_MS, type Round } from "./rounds.ts";
@@ -43,6 +46,7 @@ const REPORT_MS = 10_000;
 const CHECK_MS = PROBE_POLL_MS + 100;
 
 export class Cluster {
+  readonly held: HeldReplies;
   readonly #options: LeakOptions;
   readonly #machine: Machine;
   readonly #probes: Probes;
@@ -61,6 +65,7 @@ export class Cluster {
   /** The node that has caused a storm. */
   #flooding: string | undefined;
   #loses = false;
+  #replies: Phase["replies"];
   #lastLossUs = 0;
   #written = 0;
   #pausedMs = 0;
@@ -99,15 +104,17 @@ export class Cluster {
       latency,
       isOwnWorkload: isOwnWorkload(options.workload),
       services,
-      delaysUs: (src, dest) => {
-        if (this.#isLost(src, dest)) return [];
-        return [this.#arePeers(src, dest) ? PEER_DELAY_US : 0];
-      },
+      delaysUs: (message) => this.#route(message),
       onSend: (message) => this.#count(message),
       keepsClients: true,
       onArrive() {},
       onFault: ({ kind, text }) => kind === "invalid-output" && failed(text),
     });
+    this.held = new HeldReplies(
+      machine.time,
+      (reply) =>
+        network.nodes.get(reply.dest)?.(stringifyExact(reply), reply.src),
+    );
     if (peer) {
       network.connect((message) => this.#answerAsPeer(message), peer.id);
     }
@@ -186,11 +193,13 @@ export class Cluster {
     this.#traffic.startRound();
     for (const phase of round) {
       this.#loses = phase.loses;
+      this.#replies = phase.replies;
       await Promise.all([
         time.sleep(PHASE_MS.busy),
         this.#write(phase),
         this.#read(phase),
       ]);
+      if (phase.releases) await this.held.release();
       const { pauseMs = THRESHOLDS.deadlineMs.virtual } = phase;
       if (this.#options.pace && pauseMs > 0) await this.#pause(pauseMs);
       await time.sleep(PHASE_MS.idle);
@@ -251,6 +260,7 @@ export class Cluster {
       threads,
       files,
       ...this.#traffic.counts,
+      released: this.held.released,
       live: structuredClone(probes.live),
     };
   }
@@ -328,16 +338,32 @@ export class Cluster {
     this.#network.send({ src: dest, dest: src, body: reply });
   }
 
+  /** Returns the delay of a message in µs, or none if it is lost or held back. */
+  #route(message: Message): number[] {
+    const { src, dest, body } = message;
+    if (this.#isLost(src, dest)) return [];
+    const delays = [this.#arePeers(src, dest) ? PEER_DELAY_US : 0];
+    if (!isReply({ body }) || !this.#isFaulty(dest, src)) return delays;
+    this.#traffic.counts.answers++;
+    const fate = this.#replies;
+    if (fate === "late" || fate === "repeated") this.held.add(message);
+    return fate === "late" || fate === "lost" ? [] : delays;
+  }
+
   #arePeers(src: string, dest: string): boolean {
     const ids = this.#allIds;
     return src !== dest && ids.includes(src) && ids.includes(dest);
   }
 
   #isLost(src: string, dest: string): boolean {
-    return this.#loses &&
-      (this.#options.silencesServices
-        ? this.#serviceIds.includes(dest)
-        : this.#arePeers(src, dest));
+    return this.#loses && this.#isFaulty(src, dest);
+  }
+
+  /** Whether this run's faults affect the calls from `src` to `dest`. */
+  #isFaulty(src: string, dest: string): boolean {
+    return this.#options.silencesServices
+      ? this.#serviceIds.includes(dest)
+      : this.#arePeers(src, dest);
   }
 
   #count(message: SentMessage): void {

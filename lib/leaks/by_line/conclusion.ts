@@ -1,4 +1,4 @@
-/** Combines the results of the scenarios in `QUESTIONS` into a verdict. */
+/** Combines the results of the scenarios into a verdict. */
 import type { Site } from "../../runtimes/runtime.ts";
 import type { LeakOptions } from "../sample.ts";
 import type {
@@ -18,6 +18,7 @@ import {
   eventsOf,
   gainOf,
   hasLostMessages,
+  isAboutReplies,
   isNeverData,
   type LineSample,
   lostOf,
@@ -65,11 +66,7 @@ export function resultOf(
     };
   }
   if (!leaking) {
-    const reason = shown?.judgement.state === "like-data"
-      ? "like-data"
-      : "too-few";
-    const verdict = ended ??
-      (shown ? { verdict: "unknown", reason } : passOf(inquiries));
+    const verdict = ended ?? (shown ? undecided(shown) : passOf(inquiries));
     const data = withLoss && verdict.verdict === "no-leak"
       ? dataSites(withLoss.samples)
       : [];
@@ -78,8 +75,11 @@ export function resultOf(
   // If the leak comes from lost messages, blame a leaky library at any growing
   // site. Otherwise blame it only at the first site, since its few callbacks
   // may be unrelated to the leak.
-  const library = sites.slice(0, leaking.question === "lost" ? undefined : 1)
-    .map(leakyLibraryOf).find(Boolean);
+  const blamed = sites.slice(0, leaking.question === "lost" ? undefined : 1);
+  // A library's known leak needs a reply that never comes.
+  const library = isAboutReplies(leaking.question)
+    ? undefined
+    : blamed.map(leakyLibraryOf).find(Boolean);
   const [, last] = spanOf(leaking.samples);
   const entries = entriesOf(leaking.judgement.sites, last);
   const leak = leakOf(leaking, sites);
@@ -99,6 +99,12 @@ export function resultOf(
     },
     library,
   };
+}
+
+/** Returns the reason why a scenario has ended without an answer. */
+export function undecided({ judgement }: Inquiry): NoVerdict {
+  const reason = judgement.state === "like-data" ? "like-data" : "too-few";
+  return { verdict: "unknown", reason };
 }
 
 /** Returns the samples between which the growth is reported. */
@@ -173,8 +179,10 @@ function leakOf(
   const handles = sites.find(({ unit = "" }) => unit in HANDLES);
   const grown = handles?.objects ?? bytesOf(sites);
   const hourly = grown / (to.ms - from.ms) * 3.6e6;
-  const lost = lostOf(to, from).count;
-  const { per, ...condition } = causeOf(inquiry, sites, lost);
+  const messages = isAboutReplies(inquiry.question)
+    ? to.released - from.released
+    : lostOf(to, from).count;
+  const { per, ...condition } = causeOf(inquiry, sites, messages);
   const requests = requestsOf(to, from);
   return {
     verdict: "leak",
@@ -182,7 +190,7 @@ function leakOf(
     per,
     ...condition,
     each: per === "message"
-      ? grown / lost
+      ? grown / messages
       : per === "request"
       ? grown / requests
       : hourly,
@@ -199,6 +207,7 @@ function causeOf(
   sites: readonly GrownSite[],
   lost: number,
 ): Pick<Leak, "per" | "needsLoss"> {
+  if (isAboutReplies(question)) return { per: "message" };
   if (question === "lost") {
     // Check only sites that can't hold data. For the others, the growth in the
     // run without loss has been subtracted already.

@@ -1,18 +1,19 @@
 /**
- * Runs one scenario of `QUESTIONS`, round by round, until it is clear whether
- * memory leaks in it.
+ * Runs one scenario, round by round, until it is clear whether memory leaks
+ * in it.
  */
 import { isTooLarge, type LeakOptions } from "../sample.ts";
 import { failureOf, type Lingering, type NoVerdict } from "../verdict.ts";
-import type { Cluster } from "./cluster.ts";
+import type { Cluster, Measurement } from "./cluster.ts";
 import { findLingering } from "./lingering.ts";
-import { leakyLibraryOf } from "./probes.ts";
+import { type Held, leakyLibraryOf, type Live } from "./probes.ts";
 import {
+  controlsOf,
   firstRoundOf,
   lengthOf,
   type Round,
   roundOf,
-  withoutLoss,
+  withoutFaults,
   withoutRequests,
 } from "./rounds.ts";
 import { entriesOf, judge, type Judgement } from "./rule.ts";
@@ -24,8 +25,6 @@ export interface InquiryContext {
   /** Starts a new cluster. */
   open(): Promise<Cluster>;
   onSample(sample: LineSample): void;
-  /** Whether a run with fewer nodes has found that this site leaks. Its steady growth then ends the inquiry. */
-  isKnownLeak(id: string): boolean;
 }
 
 export class Inquiry {
@@ -37,11 +36,18 @@ export class Inquiry {
    */
   hasConfirmed = false;
   lingering: Lingering | undefined;
+  /** The ids of sites that are known to have a limit. The samples leave them out. */
+  readonly bounded: ReadonlySet<string>;
   readonly #options: LeakOptions;
   /** The share of the time limit that was spent at the start, and at each sample. */
   readonly #spent: number[] = [];
 
-  constructor(question: Question, options: LeakOptions) {
+  constructor(
+    question: Question,
+    options: LeakOptions,
+    bounded: ReadonlySet<string> = new Set(),
+  ) {
+    this.bounded = bounded;
     this.question = question;
     this.#options = options;
   }
@@ -49,8 +55,14 @@ export class Inquiry {
   /**
    * Runs the scenario. Returns a reason if a problem must end the other
    * scenarios too.
+   *
+   * @param knownLeaks The ids of the sites that leak with fewer nodes. Their
+   * steady growth ends the inquiry.
    */
-  async run(context: InquiryContext): Promise<NoVerdict | undefined> {
+  async run(
+    context: InquiryContext,
+    knownLeaks: readonly string[] = [],
+  ): Promise<NoVerdict | undefined> {
     const { question, samples } = this;
     const { load, nodeIds, spent } = this.#options;
     this.#spent.push(spent());
@@ -58,46 +70,58 @@ export class Inquiry {
     if (!await cluster.use((one) => one.measure())) {
       return withoutProbe(cluster.probeFailure);
     }
-    const control = question === "lost" ? await context.open() : undefined;
-    if (!control) await cluster.use((one) => one.play(firstRoundOf(question)));
     const usual = roundOf(question, load.leakLoad);
-    const quiet = withoutRequests(control ? withoutLoss(usual) : usual);
+    const { length: controls } = controlsOf(question, usual);
+    const clusters = [cluster];
+    for (let i = 0; i < controls; i++) clusters.push(await context.open());
+    if (controls === 0) {
+      await cluster.use((one) => one.play(firstRoundOf(question)));
+    }
+    const quiet = withoutRequests(controls > 0 ? withoutFaults(usual) : usual);
     for (let next; (next = this.#next(usual));) {
       const { count, isQuiet } = next;
       const round = isQuiet ? quiet : usual;
-      const [measured, other] = await Promise.all([
-        cluster.use((one) => one.measureAfter(count, round)),
-        control?.use((one) => one.measureAfter(count, withoutLoss(round))),
-      ]);
-      if (!measured || control && !other) {
-        const probeFailure = (measured ? control! : cluster).probeFailure;
-        return probeFailure ? withoutProbe(probeFailure) : failureOf(
-          "a node's probe has stopped answering, as if the node were stuck",
-        );
-      }
+      const rounds = [round, ...controlsOf(question, round)];
+      const measured = await measureAll(clusters, rounds, count);
+      if ("verdict" in measured) return measured;
+      const [own, ...others] = measured;
       const sample: LineSample = {
         question,
         nodes: nodeIds.length,
         rounds: (samples.at(-1)?.rounds ?? 0) + count,
         isQuiet,
-        ...measured,
-        ...other && { control: other.live },
+        ...own,
+        live: this.#largestOf([own]),
+        ...controls > 0 && { control: this.#largestOf(others) },
       };
-      if (isTooLarge(sample) || other && isTooLarge(other)) {
-        return { verdict: "unknown", reason: "too-large" };
-      }
       samples.push(sample);
       this.#spent.push(spent());
       context.onSample(sample);
       const { state, sites } = this.judgement = judge(samples);
-      this.hasConfirmed = state === "steady" && sites.some(context.isKnownLeak);
+      this.hasConfirmed = state === "steady" &&
+        sites.some((id) => knownLeaks.includes(id));
       if (this.hasConfirmed) break;
     }
     // Look for memory that is freed very late. This is needed only in virtual
     // time: in real time, such memory is already reported as a leak.
-    if (control && this.#options.pace && this.judgement.state === "clear") {
+    if (
+      question === "lost" && this.#options.pace &&
+      this.judgement.state === "clear"
+    ) {
       this.lingering = await findLingering(cluster, samples, usual);
     }
+  }
+
+  /** Returns the largest size that each site has in some measurements. */
+  #largestOf(measurements: readonly Measurement[]): Live {
+    const largest: Record<string, Held> = {};
+    for (const { live } of measurements) {
+      for (const [id, held] of Object.entries(live)) {
+        const isLarger = held.bytes > (largest[id]?.bytes ?? 0);
+        if (isLarger && !this.bounded.has(id)) largest[id] = held;
+      }
+    }
+    return largest;
   }
 
   /** Chooses the rounds before the next sample. Returns `undefined` if the question has its answer. */
@@ -116,7 +140,7 @@ export class Inquiry {
     // tables grow in jumps.
     const count = Math.max(
       Math.ceil(deadlineOf(this.#options) / lengthOf(round)),
-      this.question === "lost" ? quarter : rounds,
+      this.samples[0]?.control ? quarter : rounds,
     );
     return { count, isQuiet: true };
   }
@@ -153,6 +177,32 @@ export class Inquiry {
     const next = (c - b) * Math.max(2, (c - b) / (b - a) || 0);
     return c + next - start <= THRESHOLDS.timeShare * (1 - start);
   }
+}
+
+/** Lets each cluster play its own round `count` times, and measures them. */
+async function measureAll(
+  clusters: readonly Cluster[],
+  rounds: readonly Round[],
+  count: number,
+): Promise<[Measurement, ...Measurement[]] | NoVerdict> {
+  const reports = await Promise.all(
+    clusters.map((cluster, i) =>
+      cluster.use((one) => one.measureAfter(count, rounds[i]!))
+    ),
+  );
+  const silent = clusters[reports.indexOf(undefined)];
+  if (silent) return probeSilence(silent);
+  const measured = reports as [Measurement, ...Measurement[]];
+  return measured.some(isTooLarge)
+    ? { verdict: "unknown", reason: "too-large" }
+    : measured;
+}
+
+/** Returns the reason why a running cluster could not be measured. */
+export function probeSilence({ probeFailure }: Cluster): NoVerdict {
+  return probeFailure ? withoutProbe(probeFailure) : failureOf(
+    "a node's probe has stopped answering, as if the node were stuck",
+  );
 }
 
 function withoutProbe(probeFailure: string | undefined): NoVerdict {

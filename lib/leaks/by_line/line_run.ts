@@ -1,18 +1,27 @@
 /**
  * Checks a program that has a probe, by running each scenario of `QUESTIONS` on
- * fresh clusters.
+ * fresh clusters, and then the check of late replies.
  */
 import { nodeErrorOf } from "../../diagnosis/analysis/node_error.ts";
+import { threadErrorText } from "../../diagnosis/words/thread_lines.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { SetUpFailure } from "../../runner/set_up.ts";
 import { type Deferred, deferred } from "../../util/deferred.ts";
 import type { LeakOptions } from "../sample.ts";
-import { failureOf, type LeakResult, type NoVerdict } from "../verdict.ts";
+import {
+  failureOf,
+  type LateReplies,
+  type LeakResult,
+  type NoVerdict,
+} from "../verdict.ts";
 import { Cluster } from "./cluster.ts";
 import { resultOf } from "./conclusion.ts";
 import { Inquiry } from "./inquiry.ts";
+import { checkLateReplies, type Steps } from "./late_replies.ts";
 import { Meter } from "./meter.ts";
 import { type LineSample, type Question, QUESTIONS } from "./samples.ts";
+
+type Evidence = Pick<LeakResult, "log" | "errors" | "stacks">;
 
 export class LineRun {
   /** Whether the nodes of a cluster have answered the requests that set them up. */
@@ -64,10 +73,11 @@ export class LineRun {
     promise.then(() => isEnded = true);
     // In real time, the nodes are mostly idle, so the scenarios run
     // concurrently.
+    const late = pace ? undefined : this.#checkLateReplies();
     const asked: Promise<void>[] = [];
     for (const question of this.#questions(suspect?.question)) {
       if (isEnded) break;
-      const inquiry = new Inquiry(question, this.#options);
+      const inquiry = new Inquiry(question, this.#options, suspect?.bounded);
       this.#inquiries.push(inquiry);
       asked.push(this.#ask(inquiry, suspect?.judgement.sites ?? []));
       // A leak ends the run only after the earlier scenarios have finished,
@@ -80,8 +90,17 @@ export class LineRun {
       if (pace) await turn;
     }
     await Promise.all(asked);
+    const ended = isEnded ? await promise : undefined;
+    let result = resultOf(this.#inquiries, ended, this.#options);
+    if (result.verdict.verdict === "no-leak") {
+      const found = await (late ?? this.#checkLateReplies());
+      if (found instanceof Inquiry) {
+        this.#inquiries.push(found);
+        result = resultOf(this.#inquiries, undefined, this.#options);
+      } else result.byLine!.lateReplies = found;
+    }
     resolve(undefined);
-    const result = resultOf(this.#inquiries, await promise, this.#options);
+    await late;
     const { effort } = this.#meter;
     const stacks = this.#stacks;
     return { ...result, log: this.#log, errors: this.#errors, stacks, effort };
@@ -94,8 +113,38 @@ export class LineRun {
     return new Set(first ? [first, ...QUESTIONS] : QUESTIONS);
   }
 
+  /** A node that fails in this check keeps the verdict of the other scenarios. */
+  async #checkLateReplies(): Promise<Inquiry | LateReplies | undefined> {
+    if (!this.#questions(undefined).has("lost")) return undefined;
+    const { samples = [] } =
+      this.#inquiries.find(({ question }) => question === "lost") ?? {};
+    return await checkLateReplies(this.#options, samples, async (steps) => {
+      const ended = deferred<NoVerdict | undefined>();
+      this.#ended.promise.then(ended.resolve);
+      const { errors } = await this.#play(steps, ended);
+      // A node whose reader has died keeps nothing, but that is no pass.
+      const error = errors?.threadError;
+      ended.resolve(error && failureOf(threadErrorText(error)));
+      return await ended.promise;
+    });
+  }
+
   async #ask(inquiry: Inquiry, suspects: readonly string[]): Promise<void> {
-    const { promise, resolve } = this.#ended;
+    const { log, errors, stacks } = await this.#play(
+      (context) => inquiry.run(context, suspects),
+      this.#ended,
+    );
+    this.#log = log;
+    this.#errors = errors ?? this.#errors;
+    this.#stacks ??= stacks;
+  }
+
+  /** Runs steps until they are done or `ended` resolves. A failure resolves it. */
+  async #play(
+    steps: Steps,
+    { promise, resolve }: Deferred<NoVerdict | undefined>,
+  ): Promise<Evidence> {
+    const evidence: Evidence = { log: [] };
     const clusters: Cluster[] = [];
     let opening: Promise<Cluster> | undefined;
     const open = async () => {
@@ -117,11 +166,7 @@ export class LineRun {
     try {
       const ended = await Promise.race([
         promise,
-        inquiry.run({
-          open,
-          onSample: this.#onSample,
-          isKnownLeak: (id) => suspects.includes(id),
-        }),
+        steps({ open, onSample: this.#onSample }),
       ]);
       if (ended) resolve(ended);
     } catch (error) {
@@ -130,14 +175,14 @@ export class LineRun {
     } finally {
       // Wait for a cluster that is still opening, so that it gets closed too.
       await opening?.catch(() => {});
-      this.#log = clusters[0]?.log ?? [];
-      this.#errors = clusters.map(({ errors }) => errors).find(nodeErrorOf) ??
-        this.#errors;
+      evidence.log = clusters[0]?.log ?? [];
+      evidence.errors = clusters.map(({ errors }) => errors).find(nodeErrorOf);
       for (const cluster of clusters.reverse()) {
         const stacks = await cluster.takeStacks();
-        this.#stacks ??= stacks;
+        evidence.stacks ??= stacks;
         await cluster.close();
       }
     }
+    return evidence;
   }
 }

@@ -2,7 +2,7 @@
 import { amount, counted, rounded } from "../amounts.ts";
 import { reasonText } from "../reasons.ts";
 import type { Statement } from "../statement.ts";
-import type { ByLine, Lingering, NoLeak } from "../verdict.ts";
+import type { ByLine, LateReplies, Lingering, NoLeak } from "../verdict.ts";
 import { bytesOf, spanOf } from "./conclusion.ts";
 import { floorOf } from "./rule.ts";
 import {
@@ -52,6 +52,7 @@ export function passLines(
   return [
     ...claim,
     ...serviceLines(run),
+    ...replyLines(run),
     ...dataLines(run, withLoss),
     { unchecked: [...blindSpotsOf(run, loses), ...unchecked] },
     ...leakedWith
@@ -92,6 +93,52 @@ function serviceLines({ withSilentServices }: ByLine): Statement[] {
     ];
 }
 
+/** Counts the late and repeated replies of the checks that have a result. */
+function checkedReplies({ lateReplies, withSilentServices }: ByLine): number {
+  const countOf = (check?: LateReplies) =>
+    check && !check.unchecked ? check.count : 0;
+  return countOf(lateReplies) + countOf(withSilentServices?.lateReplies);
+}
+
+function replyLines(run: ByLine): string[] {
+  const count = checkedReplies(run);
+  return count === 0 ? [] : [
+    `Replies that came late or twice caused no lasting growth (${
+      rounded(count)
+    } tried).`,
+  ];
+}
+
+function replyBlindSpots(run: ByLine, loses: boolean): string[] {
+  const { lateReplies: ofPeers, withSilentServices: services } = run;
+  const spots: string[] = [];
+  const add = (senders: string, reason: string) =>
+    spots.push(`late or repeated replies of ${senders} (${reason})`);
+  if (ofPeers?.unchecked) {
+    add("peers", `in that run, ${reasonText(ofPeers.unchecked)}`);
+  } else if (loses && ofPeers?.count === 0) {
+    add("peers", "none of their messages had an 'in_reply_to'");
+  }
+  if (services?.lateReplies?.unchecked) {
+    add(
+      "services",
+      `in that run, ${reasonText(services.lateReplies.unchecked)}`,
+    );
+  } else if (services?.verdict.verdict === "unknown") {
+    add("services", "they come after that run");
+  }
+  if (checkedReplies(run) > 0) {
+    spots.push(
+      run.isRealTime
+        ? `replies that miss a timeout of more than ${
+          THRESHOLDS.late.leastMs / 1000
+        } s`
+        : "replies that are only seconds late",
+    );
+  }
+  return spots;
+}
+
 function dataLines(
   { data = [] }: ByLine,
   samples: readonly LineSample[],
@@ -124,6 +171,7 @@ function blindSpotsOf(run: ByLine, loses: boolean): string[] {
     ...serviceReason
       ? [`requests to services that get no reply (${serviceReason})`]
       : [],
+    ...replyBlindSpots(run, loses),
     ...allNodes
       ? [
         `all ${allNodes.nodes} nodes (--node-count ${allNodes.nodes} runs them)`,

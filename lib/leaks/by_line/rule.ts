@@ -11,6 +11,7 @@ import {
   dataOf,
   eventsOf,
   gainOf,
+  isAboutReplies,
   isNeverData,
   levelOf,
   type LineSample,
@@ -67,7 +68,7 @@ export function judge(samples: readonly LineSample[]): Judgement {
   if (now.sites.some(mayGoOn)) return { state: "open", sites: now.sites };
   const rising = stillRising(samples);
   if (rising.length > 0) return { state: "open", sites: rising };
-  if (lackOf(samples)) {
+  if (lackOf(samples) || lacksReplies(samples)) {
     const state = c.rounds < THRESHOLDS.rounds ? "open" : "too-few";
     return { state, sites: [] };
   }
@@ -135,17 +136,25 @@ export function lackOf(
     ? since("unanswered") + since("delivered") > 0
     : last.unanswered > samples.at(-2)!.unanswered;
   if (!hasTraffic) return undefined;
-  const { rpcs, bytesEach } = THRESHOLDS.lost;
-  const messages = Math.max(
-    THRESHOLDS.lost.messages,
-    Math.ceil(2 * sampledFloorOf(samples) / bytesEach),
-  );
+  const { rpcs } = THRESHOLDS.lost;
+  const messages = eventsForPass(samples);
   if (since("unanswered") < messages) {
     return { count: since("unanswered"), needed: messages, areRpcs: false };
   }
   return since("rpcs") > 0 && since("rpcs") < rpcs
     ? { count: since("rpcs"), needed: rpcs, areRpcs: true }
     : undefined;
+}
+
+function lacksReplies(samples: readonly LineSample[]): boolean {
+  const { question, released } = samples.at(-1)!;
+  return isAboutReplies(question) && released < eventsForPass(samples);
+}
+
+/** Returns the number of faults after which even a small leak would show. */
+function eventsForPass(samples: readonly LineSample[]): number {
+  const { messages, bytesEach } = THRESHOLDS.lost;
+  return Math.max(messages, Math.ceil(2 * sampledFloorOf(samples) / bytesEach));
 }
 
 /** The growth since the sample before. */
@@ -219,7 +228,9 @@ export function floorOf(
  * sampling probe also counts the code of functions that run for the first time,
  * so the threshold rises with the program's initial size.
  */
-function sampledFloorOf([first]: readonly LineSample[]): number {
+export function sampledFloorOf(
+  [first]: readonly Pick<LineSample, "live" | "bytes">[],
+): number {
   const isSampled = Object.values(first!.live)
     .some(({ site, objects }) => objects === 0 && !site.variable);
   return isSampled ? THRESHOLDS.noise * Math.sqrt(first!.bytes) : 0;
@@ -295,7 +306,7 @@ function isTable(id: string, sample: LineSample): boolean {
 /** Estimates the number of entries that the growing sites have in each node. An entry may consist of several objects. */
 export function entriesOf(ids: readonly string[], sample: LineSample): number {
   // Nodes that are stuck lose few messages, but each request may add an entry.
-  const events = Math.max(eventsOf(sample), sample.writes);
+  const events = sample.released || Math.max(eventsOf(sample), sample.writes);
   const estimates = ids.map((id) => {
     if (isTable(id, sample)) return events;
     const { unit, variable } = siteOf(id, sample)!;

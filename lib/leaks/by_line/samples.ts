@@ -10,7 +10,20 @@ import { leakyLibraryOf, type Live } from "./probes.ts";
  * stays down?
  */
 export const QUESTIONS = ["healthy", "lost", "outage"] as const;
-export type Question = typeof QUESTIONS[number];
+/**
+ * The scenarios that follow if a `ReplyTrial` has seen growth. "late": does a
+ * reply leave memory behind if it comes after its timeout? "repeated": does a
+ * second copy of a reply?
+ */
+export const REPLY_QUESTIONS = ["late", "repeated"] as const;
+export type ReplyQuestion = typeof REPLY_QUESTIONS[number];
+export type Question = typeof QUESTIONS[number] | ReplyQuestion;
+
+export function isAboutReplies(
+  question: Question | undefined,
+): question is ReplyQuestion {
+  return REPLY_QUESTIONS.some((one) => one === question);
+}
 
 export interface LineSample extends Sample {
   question: Question;
@@ -22,10 +35,14 @@ export interface LineSample extends Sample {
   delivered: number;
   /** The number of requests with new data. */
   writes: number;
+  /** The number of replies from peers, or with `silencesServices` from services. */
+  answers: number;
+  /** The number of those replies that have arrived late, or a second time. */
+  released: number;
   live: Live;
   /**
-   * In the scenario "lost", the memory of a control cluster that gets the same
-   * requests but loses no messages.
+   * The memory of a control cluster, which gets the same requests without the
+   * scenario's fault. With several of them, each site has its largest size.
    */
   control?: Live;
 }
@@ -55,15 +72,19 @@ export function levelOf(
 
 /**
  * Returns how much of a site counts as legitimate data: its size in the run
- * without loss, or 0 if it can't hold data.
+ * without loss, or 0 if it can't hold data. Late and repeated replies are
+ * never blamed for memory that also grows without them.
  */
 export function dataOf(
   id: string,
-  { control }: LineSample,
+  { control, question }: LineSample,
   quantity: Quantity = "bytes",
 ): number {
   const held = control?.[id];
-  return held && !isNeverData(held.site) ? held[quantity] : 0;
+  if (held === undefined) return 0;
+  return isAboutReplies(question) || !isNeverData(held.site)
+    ? held[quantity]
+    : 0;
 }
 
 /** Returns the difference in a site's size between two measurements. */
@@ -113,9 +134,10 @@ export function hasLostMessages(samples: readonly LineSample[]): boolean {
 }
 
 /**
- * Counts the events so far that could each have leaked something: lost messages
- * in the scenario "lost", if there are any, and otherwise requests.
+ * Counts the events so far that could each have leaked something: the lost
+ * messages or the replies that the scenario is about, and otherwise requests.
  */
 export function eventsOf(sample: LineSample): number {
-  return sample.question === "lost" && sample.unanswered || sample.requests;
+  const { question, unanswered, released, requests } = sample;
+  return (question === "lost" ? unanswered : released) || requests;
 }

@@ -39,6 +39,20 @@ export const THRESHOLDS = {
      */
     bytesEach: 50,
   },
+  /** Late and repeated replies. */
+  late: {
+    /**
+     * The shortest delay, which exceeds the usual timeouts of up to 5 s. In
+     * virtual time, each delay also includes a whole deadline.
+     */
+    leastMs: 6000,
+    /** The number of such replies that makes a table grow visibly. */
+    replies: 100,
+    /** With this many phases of late replies, a trial in real time ends before the other scenarios. */
+    realTimePhases: 3,
+    /** The first number of made-up replies. It far exceeds that of the real ones, so a table must grow. */
+    firstImitations: 1000,
+  },
   /**
    * If too few messages have been lost after this many rounds, Gyre gives up
    * without a verdict.

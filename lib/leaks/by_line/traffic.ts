@@ -16,11 +16,13 @@ import { THRESHOLDS } from "./thresholds.ts";
 const LAST_MESSAGES = 1000;
 
 export class Traffic {
-  readonly counts: Counts & { delivered: number; writes: number } = {
-    ...noCounts(),
-    delivered: 0,
-    writes: 0,
-  };
+  readonly counts: Counts & Record<"delivered" | "writes" | "answers", number> =
+    {
+      ...noCounts(),
+      delivered: 0,
+      writes: 0,
+      answers: 0,
+    };
   readonly #limit: number;
   readonly #onStorm: (storm: Omit<Storm, "loses">) => void;
   #round = new MessageLog();

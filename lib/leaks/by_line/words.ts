@@ -1,4 +1,5 @@
 /** The text of the verdict for a program that has a probe. */
+import { serviceFaultOf } from "../../report/text/service_fault.ts";
 import { probeAdvice } from "../../runtimes/runtimes.ts";
 import { listed } from "../../util/listed.ts";
 import { amount, counted, rounded } from "../amounts.ts";
@@ -16,6 +17,7 @@ import { bytesOf, spanOf } from "./conclusion.ts";
 import { passLines, stayText } from "./pass_words.ts";
 import { lackOf } from "./rule.ts";
 import {
+  isAboutReplies,
   isNeverData,
   type LineSample,
   lostOf,
@@ -28,7 +30,22 @@ export const TOPICS: Readonly<Record<Question, string>> = {
   lost: "lost messages",
   healthy: "a healthy cluster",
   outage: "a long outage",
+  late: "late replies",
+  repeated: "repeated replies",
 };
+
+const REPLY_WORDS = {
+  late: {
+    event: "reply that arrives late",
+    proof:
+      "Late replies cause it: this memory didn't grow like that when the replies came in time, or never.",
+  },
+  repeated: {
+    event: "reply that arrives a second time",
+    proof:
+      "Repeated replies cause it: this memory didn't grow like that when each reply came once.",
+  },
+} as const;
 
 /** The facts of a run, with its samples by question. */
 interface Run extends ByLine {
@@ -158,14 +175,19 @@ function leakLines(leak: Leak, run: Run): Statement[] {
       rounded(entries, 2)
     } entries would look the same.`,
   ];
+  const reply = isAboutReplies(question) ? REPLY_WORDS[question] : undefined;
+  const fault = serviceFaultOf(question);
+  const usually = reply
+    ? "In the challenges, services answer promptly and once"
+    : "Maelstrom's services always answer";
   return [
     `Leak${
-      leak.needsSilentService ? ", but only if a service doesn't answer" : ""
+      leak.needsSilentService ? `, but only if a service ${fault}` : ""
     }: ${claimOf(leak, run)}.`,
     sitesOf(run, leak.per),
     question === "lost"
       ? withoutLossText(withoutRepeats(run.sites))
-      : followsText(leak, run),
+      : reply?.proof ?? followsText(leak, run),
     ...stuck.length > 0
       ? [{
         intro:
@@ -175,7 +197,7 @@ function leakLines(leak: Leak, run: Run): Statement[] {
       : [],
     ...leak.needsSilentService
       ? [
-        "Maelstrom's services always answer, so this leak fails the run only with --strict.",
+        `${usually}, so this leak fails the run only with --strict.`,
       ]
       : [],
     [nodesText(run), ...limit].join(" "),
@@ -198,6 +220,9 @@ function claimOf({ resource, per, each, needsLoss }: Leak, run: Run): string {
   const kept = resource === "bytes" && first!.unit
     ? counted(each * first!.objects / bytesOf(run.sites), first!.unit)
     : amount(resource, each);
+  if (isAboutReplies(run.question)) {
+    return `each ${REPLY_WORDS[run.question].event} leaves ${kept} behind`;
+  }
   const [from, to] = spanOf(run.samplesOf(run.question!));
   const lost = lostOf(to, from).areRpcs
     ? "RPC that gets no reply"
@@ -264,6 +289,10 @@ function sitesOf(
   per: Leak["per"],
 ): SiteList {
   const [from, to] = spanOf(samplesOf(question!));
+  if (isAboutReplies(question)) {
+    const replies = rounded(to.released - from.released);
+    return { sites, after: `${replies} ${TOPICS[question]}` };
+  }
   const lost = lostOf(to, from);
   const after = per === "request"
     ? counted(requestsOf(to, from), "request")

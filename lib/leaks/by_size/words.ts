@@ -51,7 +51,7 @@ export function sizeWords(
     ...hasPeers ? [] : [`It sent nothing to peers in ${duration(last.ms)}.`],
     {
       unchecked: [
-        `the other nodes, RPCs that are answered, and code that needs messages of peers, as only ${node} ran`,
+        `the other nodes, RPCs that are answered in time, late or twice, and code that needs messages of peers, as only ${node} ran`,
         ...last.serviceCalls > 0
           ? ["requests to services that get no reply"]
           : [],

@@ -12,6 +12,7 @@ import {
   type StoredRun,
 } from "../store/store.ts";
 import { figureText } from "../text/limits_table.ts";
+import { serviceFaultOf } from "../text/service_fault.ts";
 import { briefVerdict } from "../text/verdict.ts";
 import { type Content, Html, markup } from "./html.ts";
 import { LOGO, page } from "./page.ts";
@@ -125,10 +126,10 @@ function verdictOf(
   results: StoredResults | StoredLeaks,
 ): [word: string, shade: string] {
   if (!isLeaks(results)) return [briefVerdict(results), shadeOf(results)];
-  const { verdict, needsSilentService, passed } = results;
+  const { verdict, needsSilentService, question, passed } = results;
   return [
     needsSilentService
-      ? "leak, but only if a service doesn't answer"
+      ? `leak, but only if a service ${serviceFaultOf(question)}`
       : LEAK_WORDS[verdict],
     passed ? "valid" : LEAK_GRADES[verdict],
   ];

@@ -81,6 +81,7 @@ export interface StoredLeaks
   verdict: keyof typeof LEAK_GRADES;
   passed?: boolean;
   needsSilentService?: true;
+  question?: string;
   date: string;
 }
 

@@ -1,0 +1,41 @@
+/** Looks for leaks of late and repeated replies: first with a trial, then with their scenarios. */
+import type { LeakOptions } from "../sample.ts";
+import type { LateReplies, NoVerdict } from "../verdict.ts";
+import { undecided } from "./conclusion.ts";
+import { Inquiry, type InquiryContext } from "./inquiry.ts";
+import { ReplyTrial } from "./reply_trial.ts";
+import { type LineSample, REPLY_QUESTIONS } from "./samples.ts";
+
+/** Works with new clusters. Returns the reason if it can't go on. */
+export type Steps = (context: InquiryContext) => Promise<NoVerdict | undefined>;
+
+/**
+ * Returns the inquiry that has found a leak, or else the extent of the check.
+ *
+ * @param withLoss The samples of the scenario "lost", if that has ended.
+ * @param play Runs steps, and closes their clusters.
+ */
+export async function checkLateReplies(
+  options: LeakOptions,
+  withLoss: readonly LineSample[],
+  play: (steps: Steps) => Promise<NoVerdict | undefined>,
+): Promise<Inquiry | LateReplies> {
+  if (withLoss.at(-1)?.answers === 0) return { count: 0 };
+  const trial = new ReplyTrial(options, withLoss);
+  const failure = await play(async ({ open }) => {
+    const cluster = await open();
+    return await cluster.use((one) => trial.run(one));
+  });
+  const count = trial.replies;
+  if (trial.suspects.size === 0) return { count, unchecked: failure };
+  for (const question of REPLY_QUESTIONS) {
+    const inquiry = new Inquiry(question, options, trial.bounded);
+    const ended = await play((context) => inquiry.run(context));
+    const { state } = inquiry.judgement;
+    if (state === "leak") return inquiry;
+    if (state !== "clear") {
+      return { count, unchecked: ended ?? undecided(inquiry) };
+    }
+  }
+  return { count };
+}

@@ -1,0 +1,102 @@
+/**
+ * A short trial with late and repeated replies. It measures one cluster before
+ * and after they arrive. Most nodes keep nothing, and so need none of the slow
+ * scenarios of `REPLY_QUESTIONS`. Only those can prove a leak.
+ */
+import type { LeakOptions } from "../sample.ts";
+import type { NoVerdict } from "../verdict.ts";
+import type { Cluster, Measurement } from "./cluster.ts";
+import { probeSilence } from "./inquiry.ts";
+import { busyPhaseOf, type Phase } from "./rounds.ts";
+import { sampledFloorOf } from "./rule.ts";
+import { changeOf, type LineSample } from "./samples.ts";
+import { THRESHOLDS } from "./thresholds.ts";
+
+const QUIET: Phase = { loses: false };
+
+export class ReplyTrial {
+  /** The number of late and repeated replies that the nodes got. */
+  replies = 0;
+  /** The ids of the sites that grew when those arrived, and that may have no limit. */
+  readonly suspects: Set<string> = new Set();
+  /** The ids of the sites that grew, but only up to a limit. */
+  readonly bounded: Set<string> = new Set();
+  readonly #options: LeakOptions;
+  readonly #withLoss: readonly LineSample[];
+
+  /** @param withLoss The samples of the scenario "lost", if that has ended. They set the trial's length. */
+  constructor(options: LeakOptions, withLoss: readonly LineSample[]) {
+    this.#options = options;
+    this.#withLoss = withLoss;
+  }
+
+  async run(cluster: Cluster): Promise<NoVerdict | undefined> {
+    await this.#collectReplies(cluster);
+    // In the quiet phase, retries succeed and new data stops spreading.
+    const before = await cluster.measureAfter(1, [QUIET]);
+    const after = await cluster.measureAfter(1, [{ ...QUIET, releases: true }]);
+    if (!before || !after) return probeSilence(cluster);
+    this.replies = after.released;
+    if (this.replies === 0) return undefined;
+    const floor = Math.max(
+      THRESHOLDS.bytesPerEvent * this.replies / 2,
+      sampledFloorOf([before]),
+    );
+    for (const id of Object.keys(after.live)) {
+      if (growthOf(id, before, after) >= floor) this.suspects.add(id);
+    }
+    await this.#findLimits(cluster, after, floor);
+  }
+
+  async #collectReplies(cluster: Cluster): Promise<void> {
+    const { late, lost } = THRESHOLDS;
+    const busy = busyPhaseOf(this.#options.load.leakLoad);
+    const last = this.#withLoss.at(-1);
+    const noise = last ? sampledFloorOf(this.#withLoss) : 0;
+    const wanted = Math.max(late.replies, noise / lost.bytesEach);
+    await cluster.play([{ ...busy, replies: "repeated" }]);
+    let phasesLeft = last?.rounds ?? late.realTimePhases;
+    do {
+      await cluster.play([{ ...busy, replies: "late" }]);
+    } while (--phasesLeft > 0 && cluster.held.size < wanted);
+  }
+
+  /**
+   * Clears the suspects that are tables of recent ids. A node may send too few
+   * RPCs to fill such a table in time, so it gets made-up replies. No network
+   * would send those, so they never count against a node.
+   */
+  async #findLimits(
+    cluster: Cluster,
+    start: Measurement,
+    floor: number,
+  ): Promise<void> {
+    let growing = [...this.suspects];
+    // A thread for each of those replies could exhaust the machine.
+    if (growing.some((id) => start.live[id]?.site.unit)) return;
+    let [sent, previous] = [0, start];
+    while (growing.length > 0 && sent < 2 * this.#options.tableLimit) {
+      // Each step doubles the total, and with it the growth of a leak.
+      const count = sent || THRESHOLDS.late.firstImitations;
+      await cluster.held.imitate(count);
+      const now = await cluster.measureAfter(1, [QUIET]);
+      if (!now) return;
+      const goesOn = (id: string) =>
+        growthOf(id, previous, now) >=
+          Math.max(floor, THRESHOLDS.most * growthOf(id, start, previous));
+      // A site that ignores the first step shows nothing about its limit.
+      const full = sent > 0 ? growing.filter((id) => !goesOn(id)) : [];
+      for (const id of full) {
+        this.suspects.delete(id);
+        this.bounded.add(id);
+      }
+      growing = growing.filter(goesOn);
+      sent += count;
+      previous = now;
+    }
+  }
+}
+
+function growthOf(id: string, from: Measurement, to: Measurement): number {
+  return changeOf(id, from.live, to.live).bytes;
+}
