@@ -1,14 +1,21 @@
 /** Runs `gyre test`, `gyre sim` or `gyre leaks` for the challenges of a command line. */
+import type { Grade } from "../report/terminal/command_result.ts";
 import { type Flags, runCommand } from "../util/command_line.ts";
 import { unlessInterrupted } from "./build.ts";
 import {
   malformedChallenges,
   misplacedChallenge,
 } from "./challenges/arguments.ts";
-import { type ChallengeCommand, EXIT_CODES } from "./challenges/command.ts";
+import {
+  type ChallengeCommand,
+  EXIT_CODES,
+  worstOf,
+} from "./challenges/command.ts";
 import { runOne } from "./challenges/run_one.ts";
 import { runTable } from "./challenges/run_table.ts";
 import { selectionOf } from "./challenges/selection.ts";
+import { workshopOf } from "./challenges/workshop.ts";
+import { withExercise } from "./test_exercise.ts";
 
 /** Returns the exit code of the worst result. */
 export function eachChallenge<T extends Flags, Options>(
@@ -18,7 +25,7 @@ export function eachChallenge<T extends Flags, Options>(
   const { line, exitCodes = EXIT_CODES } = command;
   const running = runCommand(line, typed, async (given) => {
     const selection = selectionOf(command, given, typed);
-    const { parsed, args, table } = selection;
+    const { parsed, args } = selection;
     if (command.watch && parsed.values["watch"]) {
       await command.watch(parsed, typed);
       return exitCodes.interrupted;
@@ -35,10 +42,19 @@ export function eachChallenge<T extends Flags, Options>(
         `${line.name}: ${malformed} is no challenge, so it is an argument for the program. Write all, or a list such as 3a 3b 3c`,
       );
     }
-    const grade = table
-      ? await runTable(command, selection, table)
-      : await runOne(command, selection);
-    return exitCodes[grade];
+    const workshop = workshopOf(command);
+    const selections = command.findsExercise
+      ? await withExercise(command, selection, typed, workshop)
+      : [selection];
+    const grades: Grade[] = [];
+    for (const one of selections) {
+      const grade = one.table
+        ? await runTable(command, one, one.table, workshop)
+        : await runOne(command, one, workshop);
+      grades.push(grade);
+      if (grade === "interrupted") break;
+    }
+    return exitCodes[worstOf(grades) ?? "interrupted"];
   });
   return unlessInterrupted(running, exitCodes.interrupted);
 }

@@ -39,7 +39,7 @@ import type {
 } from "./challenges/command.ts";
 import { COMMANDS, type Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
-import { TEST } from "./test_flags.ts";
+import { CHALLENGE_USAGE, TEST } from "./test_flags.ts";
 import { NO_WORDS, randomSeed, testCommandOf } from "./test_options.ts";
 import { typedCommand } from "./typed_command.ts";
 
@@ -104,7 +104,7 @@ const LEAKS: CommandLine<typeof FLAGS> = {
   does: COMMANDS.leaks,
   about:
     "Runs a cluster with lost messages, in good health, in a long outage, with late and repeated replies, and with services that don't answer, and names the lines whose memory keeps growing. A program that can't take a probe, such as a built binary, is judged by the size of one node.",
-  usage: TEST.usage!,
+  usage: CHALLENGE_USAGE,
   flags: FLAGS,
   notes: [
     "CHALLENGE is a number such as 3c: gyre test --help lists them.",

@@ -20,6 +20,8 @@ import type {
 } from "./challenges/command.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
+import { checkSamplesFlags, runSamples } from "./samples/command.ts";
+import { readSamples } from "./samples/files.ts";
 import { TEST } from "./test_flags.ts";
 import { type TestCommand, testCommandOf } from "./test_options.ts";
 import { type GradedTest, runTest } from "./test_run.ts";
@@ -42,7 +44,10 @@ export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
   },
   passesNumbersOn: true,
   prepare,
-  run: runTest,
+  run: (test, context) =>
+    test.samples
+      ? runSamples(test.samples, test, context)
+      : runTest(test, context),
 };
 
 /** Runs `gyre test`, and returns its exit code. */
@@ -56,6 +61,7 @@ export function main(args: readonly string[], self: Self): Promise<number> {
     gyre,
     closingLines,
     round,
+    findsExercise: !isNamedMaelstrom(),
     prepare: (request, workshop) => prepare(request, workshop, round),
     watch: ({ values }, typed) => watch(self, values, typed),
   }, args);
@@ -80,6 +86,12 @@ async function prepare(
   if (values["real-time"] && values["virtual-time"]) {
     throw new UsageError("use --real-time or --virtual-time, not both");
   }
+  if (values.samples !== undefined) {
+    checkSamplesFlags(typed.parsed, typed.challenge);
+  }
+  const samples = values.samples === undefined
+    ? undefined
+    : readSamples(values.samples);
   const triesVirtualTime = round !== undefined && !values["real-time"] &&
     !values["virtual-time"] && await hasVirtualTime(values.bin!, warn);
   const request = triesVirtualTime
@@ -117,6 +129,7 @@ async function prepare(
   return {
     options: {
       test,
+      samples,
       grading: { args, challenge, strict },
       sim: simArguments(request, test),
       invocation,

@@ -65,6 +65,12 @@ const FLAGS = {
       `the program that runs a node, its source in ${compiledLanguages()}, or the folder of a project or of several solutions; it gets ARGUMENTS (default: the program in gyre.json, or else .)`,
     traits: ["neutral"],
   },
+  samples: {
+    value: "PATH",
+    help:
+      "pipe a task's samples into the program, and compare its output. PATH is the task's page as text, or a folder with pairs such as input-1.jsonl and expected-1.txt",
+    traits: ["neutral", "only-test"],
+  },
   env: {
     value: "NAME=VALUE",
     help: "a variable for the program; repeat it for more",
@@ -288,6 +294,14 @@ function challengesHelp(): string {
   }`;
 }
 
+/** The forms that all commands with challenges have. */
+export const CHALLENGE_USAGE: readonly string[] = [
+  "CHALLENGE… [--bin PROGRAM] [options] [-- ARGUMENTS]",
+  "[all] [options]",
+  "all --bin FOLDER [options]",
+  "-w WORKLOAD [--bin PROGRAM] [options] [-- ARGUMENTS]",
+];
+
 /** The syntax and help of `gyre test`. */
 export const TEST: CommandLine<typeof FLAGS> = {
   name: "gyre test",
@@ -295,15 +309,13 @@ export const TEST: CommandLine<typeof FLAGS> = {
   about:
     "Starts several processes of a program, sends them requests, and checks their replies. The options and exit codes are those of maelstrom test.",
   usage: [
-    "CHALLENGE… [--bin PROGRAM] [options] [-- ARGUMENTS]",
-    "[all] [options]",
-    "all --bin FOLDER [options]",
-    "-w WORKLOAD [--bin PROGRAM] [options] [-- ARGUMENTS]",
+    ...CHALLENGE_USAGE,
+    "--samples PATH [--bin PROGRAM] [options] [-- ARGUMENTS]",
   ],
   flags: FLAGS,
   notes: [
     challengesHelp(),
-    "Without --bin and without a challenge, Gyre tests all challenges of gyre.json, or else all that it finds in this folder. The command line overrides that file.",
+    "Without --bin and without a challenge, Gyre tests all challenges of gyre.json, or else all that it finds in this folder. The command line overrides that file. A single program that answers pending_count gets the callback exercise.",
     "Several challenges, or all, run side by side, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
   ],
   positionals: true,

@@ -53,7 +53,7 @@ export interface TestCommand {
   source: Source | undefined;
   testCount: number;
   challenge: ChosenChallenge | undefined;
-  /** Whether the command names neither a challenge nor a workload. */
+  /** Whether the command names no challenge, workload or samples. */
   hasDefaultWorkload: boolean;
   strict: boolean;
   /** The flags that were given, but have no meaning here. */
@@ -106,9 +106,10 @@ export function testCommandOf(
     : { bin: values.bin!, args: programArgs, ...env && { env } };
   const { source, warning, forMaelstrom, ...command }: Program = program ??
     sourceOrProgramOf(values.bin, programArgs, env);
-  const advice = forMaelstrom && !isOwnWorkload(values.workload)
-    ? `. ${forMaelstrom}`
-    : "";
+  const advice =
+    forMaelstrom && !isOwnWorkload(values.workload) && !values.samples
+      ? `. ${forMaelstrom}`
+      : "";
   const ignored = withTrait(TEST.flags, "ignored", given);
   return {
     source,
@@ -116,7 +117,8 @@ export function testCommandOf(
     challenge: id === undefined
       ? undefined
       : { id, changed: changedFlags(given, values, defaults) },
-    hasDefaultWorkload: id === undefined && !given.includes("workload"),
+    hasDefaultWorkload: id === undefined && !given.includes("workload") &&
+      !given.includes("samples"),
     strict: values.strict,
     ignored,
     warnings: [

@@ -8,6 +8,7 @@ import {
 } from "../diagnosis/analysis/summary.ts";
 import { diagnose } from "../diagnosis/diagnose.ts";
 import { leadOf } from "../inspect/lead.ts";
+import type { Sample } from "../maelstrom/test_workload.ts";
 import { staysFree } from "../process/capacity.ts";
 import type { Machine } from "../process/machine.ts";
 import { openMachine } from "../process/open_machine.ts";
@@ -46,6 +47,8 @@ const MANY_MESSAGES = 50_000;
 /** A test whose program is built. */
 export interface GradedTest {
   test: TestCommand["options"];
+  /** The samples of `--samples`, which replace the workload. */
+  samples: readonly Sample[] | undefined;
   grading: Grading;
   /** The arguments of `gyre sim` for the same test. */
   sim: readonly string[];
@@ -73,10 +76,7 @@ export async function runTest(
   // A watch removes a cancelled run anyway.
   if (round && context.signal.aborted) return NOT_RUN;
   if (graded.triesVirtualTime && result.needsRealTime) {
-    context.note(
-      `${TEST.name}: virtual time can't run this program, so it runs in real time.`,
-    );
-    return await runTest(inRealTime(graded), context);
+    return await runTest(inRealTime(graded, context), context);
   }
   if (result.messages.length > MANY_MESSAGES) context.blocks?.();
   countFrom(result, logs.lines);
@@ -142,7 +142,14 @@ export async function runTest(
   };
 }
 
-function inRealTime(graded: GradedTest): GradedTest {
+/** Returns the same test in real time, and says why. */
+export function inRealTime(
+  graded: GradedTest,
+  { note }: RunContext,
+): GradedTest {
+  note(
+    `${TEST.name}: virtual time can't run this program, so it runs in real time.`,
+  );
   const { test, grading } = graded;
   return {
     ...graded,

@@ -5,6 +5,7 @@
 import { problemsOf } from "../diagnosis/analysis/problems.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
+import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";
 import { failureKind, judged } from "../search/judge.ts";
 import { givenValues, withTrait } from "../util/command_line.ts";
 import { envFlags } from "./challenges/arguments.ts";
@@ -49,10 +50,11 @@ export function canShrink(
   result: TestResult,
   { availability }: TestOptions,
 ): boolean {
-  const [{ kind, type } = {}] = problemsOf(result);
+  const [{ check, kind, type } = {}] = problemsOf(result);
   if (result.outcome === "valid" || result.history.length <= FEW_REQUESTS) {
     return false;
   }
+  if (check === SAMPLES_CHECK) return false;
   if (kind === "unavailable" && availability !== 1) return false;
   return failureKind(judged(result, { strict: false, mustSucceed: type })) !==
     undefined;

@@ -1,6 +1,7 @@
 /** The problems of a valid test: real bugs and risks that Maelstrom overlooks. */
 import type { Exercised } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
+import { exitHints } from "../runner/samples/words.ts";
 import { groupBy } from "../util/group_by.ts";
 import { listed } from "../util/listed.ts";
 import type { Case } from "./case.ts";
@@ -43,6 +44,7 @@ export function cautionsOf(result: TestResult): Note[] {
   const { threadError: error } = result;
   const hang = hangLines(result);
   return [
+    ...hint("exit", exitHints(result.samples ?? [])),
     ...hint("held-back", heldBackHint(result)),
     ...hint("thread-error", error ? [threadErrorText(error)] : []),
     ...mutualWaitNotes(result, "Hint"),

@@ -1,6 +1,7 @@
 /** Decides which lines a failure needs, and whether a repeat has failed in the same way. */
 import type { FindingKind } from "../checkers/facts.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
+import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";
 import { RUNTIMES } from "../runtimes/runtimes.ts";
 import { exitOf } from "./analysis/node_error.ts";
 import { natureOf, problemsOf, silentNode } from "./analysis/problems.ts";
@@ -73,6 +74,8 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
     };
   }
   if (!problem.check || problem.kind === "unchecked") return undefined;
+  // Observers follow only the nodes on the network.
+  if (problem.check === SAMPLES_CHECK) return undefined;
   const isOmission = !silent && code !== "senders" &&
     OMISSIONS.includes(problem.kind);
   const stuck = result.history.find((one) => one.final && isNeverAnswered(one));

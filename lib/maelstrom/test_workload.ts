@@ -25,11 +25,16 @@ export interface WorkloadOptions {
   isShort?: boolean;
 }
 
-/** The messages that a new process gets, and exactly those that it must send. */
+/** The lines that are piped into a new process, and exactly those that it must print. */
 export interface Sample {
-  input: readonly Message[];
-  output: readonly Message[];
+  name: string;
+  input: readonly string[];
+  expected: readonly string[];
+  timeoutMs: number;
 }
+
+/** The timeout of the exercise's samples, and of those that state none. */
+export const SAMPLE_TIMEOUT_MS = 5000;
 
 /** A further node of the cluster that the test itself plays. */
 export interface PlayedPeer {

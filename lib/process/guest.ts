@@ -66,7 +66,7 @@ export interface Guests {
   create(
     program: Pick<
       ProcessOptions,
-      "file" | "args" | "env" | "node" | "probe" | "reports"
+      "file" | "args" | "env" | "node" | "probe" | "reports" | "hasSlowStdout"
     >,
     host: GuestHost,
   ): Guest;

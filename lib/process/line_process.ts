@@ -103,7 +103,9 @@ export class LineProcess implements NodeProcess {
    * @throws {Error} It can't be started.
    */
   static async start(options: LineProcessOptions): Promise<LineProcess> {
-    const { file, args = [], cwd, probe } = options;
+    const { cwd, probe, isPiped } = options;
+    const command = { file: options.file, args: options.args ?? [] };
+    const { file, args } = isPiped ? system.piped(command) : command;
     const env = variablesFor({ ...process.env, ...options.env });
     const { child, streams } = system.spawn(file, args, {
       env: probe?.variables(env) ?? env,
@@ -154,13 +156,14 @@ export class LineProcess implements NodeProcess {
 
   /** Closes its stdin. Most programs then flush their output and end. */
   endInput(): void {
+    this.#write();
     this.#stdin.end();
   }
 
   #write(): void {
     const text = this.#unsent;
     this.#unsent = "";
-    if (this.#stdin.writable) this.#stdin.write(text);
+    if (text !== "" && this.#stdin.writable) this.#stdin.write(text);
   }
 
   /**

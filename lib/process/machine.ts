@@ -10,6 +10,11 @@ export interface ProcessExit {
   signal: string | null;
 }
 
+/** Continues a sentence about a process, as in "exited with code 2". */
+export function exitText({ code, signal }: ProcessExit): string {
+  return signal === null ? `exited with code ${code}` : `got ${signal}`;
+}
+
 /** A program, and the receivers of its output. */
 export interface ProcessOptions {
   /** Path of the program. */
@@ -24,6 +29,10 @@ export interface ProcessOptions {
   env?: Variables | undefined;
   /** The id of its node. A WebAssembly program gets the files of the node's previous process. */
   node?: string;
+  /** Whether it must find all of its input, and the end of that, when it starts. Virtual time does that anyway. */
+  isPiped?: boolean;
+  /** Whether each write to stdout takes a moment, in which other threads go on. That needs the tracer. */
+  hasSlowStdout?: boolean | undefined;
   /** The file that gets its stderr. An existing file is continued. */
   logFile?: string;
   /** That file can't be written any further, as on a full disk. */

@@ -26,7 +26,7 @@ const OWN_REQUESTS: Readonly<Record<string, readonly SendBody[]>> = {
   ],
   "txn-rw-register": [{ type: "txn", txn: [["w", 1, 1]] }],
 };
-const NONSENSE = { type: "gyreprobe" };
+export const NONSENSE: SendBody = { type: "gyreprobe" };
 /** A difference must show this many times. Fewer tries suffice if each one lasts until the timeout. */
 const TRIES = { usual: 5, unanswered: 2 };
 /** Python and Ruby suggest a similar name, which a made-up one may not have. */

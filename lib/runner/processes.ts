@@ -2,12 +2,13 @@
 import { join } from "node:path";
 import { isClient } from "../diagnosis/messages/message.ts";
 import { IN_REAL_TIME } from "../process/guest.ts";
-import type {
-  ClockFault,
-  Machine,
-  NodeProcess,
-  ProcessExit,
-  ProcessOptions,
+import {
+  type ClockFault,
+  exitText,
+  type Machine,
+  type NodeProcess,
+  type ProcessExit,
+  type ProcessOptions,
 } from "../process/machine.ts";
 import type { Message } from "../rpc/message.ts";
 import type { TraceEvent } from "../sim/trace/event.ts";
@@ -251,7 +252,7 @@ export class Processes {
     return !this.#isOver && !this.#ended.has(node);
   }
 
-  #exited(node: string, { code, signal }: ProcessExit): void {
+  #exited(node: string, exit: ProcessExit): void {
     if (!this.#counts(node)) return;
     const runtime = this.threads.deadlockOf(node);
     if (runtime !== undefined) {
@@ -261,9 +262,10 @@ export class Processes {
         }s could run`,
       );
     }
-    const how = signal === null ? `exited with code ${code}` : `got ${signal}`;
+    const how = exitText(exit);
     const { log } = this.#processes.get(node)!;
-    const isHalted = code === RACE_EXIT_CODE && log.at(-1) === REPORT_BORDER;
+    const isHalted = exit.code === RACE_EXIT_CODE &&
+      log.at(-1) === REPORT_BORDER;
     const { text: error, stack = [] } = isHalted
       ? { text: "its race detector ended it" }
       : this.#errors.get(node)!.ofCrash() ?? {};

@@ -39,10 +39,15 @@ export interface Reaction {
  */
 export type Ask = (request: SendBody, lingers?: boolean) => Promise<Reaction>;
 
-/** Returns a function that asks one program, in real time. */
+/**
+ * Returns a function that asks one program, in real time.
+ *
+ * @param patienceMs The wait for the reply to a request.
+ */
 export function asker(
   test: Omit<TestOptions, "seed">,
   signal: AbortSignal,
+  patienceMs: number = CLIENT_TIMEOUT_MS,
 ): Ask {
   const starts: Promise<void>[] = [];
   return async (request, lingers = false) => {
@@ -51,7 +56,12 @@ export function asker(
     await starts.at(-1 - MAX_STARTING);
     try {
       signal.throwIfAborted();
-      return await reactionTo(request, test, { signal, lingers, started });
+      return await reactionTo(request, test, {
+        signal,
+        lingers,
+        patienceMs,
+        started,
+      });
     } finally {
       started();
     }
@@ -62,9 +72,10 @@ export function asker(
 async function reactionTo(
   request: SendBody,
   test: Omit<TestOptions, "seed">,
-  { signal, lingers, started }: {
+  { signal, lingers, patienceMs, started }: {
     signal: AbortSignal;
     lingers: boolean;
+    patienceMs: number;
     started(): void;
   },
 ): Promise<Reaction> {
@@ -133,7 +144,7 @@ async function reactionTo(
     );
     started();
     return hasSucceeded(reaction) && !hasExited
-      ? await ask(request, CLIENT_TIMEOUT_MS)
+      ? await ask(request, patienceMs)
       : reaction;
   } finally {
     stopListening();

@@ -8,6 +8,7 @@ import type { Lag } from "./lag.ts";
 import type { ThreadError } from "./log_errors.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { Fault, SentMessage } from "./network.ts";
+import type { SampleResult } from "./samples/check.ts";
 import type { Race } from "./threads/races.ts";
 import type { Stacks } from "./threads/stacks.ts";
 import type { ThreadSwitch } from "./threads/switch.ts";
@@ -26,6 +27,8 @@ export interface TestResult {
   findings: readonly Finding[];
   /** The problems that only checks stricter than Maelstrom's found. */
   hints: readonly Finding[];
+  /** The results of the workload's samples. */
+  samples?: readonly SampleResult[];
   /** The first message of a node that waited because its receiver had not answered `init`. */
   heldBack?: Message | undefined;
   /** The nodes' output that Maelstrom doesn't accept. */

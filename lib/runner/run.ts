@@ -4,7 +4,11 @@ import { maelstromServices } from "../maelstrom/services.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
 import { topology } from "../maelstrom/topology.ts";
 import { createWorkload, isOwnWorkload } from "../maelstrom/workloads.ts";
-import type { Machine, TestTime } from "../process/machine.ts";
+import {
+  type Machine,
+  MachineError,
+  type TestTime,
+} from "../process/machine.ts";
 import { deferred } from "../util/deferred.ts";
 import { Random } from "../util/random.ts";
 import {
@@ -25,7 +29,11 @@ import type { TestOptions } from "./options.ts";
 import { Processes, type ProcessesContext } from "./processes.ts";
 import { type Hang, isNeverAnswered, Resender } from "./resend.ts";
 import type { TestResult } from "./result.ts";
-import { checkSamples } from "./samples.ts";
+import type { SampleResult } from "./samples/check.ts";
+import {
+  runWorkloadSamples,
+  sampleFindings,
+} from "./samples/workload_samples.ts";
 import type { ScriptedRequest } from "./script.ts";
 import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure, startNodes } from "./set_up.ts";
@@ -109,6 +117,8 @@ export class TestRun {
   readonly #certain = deferred<true>();
   #watch: FailureWatch | undefined;
   #stoppedEarly: true | undefined;
+  #samples: SampleResult[] = [];
+  readonly #stopped = new AbortController();
 
   /** @param machine Runs the program. The test closes it. */
   constructor(options: TestOptions, machine: Machine, output: TestOutput) {
@@ -246,10 +256,7 @@ export class TestRun {
     if (this.#options.failFast) this.#watch = this.#createWatch();
     if (!this.#options.pace) this.#endLag = watchLag(this.#time);
     try {
-      const ofSamples = await Promise.race([
-        this.#play(),
-        this.#failure.promise,
-      ]);
+      await Promise.race([this.#play(), this.#failure.promise]);
       const { history } = this.#load;
       const coverage = this.#options.nodeIds.filter(() => this.#options.script)
         .map((node) => this.#processes.get(node)?.coverage?.());
@@ -259,7 +266,7 @@ export class TestRun {
       const { hang, answeredAgain } = resent;
       const findings = [
         ...this.#check(),
-        ...ofSamples,
+        ...sampleFindings(this.#samples),
         ...hang ? [hang.finding] : [],
       ];
       if (hang) history.push(hang.entry);
@@ -308,17 +315,10 @@ export class TestRun {
     return [{ ...fault, check: OUTPUT_CHECK, outcome: "fail" }];
   }
 
-  /** Plays all phases of the test. Returns the findings of the workload's sample cases. */
-  async #play(): Promise<Finding[]> {
+  /** Plays all phases of the test. */
+  async #play(): Promise<void> {
     const { nodeIds, timeLimitMs, waitMs } = this.#options;
-    const { samples = [] } = this.#workload;
-    const { logDirectory } = this.#output;
-    const ofSamples = await checkSamples(
-      samples,
-      this.#options,
-      this.#machine,
-      logDirectory,
-    );
+    await this.#runSamples();
     await this.#setUp();
     if (waitMs) await this.#time.sleep(waitMs);
     this.#messages.endSetUp();
@@ -339,7 +339,23 @@ export class TestRun {
     await Promise.all([this.#nemesis.stop(), this.#load.stop()]);
     this.#nemesis.heal();
     if (this.#workload.final !== undefined) await this.#finish();
-    return ofSamples;
+  }
+
+  async #runSamples(): Promise<void> {
+    this.#samples = await runWorkloadSamples(
+      this.#workload.samples ?? [],
+      this.#options,
+      { ...this.#output, machine: this.#machine },
+      this.#stopped.signal,
+    ).catch((error) => {
+      throw error instanceof MachineError
+        ? new TestFailure(error.message)
+        : error;
+    });
+    const action = this.#samples.find((one) => one.unsupported)?.unsupported;
+    if (action === undefined) return;
+    this.#isUnsupported = true;
+    throw new NoVerdict(`the program ${action}`);
   }
 
   #createWatch(): FailureWatch | undefined {
@@ -495,6 +511,7 @@ export class TestRun {
         this.#isUnsupported && this.#processes.threads.looping === undefined,
       stoppedEarly: this.#stoppedEarly,
       hints: outcome === "valid" ? findHints(this.#workload, history) : [],
+      samples: this.#samples,
       heldBack: this.#processes.heldBack,
       faults: this.#faults,
       causedFaults: this.#nemesis.faults,
@@ -546,6 +563,7 @@ export class TestRun {
   }
 
   async #stop(): Promise<void> {
+    this.#stopped.abort();
     this.#watch?.end();
     this.#time.stop();
     await this.#processes.stop();

@@ -3,11 +3,15 @@ import { doesNotMatch, equal, match } from "node:assert/strict";
 import type { FakeNode, FakeProgram, Fields } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 
+const exitAfter = (node: FakeNode, ms: number, code = 0) =>
+  node.sleep(ms).then(() => node.options.onExit?.({ code, signal: null }));
+
 /** Solves the exercise. Its reaper scans twice a second, and dies with an exception after a number of scans. */
 const solution =
   (thresholdMs: number, scans = Infinity): FakeProgram => (node) => {
     const pending = new Map<number, number>();
     let [nowMs, nextId] = [0, 0];
+    node.onEnd = () => exitAfter(node, 10);
     const { print } = node;
     node.print = ({ body, ...envelope }) =>
       print({ ...envelope, body: { msg_id: nextId++, ...body } });
@@ -63,6 +67,43 @@ Deno.test("callbacks: the verdict shows an RPC that stayed, and its age", async 
     await textOf(solution(Infinity)),
     /\nSeen: the RPC with the 'msg_id' 1 got no reply, and n1 still counted its callback 10\.0\d\d s after sending it\.\n\n +> +0\.00\d s +n1 → n3 +echo .*its callback stays\n/,
   ));
+
+/** A correct solution, except at the end of its input. */
+const ending = (onEnd: (node: FakeNode) => unknown): FakeProgram => (node) => {
+  const handle = solution(2000)(node);
+  node.onEnd = () => onEnd(node);
+  return handle;
+};
+
+Deno.test("callbacks: a node fails, and is told why, if one run in seven ends before its replies", async () => {
+  let runs = 0;
+  match(
+    await textOf(ending((node) => exitAfter(node, ++runs % 7 ? 10 : 0))),
+    /^Invalid: sample case 1: .* after 0 of 2 lines, but only in run 4[^]*Cause: .*end of its input/,
+  );
+});
+
+Deno.test("callbacks: a line after the expected ones fails a sample until its timeout", async () => {
+  const printing = (ms: number) =>
+    textOf(
+      ending((node) => node.sleep(ms).then(() => node.options.onLine("bye"))),
+    );
+  match(
+    await printing(4900),
+    /^Invalid: .*line 3 .* not expected[^]*found +bye/,
+  );
+  match(await printing(5100), /^Valid: /);
+});
+
+Deno.test("callbacks: a node that doesn't exit, or exits with an error, gets only a hint", async () => {
+  const strict = async (onEnd: (node: FakeNode) => unknown) =>
+    (await testProgram("-w callbacks --strict", ending(onEnd))).text;
+  match(await strict(() => {}), /^Valid: .*\nHint: .*did not exit within 5 s/);
+  match(
+    await strict((node) => exitAfter(node, 10, 3)),
+    /^Valid: .*\nHint: .*exited with code 3/,
+  );
+});
 
 /** A correct solution, except for its nth `pending_count`. */
 const slipping =

@@ -35,7 +35,7 @@ test("leaks: a leak behind a deadline of 100 s is found, and confirmed with all 
 test("leaks: a pass names its nodes, hundreds of lost messages, and what it didn't check", async () =>
   match(
     await textOf({ spreads: "batches" }, { nodes: 5 }),
-    /^No leak: [3-9]\d\d lost messages caused no lasting growth .* in 3 nodes.*\nWith and without loss, the nodes kept .*\n {2}node.go:1 .*\n.*\nNot checked: a single peer that stays down; .*all 5 nodes \(--node-count 5 runs them\)\.$/,
+    /^No leak: [3-9]\d\d lost messages caused no lasting growth .* in 3 nodes.*\nReplies that came late or twice .*\nWith and without loss, the nodes kept .*\n {2}node.go:1 .*\n.*\nNot checked: a single peer that stays down; .*all 5 nodes \(--node-count 5 runs them\)\.$/,
   ));
 
 test("leaks: heartbeats don't stand in for lost RPCs, and a pass says how many there were", async () =>
@@ -176,7 +176,7 @@ test("leaks: a leak that the challenge's nodes don't have is none", async () =>
       nodes: 5,
       tableLimit: 300,
     })).text,
-    /^No leak: .* in 5 nodes.*\n.*\nWith only 3 nodes, memory did keep growing/,
+    /^No leak: .* in 5 nodes.*\n.*\n.*\nWith only 3 nodes, memory did keep growing/,
   ));
 
 test("leaks: a leak says so if the run with all nodes has no verdict", async () => {

@@ -135,6 +135,20 @@ export const EXIT_CODES: Readonly<Record<Grade, number>> = {
   interrupted: 130,
 };
 
+/** The grades from the best to the worst. */
+const RANKS: readonly Grade[] = [
+  "valid",
+  "unknown",
+  "invalid",
+  "failed",
+  "refused",
+  "interrupted",
+];
+
+export function worstOf(grades: readonly Grade[]): Grade | undefined {
+  return RANKS.findLast((grade) => grades.includes(grade));
+}
+
 /** A command that takes challenges. */
 export interface ChallengeCommand<T extends Flags, Options> {
   line: CommandLine<T>;
@@ -151,6 +165,8 @@ export interface ChallengeCommand<T extends Flags, Options> {
   ids?: readonly string[];
   /** Whether a bare number after the options goes to the program, as in Maelstrom. */
   passesNumbersOn?: boolean;
+  /** Whether the command looks for the callback exercise if nothing else is named. */
+  findsExercise?: boolean;
   /** Whether a command line without `--bin` needs a program. By default, each does. */
   needsBin?(parsed: Arguments<T>): boolean;
   /** Runs the command with `--watch`, until the user interrupts. */

@@ -5,10 +5,9 @@ import {
   UnreadyProgram,
 } from "../../runtimes/shared/toolchain.ts";
 import type { Flags } from "../../util/command_line.ts";
-import type { ChallengeCommand, Request, Task } from "./command.ts";
+import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
 import type { Row } from "./table.ts";
 import { NO_PROGRAM } from "./unsolved.ts";
-import { workshopOf } from "./workshop.ts";
 
 /**
  * Returns a function that builds the programs of some rows. That precedes their
@@ -19,8 +18,8 @@ export function preparer<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   requestOf: (row: Row) => Request<T>,
   bin: string,
+  workshop: Workshop,
 ): (rows: readonly Row[]) => Promise<Map<Row, Task<Options>>> {
-  const workshop = workshopOf(command);
   const unready = new Map<string, Row>();
   return async (rows) => {
     const tasks = new Map<Row, Task<Options>>();

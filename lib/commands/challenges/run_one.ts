@@ -19,12 +19,12 @@ import type {
   RunContext,
   Task,
   TaskResult,
+  Workshop,
 } from "./command.ts";
 import { requestOf, type Start, withFlags, withProgram } from "./arguments.ts";
 import { withProgramFor } from "./programs.ts";
 import type { Selection } from "./selection.ts";
 import { programText } from "./table.ts";
-import { workshopOf } from "./workshop.ts";
 
 type Output = Record<"isJson" | "isVerbose", boolean>;
 
@@ -32,8 +32,9 @@ type Output = Record<"isJson" | "isVerbose", boolean>;
 export async function runOne<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   selection: Selection<T>,
+  workshop: Workshop,
 ): Promise<Grade> {
-  const task = await prepare(command, selection);
+  const task = await prepare(command, selection, workshop);
   const { grade } = await runAndPrint(command, task, selection.parsed, false);
   for (const line of storeSizeLines()) console.error(line);
   return grade;
@@ -60,9 +61,9 @@ export async function runAndPrint<T extends Flags, Options>(
 async function prepare<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   { parsed, args, saved, programs }: Selection<T>,
+  workshop: Workshop,
 ): Promise<Task<Options>> {
   const { line, passesNumbersOn } = command;
-  const workshop = workshopOf(command);
   const { warn } = workshop;
   const typed = requestOf(parsed, args, passesNumbersOn);
   const id = typed.challenge ?? "";

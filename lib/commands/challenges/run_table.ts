@@ -7,7 +7,7 @@ import { onAbort } from "../../util/on_abort.ts";
 import { save, savedFlags } from "../saved/requests.ts";
 import { failurePrinter } from "../watch/failures.ts";
 import { requestFor, withFlags, withProgram } from "./arguments.ts";
-import type { ChallengeCommand } from "./command.ts";
+import { type ChallengeCommand, type Workshop, worstOf } from "./command.ts";
 import type { Picked } from "./pick_program.ts";
 import { preparer } from "./prepare_rows.ts";
 import { printTable } from "./print_table.ts";
@@ -20,15 +20,6 @@ import { type EndedRow, jsonOf, type Row } from "./table.ts";
 import { viewOf } from "./table_view.ts";
 import { dropUnsolved, NO_PROGRAM } from "./unsolved.ts";
 
-/** The grades from the best to the worst. */
-const RANKS: readonly Grade[] = [
-  "valid",
-  "unknown",
-  "invalid",
-  "failed",
-  "refused",
-  "interrupted",
-];
 const STOPPING =
   "Stopping the nodes, and storing their runs. Press Ctrl-C again to skip that.";
 
@@ -37,6 +28,7 @@ export async function runTable<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   selection: Selection<T>,
   table: Table,
+  workshop: Workshop,
 ): Promise<Grade> {
   const { line, round } = command;
   const { parsed, args, saved } = selection;
@@ -49,7 +41,7 @@ export async function runTable<T extends Flags, Options>(
       row.program!,
       row.stated ?? row.saved,
     );
-  const prepare = preparer(command, requestOf, bin);
+  const prepare = preparer(command, requestOf, bin, workshop);
   const failed = rows.filter(({ id }) => round?.failed.includes(id));
   // The user waits for this verdict and its lines, so no other build comes first.
   const first = values["json"] ? [] : failed.slice(0, 1);
@@ -96,7 +88,7 @@ export async function runTable<T extends Flags, Options>(
   );
   printTable(command, selection, table, ended, unused);
   const grades = ended.flatMap((row) => row.isOptional ? [] : row.result.grade);
-  return RANKS.findLast((grade) => grades.includes(grade)) ?? "valid";
+  return worstOf(grades) ?? "valid";
 }
 
 /** Returns the rows, and the programs that none of them may use. Gyre guesses only where `gyre.json` has no program. */

@@ -94,7 +94,9 @@ function withDefaults<T extends Flags, Options>(
   if (bin.length > 0 ? !needsBin(parsed) : !isOwn) return args;
   const stray = positionals.find((word) => !isChallengeWord(word));
   if (stray !== undefined && bin.length > 0) throw strayWord(stray);
-  if (given.includes("workload")) return withArguments(args, bin);
+  if (given.includes("workload") || given.includes("samples")) {
+    return withArguments(args, bin);
+  }
   const end = endOfOptions(args);
   const takesValue = (arg = "") =>
     Object.entries(line.flags).some(([name, { value, short }]) =>

@@ -21,11 +21,11 @@ export interface Round {
   failed: readonly string[];
 }
 
-/** `name` is a challenge, a workload, or "table". */
+/** `name` is a challenge, a workload, "table" or "samples". Samples are not stored, so they have no `path`. */
 export type RoundEvent =
   | { kind: "program"; path: string }
   | { kind: "began"; path: string }
-  | { kind: "ended"; name: string; path: string; hasFailed?: boolean }
+  | { kind: "ended"; name: string; path?: string; hasFailed?: boolean }
   | { kind: "not-started"; name: string };
 
 /** Returns the round that this process runs, if any. It is cancelled when its input ends. */

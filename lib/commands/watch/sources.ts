@@ -16,6 +16,7 @@ import {
   isInside,
 } from "../../runtimes/shared/folders.ts";
 import { orElse } from "../../util/or_else.ts";
+import { pairedFiles } from "../samples/files.ts";
 import { FILE_NAME } from "../saved/file.ts";
 
 /** The shortest time between two listings, in ms. */
@@ -46,7 +47,14 @@ export class Sources {
   readonly #folders = new Set<string>();
   /** Those that are files count whatever their names are. */
   readonly #programs = new Set([resolve(FILE_NAME)]);
-  #known: Listing = this.#list();
+  readonly #samples: string | undefined;
+  #known: Listing;
+
+  /** @param samples The page or the folder of `--samples`. */
+  constructor(samples?: string) {
+    this.#samples = samples && resolve(samples);
+    this.#known = this.#list();
+  }
 
   get count(): number {
     return this.#known.size;
@@ -93,6 +101,9 @@ export class Sources {
     const skips = (folder: string) => SKIPPED.test(basename(folder));
     const sources = [...this.#folders]
       .flatMap((folder) => filesIn(folder, MAX_DEPTH, skips)).filter(isSource);
+    if (this.#samples) {
+      sources.push(this.#samples, ...pairedFiles(this.#samples));
+    }
     const listing: Listing = new Map();
     for (const path of [...this.#programs, ...sources]) {
       const stats = orElse(() => statSync(path), undefined);

@@ -36,7 +36,7 @@ const CANCEL_MS = 2000;
  */
 export async function watch(
   self: Self,
-  { bin, save, seed }: TestValues,
+  { bin, samples, save, seed }: TestValues,
   args: readonly string[],
 ): Promise<void> {
   if (save) {
@@ -44,7 +44,7 @@ export async function watch(
   }
   outlastInterrupts(); // a second Ctrl-C must not skip the clean-up
   const folder = createRunFolder();
-  const state = new Watch(self, join(folder, "journal"));
+  const state = new Watch(self, join(folder, "journal"), new Sources(samples));
   const own = withoutSwitch(args, "--watch");
   await interruptibly((signal) => state.run(bin!, own, seed, signal))
     .finally(() => removeRunFolder(folder));
@@ -53,13 +53,14 @@ export async function watch(
 class Watch {
   readonly #self: Self;
   readonly #journal: string;
-  readonly #sources = new Sources();
+  readonly #sources: Sources;
   /** The challenges that did not pass in their latest run. */
   readonly #failed = new Set<string>();
   /** The latest complete run of each challenge that this watch has stored. */
   readonly #kept = new Map<string, string>();
 
-  constructor(self: Self, journal: string) {
+  constructor(self: Self, journal: string, sources: Sources) {
+    this.#sources = sources;
     this.#self = self;
     this.#journal = journal;
   }
@@ -131,8 +132,10 @@ class Watch {
           stored.add(event.path);
           break;
         case "ended":
-          stored.add(event.path);
-          this.#kept.set(event.name, event.path);
+          if (event.path !== undefined) {
+            stored.add(event.path);
+            this.#kept.set(event.name, event.path);
+          }
           if (event.hasFailed) this.#failed.add(event.name);
           else this.#failed.delete(event.name);
       }

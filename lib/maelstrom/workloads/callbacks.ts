@@ -14,6 +14,7 @@ import type { Workload } from "../workload.ts";
 import {
   acknowledged,
   type Sample,
+  SAMPLE_TIMEOUT_MS,
   type TestWorkload,
   type WorkloadOptions,
 } from "../test_workload.ts";
@@ -104,7 +105,8 @@ function samples(): Sample[] {
     msg_id: 0,
   });
   const payload = { type: "echo", echo: "lost" };
-  return [{
+  const cases = [{
+    name: "Pending count starts at zero",
     input: [
       init("n1"),
       message("c1", "n1", { type: "pending_count", msg_id: 2 }),
@@ -119,6 +121,7 @@ function samples(): Sample[] {
       }),
     ],
   }, {
+    name: "Fire-and-forget increases pending count",
     input: [
       init("n1", "n2"),
       message("c1", "n1", {
@@ -139,6 +142,12 @@ function samples(): Sample[] {
       }),
     ],
   }];
+  return cases.map(({ name, input, output }) => ({
+    name,
+    input: input.map((one) => JSON.stringify(one)),
+    expected: output.map((one) => JSON.stringify(one)),
+    timeoutMs: SAMPLE_TIMEOUT_MS,
+  }));
 }
 
 /** The workload as `gyre test` runs it. The test plays the target of the RPCs. */
@@ -176,7 +185,6 @@ export function callbacksTest(
       "whether the node also reaps while it is idle",
       "the reaper's CPU time",
       "unknown or malformed requests",
-      "whether the node exits when its input ends",
     ],
     samples: samples(),
     recoveryMs: GONE_MS + 10,

@@ -52,7 +52,8 @@ export function tracedGuests(
   const unpin = pinToCore(core);
   const stopTicks = startTicks();
   return {
-    create: ({ file, args = [], env: added, probe, reports }, host) => {
+    create: (program, host) => {
+      const { file, args = [], env: added, probe, reports } = program;
       const own = { ...settings.env, ...added };
       const env = probe?.variables(own) ?? own;
       const log = (bytes: Uint8Array) => host.log(masked(bytes, directory));
@@ -60,6 +61,7 @@ export function tracedGuests(
         ...settings,
         env,
         reports,
+        hasSlowStdout: program.hasSlowStdout,
       });
     },
     close() {

@@ -7,6 +7,11 @@ import type {
 import type { Readable, Writable } from "node:stream";
 
 export interface System {
+  /**
+   * Returns a command that starts a program only after its input has ended. A
+   * fast program would otherwise handle its lines before Gyre has closed stdin.
+   */
+  piped(command: SystemCommand): SystemCommand;
   /** Whether a process can be paused, asked to end, or asked for its stacks. */
   hasSignals: boolean;
   /** The extensions that the system adds to the name of a program, the preferred one first. */

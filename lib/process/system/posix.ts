@@ -5,10 +5,18 @@ import { guard, release } from "./guard.ts";
 import type { ProcessTree, System } from "./interface.ts";
 import { withPipes } from "./pipes.ts";
 
+/** Reads all input before it starts the program. The dot keeps the last line break. */
+const PIPELINE =
+  'gyre_input=$(command -p cat; echo .); printf %s "${gyre_input%.}" | "$@"';
+
 export const posix: System = {
   hasSignals: true,
   extensions: [],
   commandOf: (file, args) => ({ file, args }),
+  piped: ({ file, args }) => ({
+    file: "/bin/sh",
+    args: ["-c", PIPELINE, "sh", file, ...args],
+  }),
   spawn: (file, args, options) =>
     withPipes((stdio) =>
       spawn(file, args, { ...options, detached: true, stdio })

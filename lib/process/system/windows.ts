@@ -9,6 +9,7 @@ const BATCH_FILE = /\.(cmd|bat)$/i;
 
 export const windows: System = {
   hasSignals: false,
+  piped: (command) => command, // a start takes longer there than closing a pipe
   extensions: [".exe", ".com", ".cmd", ".bat"],
   commandOf,
   spawn(program, words, options) {

@@ -1,0 +1,104 @@
+/** `gyre test --samples`: pipes a task's samples into a program. */
+import type { Sample } from "../../maelstrom/test_workload.ts";
+import { MachineError } from "../../process/machine.ts";
+import { openMachine } from "../../process/open_machine.ts";
+import {
+  type CommandResult,
+  NOT_RUN,
+} from "../../report/terminal/command_result.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import {
+  checkSample,
+  explainEarlyExit,
+  type Pipe,
+  type SampleResult,
+} from "../../runner/samples/check.ts";
+import { pipeSample } from "../../runner/samples/pipe.ts";
+import { type Arguments, UsageError } from "../../util/command_line.ts";
+import type { RunContext } from "../challenges/command.ts";
+import type { TEST } from "../test_flags.ts";
+import { randomSeed } from "../test_options.ts";
+import { type GradedTest, inRealTime } from "../test_run.ts";
+import { record } from "../watch/round.ts";
+import { samplesVerdict } from "./verdict.ts";
+
+/** All other flags concern a cluster, or several challenges. */
+const FLAGS: readonly string[] = [
+  "samples",
+  "bin",
+  "env",
+  "watch",
+  "json",
+  "verbose",
+  "test-count",
+  "virtual-time",
+  "real-time",
+  "seed",
+  "date",
+];
+
+/** @throws {UsageError} The command line asks for something else, too. */
+export function checkSamplesFlags(
+  { given }: Arguments<typeof TEST.flags>,
+  challenge: string | undefined,
+): void {
+  const flag = given.find((name) => !FLAGS.includes(name));
+  if (!flag && !challenge) return;
+  throw new UsageError(
+    `--samples runs only the samples: leave out ${
+      flag ? `--${flag}` : "the challenge"
+    }`,
+  );
+}
+
+export async function runSamples(
+  samples: readonly Sample[],
+  graded: GradedTest,
+  context: RunContext,
+): Promise<CommandResult> {
+  const { signal, progress } = context;
+  const test = { ...graded.test, seed: graded.test.seed ?? randomSeed() };
+  const pipe = pipeFor(test, signal);
+  const mode = test.pace ? "virtual-time" : "real-time";
+  const results: SampleResult[] = [];
+  try {
+    for (const sample of samples) {
+      progress(`Sample ${results.length + 1} of ${samples.length}`);
+      results.push(await checkSample(sample, pipe, mode));
+    }
+    progress("Looking for a cause");
+    await explainEarlyExit(results, pipe);
+  } catch (error) {
+    if (signal.aborted) return NOT_RUN;
+    if (!(error instanceof MachineError && graded.triesVirtualTime)) {
+      throw error;
+    }
+    return await runSamples(samples, inRealTime(graded, context), context);
+  }
+  const verdict = samplesVerdict(results, test, graded.invocation.program);
+  const hasFailed = verdict.grade !== "valid";
+  record(graded.round, { kind: "ended", name: "samples", hasFailed });
+  return verdict;
+}
+
+/** Each run gets a machine of its own, so that it finds no files of earlier runs. */
+function pipeFor(test: TestOptions, signal: AbortSignal): Pipe {
+  const { bin: file, args, env } = test;
+  let { seed } = test;
+  return async (piping) => {
+    const machine = await openMachine({ ...test, seed: seed++ });
+    try {
+      const output = await pipeSample(
+        piping,
+        { file, args, env },
+        machine,
+        signal,
+      );
+      if (output.unsupported === undefined) return output;
+      throw new MachineError(`the program ${output.unsupported}`);
+    } finally {
+      machine.time.stop();
+      machine.close();
+    }
+  };
+}
