@@ -52,6 +52,10 @@ const SUITES: Record<string, [string, () => Promise<{ default: Suite }>]> = {
     "the time until an early failure and its lines; needs Python",
     () => import("./early_failures.ts"),
   ],
+  leaks: [
+    "gyre leaks on correct nodes; needs Go, Rust and Python",
+    () => import("./leaks.ts"),
+  ],
   virtual: [
     "virtual time, beside real time and Maelstrom; needs Go",
     () => import("./virtual.ts"),

@@ -15,6 +15,7 @@ import { fileURLToPath } from "node:url";
 import { COMMANDS } from "../lib/commands/commands.ts";
 import { isFull } from "./support/form.ts";
 import { npmProgram, OLD_DENO } from "./support/npm_program.ts";
+import { PAGE } from "./exercise/page.ts";
 import { hasOfficialRuntime } from "./support/official_runtime.ts";
 import {
   NPX_DENO,
@@ -109,6 +110,15 @@ Deno.test("that binary passes gyre test -w callbacks", async () => {
   assertStringIncludes(
     await succeed([deno, "task", "gyre", ...test], copy),
     "Valid: both sample cases match",
+  );
+});
+
+Deno.test("that binary passes the samples on the exercise's page", async () => {
+  Deno.writeTextFileSync(join(copy, "task.txt"), PAGE);
+  const test = ["test", "--samples", "task.txt", "--bin", binary];
+  assertStringIncludes(
+    await succeed([deno, "task", "gyre", ...test], copy),
+    "Valid: 2 samples passed",
   );
 });
 

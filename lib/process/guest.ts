@@ -66,7 +66,7 @@ export interface Guests {
   create(
     program: Pick<
       ProcessOptions,
-      "file" | "args" | "env" | "node" | "probe" | "reports" | "hasSlowStdout"
+      "file" | "args" | "env" | "node" | "probe" | "reports" | "favoursMain"
     >,
     host: GuestHost,
   ): Guest;

@@ -31,8 +31,11 @@ export interface ProcessOptions {
   node?: string;
   /** Whether it must find all of its input, and the end of that, when it starts. Virtual time does that anyway. */
   isPiped?: boolean;
-  /** Whether each write to stdout takes a moment, in which other threads go on. That needs the tracer. */
-  hasSlowStdout?: boolean | undefined;
+  /**
+   * Whether its main thread runs whenever it can, and each write to stdout takes
+   * a moment. It then exits as early as it could. That needs the tracer.
+   */
+  favoursMain?: boolean | undefined;
   /** The file that gets its stderr. An existing file is continued. */
   logFile?: string;
   /** That file can't be written any further, as on a full disk. */

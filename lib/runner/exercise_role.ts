@@ -27,11 +27,13 @@ export type ExerciseRole = "none" | "only" | "also";
 export async function exerciseRoleOf(ask: Ask): Promise<ExerciseRole> {
   const reaction = await ask({ type: "pending_count" });
   if (!hasSucceeded(reaction)) return "none";
-  const hasCount = reaction.reply?.["count"] != null;
-  if (!hasCount && hasSucceeded(await ask(NONSENSE))) return "none";
-  const others = await Promise.all(
-    OTHER_REQUESTS.map((request) => ask(request)),
-  );
+  const [madeUp, ...others] = await Promise.all([
+    ask(NONSENSE),
+    ...OTHER_REQUESTS.map((request) => ask(request)),
+  ]);
+  // Some programs acknowledge every type. Only the count tells their replies apart.
+  const hasOwnCount = reaction.reply?.["count"] !== madeUp.reply?.["count"];
+  if (hasSucceeded(madeUp) && !hasOwnCount) return "none";
   return others.some(isHandled) ? "also" : "only";
 }
 

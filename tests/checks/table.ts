@@ -222,6 +222,13 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     full: tests("exercise/mutants.system"),
     reuses: BINARY,
   },
+  "exercise-cases": {
+    does:
+      "reapers in Go and Python that lose their last replies, or keep late ones",
+    stage: "systems",
+    full: tests("exercise/cases.system"),
+    reuses: BINARY,
+  },
   "guide": {
     does: "the commands and the output of docs/guide.md; needs Go",
     stage: "systems",

@@ -227,3 +227,25 @@ test({
       match(storeSizeLines(store).join(), /has grown to 1\.2 GB/);
     }),
 });
+
+test({
+  name: "watch: samples run again when they or the program change",
+  ignore: isWindows,
+  fn: () =>
+    inFolder({
+      "deno.json": "{}",
+      "main.js": "console.log(1)",
+      "s/input-1.txt": "",
+      "s/expected-1.txt": "2",
+    }, async (cwd) => {
+      await using watch = startWatch(
+        cwd,
+        "test --samples s --bin main.js --watch",
+      );
+      match(await watch.until(IDLE), /«2»\n.*«1»/);
+      save(join(cwd, "s/expected-1.txt"), "3");
+      match(await watch.until(IDLE), /«3»\n.*«1»/);
+      save(join(cwd, "main.js"), "console.log(3)");
+      match(await watch.until(IDLE), /Valid: 1 sample passed/);
+    }),
+});

@@ -109,7 +109,7 @@ function newestFor(
 }
 
 /**
- * Returns the folder's main program. Without a challenge, Gyre can't pick one
+ * Returns the folder's main program, or its only script. Without a challenge, Gyre can't pick one
  * by its name.
  */
 function withoutChallenge(
@@ -117,7 +117,9 @@ function withoutChallenge(
   files: readonly NamedFile[],
   warn: (text: string) => void,
 ): string {
-  const { path } = mainProgramOf(files) ?? {};
+  const [only, second] = files.filter(isRunnable);
+  const isAlone = only && !second && !only.isTool && !only.isDoubtful;
+  const { path } = isAlone ? only : mainProgramOf(files) ?? {};
   if (path !== undefined && path !== bin) warn(`the program is ${path}`);
   const candidates = files.filter(isRunnable).map(({ path }) => path);
   if (path !== undefined || candidates.length === 0) return path ?? bin;

@@ -27,8 +27,10 @@ export function samplesOnPage(
   const texts = lines.map(withoutMarkup);
   const start = texts.findIndex((text) => FIRST_HEADING.test(text)) + 1;
   // Web clippers drop the labels, and leave pairs of fences.
-  const isClipped = start > 0 &&
-    !texts.slice(start).some((text) => INPUT.test(text));
+  const first = texts.slice(start).find((text) =>
+    INPUT.test(text) || NEXT_HEADING.test(text)
+  );
+  const isClipped = start > 0 && !INPUT.test(first ?? "");
   const samples: Sample[] = [];
   let [name, timeoutMs] = ["", SAMPLE_TIMEOUT_MS];
   let input: { lines: string[]; at: number } | undefined;

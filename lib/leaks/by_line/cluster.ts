@@ -66,6 +66,7 @@ export class Cluster {
   #flooding: string | undefined;
   #loses = false;
   #replies: Phase["replies"];
+  #repliesLeft = 0;
   #lastLossUs = 0;
   #written = 0;
   #pausedMs = 0;
@@ -194,6 +195,7 @@ export class Cluster {
     for (const phase of round) {
       this.#loses = phase.loses;
       this.#replies = phase.replies;
+      this.#repliesLeft = phase.maxReplies ?? THRESHOLDS.late.mostReplies;
       await Promise.all([
         time.sleep(PHASE_MS.busy),
         this.#write(phase),
@@ -345,7 +347,7 @@ export class Cluster {
     const delays = [this.#arePeers(src, dest) ? PEER_DELAY_US : 0];
     if (!isReply({ body }) || !this.#isFaulty(dest, src)) return delays;
     this.#traffic.counts.answers++;
-    const fate = this.#replies;
+    const fate = this.#repliesLeft-- > 0 ? this.#replies : undefined;
     if (fate === "late" || fate === "repeated") this.held.add(message);
     return fate === "late" || fate === "lost" ? [] : delays;
   }

@@ -50,10 +50,13 @@ export class ReplyTrial {
 
   async #collectReplies(cluster: Cluster): Promise<void> {
     const { late, lost } = THRESHOLDS;
-    const busy = busyPhaseOf(this.#options.load.leakLoad);
     const last = this.#withLoss.at(-1);
     const noise = last ? sampledFloorOf(this.#withLoss) : 0;
-    const wanted = Math.max(late.replies, noise / lost.bytesEach);
+    const wanted = Math.max(late.replies, 2 * noise / lost.bytesEach);
+    const busy = {
+      ...busyPhaseOf(this.#options.load.leakLoad),
+      maxReplies: wanted,
+    };
     await cluster.play([{ ...busy, replies: "repeated" }]);
     let phasesLeft = last?.rounds ?? late.realTimePhases;
     do {
@@ -64,16 +67,18 @@ export class ReplyTrial {
   /**
    * Clears the suspects that are tables of recent ids. A node may send too few
    * RPCs to fill such a table in time, so it gets made-up replies. No network
-   * would send those, so they never count against a node.
+   * would send those, so they never prove a leak.
    */
   async #findLimits(
     cluster: Cluster,
     start: Measurement,
     floor: number,
   ): Promise<void> {
-    let growing = [...this.suspects];
     // A thread for each of those replies could exhaust the machine.
-    if (growing.some((id) => start.live[id]?.site.unit)) return;
+    if ([...this.suspects].some((id) => start.live[id]?.site.unit)) return;
+    // The real replies may be too few for a sampling probe, so all its sites get the first step.
+    const isSampled = sampledFloorOf([start]) > 0;
+    let growing = isSampled ? Object.keys(start.live) : [...this.suspects];
     let [sent, previous] = [0, start];
     while (growing.length > 0 && sent < 2 * this.#options.tableLimit) {
       // Each step doubles the total, and with it the growth of a leak.
@@ -91,6 +96,7 @@ export class ReplyTrial {
         this.bounded.add(id);
       }
       growing = growing.filter(goesOn);
+      for (const id of growing) this.suspects.add(id);
       sent += count;
       previous = now;
     }

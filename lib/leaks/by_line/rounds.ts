@@ -18,6 +18,8 @@ export interface Phase {
    * services. A late reply, or the copy of a repeated one, is held back.
    */
   replies?: ReplyQuestion | "lost" | undefined;
+  /** The number of replies with that fate. The default is `THRESHOLDS.late.mostReplies`. */
+  maxReplies?: number;
   /** Whether the held replies arrive at the end of the busy part. */
   releases?: boolean;
   /**

@@ -48,6 +48,8 @@ export const THRESHOLDS = {
     leastMs: 6000,
     /** The number of such replies that makes a table grow visibly. */
     replies: 100,
+    /** Further replies of a phase come in time, or eager retries would become a storm. */
+    mostReplies: 1000,
     /** With this many phases of late replies, a trial in real time ends before the other scenarios. */
     realTimePhases: 3,
     /** The first number of made-up replies. It far exceeds that of the real ones, so a table must grow. */

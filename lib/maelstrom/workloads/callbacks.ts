@@ -106,7 +106,6 @@ function samples(): Sample[] {
   });
   const payload = { type: "echo", echo: "lost" };
   const cases = [{
-    name: "Pending count starts at zero",
     input: [
       init("n1"),
       message("c1", "n1", { type: "pending_count", msg_id: 2 }),
@@ -121,7 +120,6 @@ function samples(): Sample[] {
       }),
     ],
   }, {
-    name: "Fire-and-forget increases pending count",
     input: [
       init("n1", "n2"),
       message("c1", "n1", {
@@ -142,8 +140,8 @@ function samples(): Sample[] {
       }),
     ],
   }];
-  return cases.map(({ name, input, output }) => ({
-    name,
+  return cases.map(({ input, output }, i) => ({
+    name: `sample case ${i + 1}`,
     input: input.map((one) => JSON.stringify(one)),
     expected: output.map((one) => JSON.stringify(one)),
     timeoutMs: SAMPLE_TIMEOUT_MS,

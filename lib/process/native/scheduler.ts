@@ -52,6 +52,14 @@ export class Scheduler {
     return this.#current = this.#after(this.#current);
   }
 
+  /** Returns the program's main thread, if that can run. */
+  readyMain(): Thread | undefined {
+    const { tasks: { threads: [main] }, clock } = this.#node;
+    return main && !main.hasYielded && canRun(main, clock.ns)
+      ? main
+      : undefined;
+  }
+
   #after(last: Thread | undefined): Thread | undefined {
     const { tasks: { threads }, timers, clock: { ns } } = this.#node;
     if (timers.size > 0) timers.fireDue(ns);

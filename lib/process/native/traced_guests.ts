@@ -61,7 +61,7 @@ export function tracedGuests(
         ...settings,
         env,
         reports,
-        hasSlowStdout: program.hasSlowStdout,
+        favoursMain: program.favoursMain,
       });
     },
     close() {

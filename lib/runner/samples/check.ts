@@ -33,9 +33,9 @@ export async function checkSample(
 ): Promise<SampleResult> {
   const run = async (
     runs: number,
-    hasSlowStdout = false,
+    favoursMain = false,
   ): Promise<SampleResult> => {
-    const output = await pipe({ ...sample, hasSlowStdout });
+    const output = await pipe({ ...sample, favoursMain });
     const difference = firstDifference(sample.expected, output.lines);
     return { ...output, sample, runs, difference };
   };

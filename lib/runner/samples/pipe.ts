@@ -24,14 +24,14 @@ export interface Output {
   unsupported?: string;
 }
 
-export interface Piping extends Sample, Pick<ProcessOptions, "hasSlowStdout"> {
+export interface Piping extends Sample, Pick<ProcessOptions, "favoursMain"> {
   /** Whether stdin stays open. The run then ends at the expected number of lines. */
   staysOpen?: boolean;
 }
 
 /** @throws {Error} The program can't be started, or the signal has aborted. */
 export async function pipeSample(
-  { input, expected, timeoutMs, staysOpen, hasSlowStdout }: Piping,
+  { input, expected, timeoutMs, staysOpen, favoursMain }: Piping,
   program: Pick<
     ProcessOptions,
     "file" | "args" | "env" | "logFile" | "isStalled"
@@ -53,7 +53,7 @@ export async function pipeSample(
   const process = await machine.start({
     ...program,
     isPiped: !staysOpen,
-    hasSlowStdout,
+    favoursMain,
     onLine,
     onLongLine: onLine,
     onLoop: end,

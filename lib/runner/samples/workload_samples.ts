@@ -42,10 +42,10 @@ export async function runWorkloadSamples(
 
 export function sampleFindings(results: readonly SampleResult[]): Finding[] {
   if (results.length === 0) return [];
-  const problems = results.flatMap((result, i): Problem[] => {
+  const problems = results.flatMap((result): Problem[] => {
     if (!result.difference) return [];
     const { found, expected } = result.difference;
-    const headline = `sample case ${i + 1}: ${failureText(result)}`;
+    const headline = `${result.sample.name}: ${failureText(result)}`;
     const text = [headline, ...evidenceLines(result)].join("\n");
     return [{ kind: "wrong-value", values: [found, expected], text }];
   });
