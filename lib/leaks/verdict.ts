@@ -56,6 +56,8 @@ export interface Lingering {
 export interface LateReplies {
   /** The number of such replies in the trial. */
   count: number;
+  /** Whether memory grew with those replies, and no scenario has explained that. */
+  hasGrown?: boolean;
   /** The reason why the check has no result. */
   unchecked?: NoVerdict | undefined;
 }

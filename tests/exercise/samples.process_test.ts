@@ -41,7 +41,7 @@ test("samples: missing, incomplete and huge files are errors", () =>
     const reading = (name: string) => () => readSamples(join(folder, name));
     throws(reading("prose"), /no samples[^]*Expected Output/);
     throws(reading("."), /no samples[^]*input-1.jsonl/);
-    throws(reading("half"), /needs two files.*input-1.txt/);
+    throws(reading("half"), /input-1.txt: a sample needs two files/);
     throws(reading("huge"), /larger than 4 MiB/);
     throws(reading("none"), /does not exist/);
   }));
@@ -90,10 +90,10 @@ test("samples: each has a row, a failure has its evidence, and a pass its limit"
 test("samples: a line that is missing with an open stdin, too, gets no cause", () =>
   inFolder({
     "deno.json": "{}",
-    "main.js": "console.log(1)",
+    "reaper.cjs": 'require("node:process").on("exit", () => console.log(1))',
     "task": "Input\n1\nOutput\n1\n2",
   }, async (cwd) => {
-    const { stdout } = await gyreIn(cwd, "test --samples task --bin main.js");
+    const { stdout } = await gyreIn(cwd, "test --samples task");
     match(stdout, /exited with code 0 after 1 of 2 lines/);
     doesNotMatch(stdout, /Cause/);
   }));

@@ -65,6 +65,7 @@ Deno.test("samples: an incomplete sample is an error with its line, and is not s
   throws(() => read("Input\n1\nInput\n2\nOutput\n2"), /task:1: .*no "Expected/);
   throws(() => read("Input\n1\nOutput\n1\nInput\n2"), /task:5: .*no "Expected/);
   throws(() => read("Inptu\n1\nOutput\n1"), /task:3: .*no "Input"/);
+  throws(() => read("Input: 1\nExpected Output: 1"), /task:2: .*their own/);
   throws(() => read("Timeout: 99999999999ms"), /task:1: .*at most/);
 });
 

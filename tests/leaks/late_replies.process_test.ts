@@ -137,3 +137,30 @@ test("leaks: a node that keeps nothing needs only one further cluster", async ()
   match(await textOf(counting), PASS);
   equal(starts, 3 * 5);
 });
+
+test("leaks: a list that doubles its capacity is never taken for one with a limit", async () => {
+  // One of these sizes has just enough room for each number of made-up replies.
+  for (const size of [60, 62, 63, 64, 66]) {
+    const program = calling(({ heap }) => {
+      const reserve = heap.table(KEPT, 8);
+      let length = 0;
+      return (event) =>
+        event !== "reply" && event !== "retry" &&
+        reserve(Math.max(size, ++length));
+    });
+    match(
+      await textOf(program, { nodes: 2, tableLimit: 2500, steps: 100_000 }),
+      /^Leak: /,
+    );
+  }
+});
+
+test("leaks: a run that ends while late replies are suspected is no pass", async () => {
+  const program = calling(keeping(["late", "unknown"]));
+  const verdicts = new Set<string>();
+  for (let steps = 10_000; steps < 200_000; steps *= 1.5) {
+    const { verdict } = await experiment(program, { steps: Math.round(steps) });
+    verdicts.add(verdict.verdict);
+  }
+  equal([...verdicts].join(), "unknown,leak");
+});

@@ -53,9 +53,9 @@ function pairsIn(folder: string): Sample[] {
       const expected = files.find((path) => /^expected/i.test(basename(path)));
       if (!input || !expected || files.length > 2) {
         throw new UsageError(
-          `a sample needs two files, such as input-1.jsonl and expected-1.txt, but one has ${
+          `${
             files.join(", ")
-          }`,
+          }: a sample needs two files whose names start with "input" and "expected", such as input-1.jsonl and expected-1.txt`,
         );
       }
       return {

@@ -10,6 +10,7 @@ import { tryParseExact } from "../../util/exact_json.ts";
 // These patterns apply to a line without its markup.
 const INPUT = /^(sample )?input( \d+)?( \(stdin\))?$/i;
 const OUTPUT = /^(expected|(expected |sample )?output)( \d+)?( \(stdout\))?$/i;
+const INLINE_OUTPUT = /^expected output: *\S/i;
 /** Pasting joins this heading to the line before it, and a timeout to its title. */
 const FIRST_HEADING = /Sample Test Cases$|^(Sample )?[Tt]est [Cc]ases$/;
 const TIMEOUT = /\(?Timeout: ?(\d+) ?ms\)?$/;
@@ -39,6 +40,12 @@ export function samplesOnPage(
   for (let at = start; at < lines.length;) {
     const [line, text] = [lines[at]!, texts[at]!];
     if (isClipped && NEXT_HEADING.test(text)) break;
+    if (INLINE_OUTPUT.test(text)) {
+      throw mistake(
+        at,
+        'put "Input" and "Expected Output" on lines of their own',
+      );
+    }
     const isFence = FENCE.test(line);
     if (!isFence && !INPUT.test(text) && !OUTPUT.test(text)) {
       const [, ms] = TIMEOUT.exec(text) ?? [];
@@ -70,7 +77,10 @@ export function samplesOnPage(
     at = block.end;
   }
   if (input) {
-    throw mistake(input.at, 'this input has no "Expected Output" after it');
+    throw mistake(
+      input.at,
+      'this input has no "Expected Output" after it, or a code fence is not closed',
+    );
   }
   return samples;
 }

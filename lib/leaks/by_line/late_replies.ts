@@ -34,8 +34,18 @@ export async function checkLateReplies(
     const { state } = inquiry.judgement;
     if (state === "leak") return inquiry;
     if (state !== "clear") {
-      return { count, unchecked: ended ?? undecided(inquiry) };
+      return { count, hasGrown: true, unchecked: ended ?? undecided(inquiry) };
     }
   }
   return { count };
+}
+
+/** Returns the reason why an unfinished check leaves the run without a verdict, if it does. */
+export function doubtOf(
+  { unchecked, hasGrown }: LateReplies,
+): NoVerdict | undefined {
+  const reason = unchecked?.reason;
+  const wasGrowing = reason === "too-large" ||
+    reason === "out-of-time" && hasGrown;
+  return reason === "interrupted" || wasGrowing ? unchecked : undefined;
 }

@@ -17,7 +17,7 @@ import {
 import { Cluster } from "./cluster.ts";
 import { resultOf } from "./conclusion.ts";
 import { Inquiry } from "./inquiry.ts";
-import { checkLateReplies, type Steps } from "./late_replies.ts";
+import { checkLateReplies, doubtOf, type Steps } from "./late_replies.ts";
 import { Meter } from "./meter.ts";
 import { type LineSample, type Question, QUESTIONS } from "./samples.ts";
 
@@ -97,7 +97,10 @@ export class LineRun {
       if (found instanceof Inquiry) {
         this.#inquiries.push(found);
         result = resultOf(this.#inquiries, undefined, this.#options);
-      } else result.byLine!.lateReplies = found;
+      } else if (found) {
+        result.byLine!.lateReplies = found;
+        result.verdict = doubtOf(found) ?? result.verdict;
+      }
     }
     resolve(undefined);
     await late;

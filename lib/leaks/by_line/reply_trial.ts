@@ -80,15 +80,17 @@ export class ReplyTrial {
     const isSampled = sampledFloorOf([start]) > 0;
     let growing = isSampled ? Object.keys(start.live) : [...this.suspects];
     let [sent, previous] = [0, start];
-    while (growing.length > 0 && sent < 2 * this.#options.tableLimit) {
-      // Each step doubles the total, and with it the growth of a leak.
-      const count = sent || THRESHOLDS.late.firstImitations;
+    const { late, little } = THRESHOLDS;
+    const most = late.imitationsPerEntry * this.#options.tableLimit;
+    while (growing.length > 0 && sent < most) {
+      // Each step at least doubles all replies so far, so that no spare capacity can hold it.
+      const count = Math.max(sent + this.replies, late.firstImitations);
       await cluster.held.imitate(count);
       const now = await cluster.measureAfter(1, [QUIET]);
       if (!now) return;
       const goesOn = (id: string) =>
         growthOf(id, previous, now) >=
-          Math.max(floor, THRESHOLDS.most * growthOf(id, start, previous));
+          (sent === 0 ? floor : little * growthOf(id, start, previous));
       // A site that ignores the first step shows nothing about its limit.
       const full = sent > 0 ? growing.filter((id) => !goesOn(id)) : [];
       for (const id of full) {

@@ -54,6 +54,12 @@ export const THRESHOLDS = {
     realTimePhases: 3,
     /** The first number of made-up replies. It far exceeds that of the real ones, so a table must grow. */
     firstImitations: 1000,
+    /**
+     * The number of made-up replies for each entry of `tableLimit`. Half of them
+     * fill a table, even one with the 16,384 ids that Gyre's own node remembers.
+     * The other half shows that it stays full.
+     */
+    imitationsPerEntry: 4,
   },
   /**
    * If too few messages have been lost after this many rounds, Gyre gives up

@@ -157,6 +157,11 @@ function openLines({ reason }: NoVerdict, run: Run): Statement[] {
     const topics = listed(cleared.map((one) => TOPICS[one]));
     lines.push(`Nothing kept growing with ${topics}.`);
   }
+  if (run.lateReplies?.hasGrown) {
+    lines.push(
+      "Memory grew when replies came late or twice, but that is no proof yet.",
+    );
+  }
   if (sites.length > 0) {
     lines.push({
       intro: `With ${

@@ -31,7 +31,7 @@ export const javascript: Runtime = {
   scripts: {
     files: /(?<!\.d)\.[cm]?[jt]s$/,
     main:
-      /^((Deno|process)\.exit\()?(await |new |void )?([\w.()]+\.)?(main|run|serve|start|listen|on)\(|^if \((import\.meta|require)\.main\b/m,
+      /^((Deno|process)\.exit\()?(await |new |void )?([\w.()]+\.)?(main|run|serve|start|listen|on)\(|^require\(.*\.on\(|^if \((import\.meta|require)\.main\b/m,
     entry: /^(main|index)\./,
     interpreter: ["node"],
     launch,
