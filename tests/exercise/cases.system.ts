@@ -67,6 +67,22 @@ for line in sys.stdin:
   }
 });
 
+Deno.test("samples get no verdict in virtual time if the program needs the network", async () => {
+  using server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const connecting = CORRECT.replace(
+    "LIMIT =",
+    `import socket\nsocket.create_connection(("127.0.0.1", ${server.addr.port}))\n$&`,
+  );
+  equal(
+    await gyre("test --samples task.txt --virtual-time", connecting, 255),
+    "",
+  );
+  match(
+    await gyre("test -w callbacks --virtual-time", connecting, 2),
+    /^No verdict: .*needs 127/,
+  );
+});
+
 Deno.test("a plain gyre test runs the exercise", async () =>
   match(await gyre("test --virtual-time", CORRECT, 0), /^Valid: both sample/));
 

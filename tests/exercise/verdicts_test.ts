@@ -83,6 +83,17 @@ Deno.test("callbacks: a node fails, and is told why, if one run in seven ends be
   );
 });
 
+Deno.test("callbacks: the end of the input is not blamed if only a heartbeat would have followed", async () => {
+  const text = await textOf((node) => {
+    const handle = solution(2000)(node);
+    if (node.options.node) return handle;
+    node.sleep(100).then(() => node.send("n2", { type: "beat" }));
+    return () => new Promise(() => {});
+  });
+  match(text, /^Invalid: sample case 1: .* after 1 of 2 lines/);
+  doesNotMatch(text, /Cause/);
+});
+
 Deno.test("callbacks: a line after the expected ones fails a sample until its timeout", async () => {
   const printing = (ms: number) =>
     textOf(

@@ -1,5 +1,8 @@
 /** Decides whether a program passes some samples. */
 import type { Sample } from "../../maelstrom/test_workload.ts";
+import type { Message } from "../../rpc/message.ts";
+import { canonical } from "../../util/canonical.ts";
+import { tryParseExact } from "../../util/exact_json.ts";
 import { type Difference, firstDifference } from "./difference.ts";
 import type { Output, Piping } from "./pipe.ts";
 
@@ -41,10 +44,10 @@ export async function checkSample(
   };
   const first = await run(1);
   if (first.difference || !first.exit) return first;
-  // In virtual time, a write is so fast that a handler may always win that race.
+  // In virtual time, a write is so fast that a handler may always end before the main thread.
   const isSlowed = mode === "virtual-time";
   let { runs, ms } = first;
-  while (runs < RUNS[mode] && ms < BUDGET_MS) {
+  while (runs < RUNS[mode] && (isSlowed || ms < BUDGET_MS)) {
     const result = await run(++runs, isSlowed);
     // Threads that are held up print in orders that a real machine rarely shows.
     if (isSlowed ? hasExitedEarly(result) : result.difference) return result;
@@ -66,13 +69,21 @@ export async function explainEarlyExit(
   if (early) early.losesAtEnd = await completesIfOpen(early.sample, pipe);
 }
 
-/** It counts only lines, because concurrent handlers print in any order. */
 async function completesIfOpen(sample: Sample, pipe: Pipe): Promise<boolean> {
   const timeoutMs = Math.min(sample.timeoutMs, OPEN_MS);
   for (let run = 0; run < OPEN_RUNS; run++) {
     const { lines, ms } = await pipe({ ...sample, timeoutMs, staysOpen: true });
-    if (lines.length < sample.expected.length) return false;
+    if (kindsOf(lines) !== kindsOf(sample.expected)) return false;
     if (ms > BUDGET_MS) break;
   }
   return true;
+}
+
+/** Keeps only the type of a message, because concurrent handlers print in any order, and so with other ids. */
+function kindsOf(lines: readonly string[]): string {
+  const kindOf = (line: string) => {
+    const message = tryParseExact(line) as Partial<Message> | undefined;
+    return canonical(message?.body?.type ?? message ?? line.trimEnd());
+  };
+  return lines.map(kindOf).sort().join();
 }

@@ -1,5 +1,6 @@
 /** Pipes a sample into a new process, as `program < input` does, and collects its output. */
 import type { Sample } from "../../maelstrom/test_workload.ts";
+import { IN_REAL_TIME } from "../../process/guest.ts";
 import {
   type Machine,
   MachineError,
@@ -69,7 +70,12 @@ export async function pipeSample(
   const cancelTimeout = time.schedule(time.nowUs() + timeoutMs * 1000, end);
   const stopListening = onAbort(signal, end);
   const ending = await ended.promise;
+  const { needed } = process;
   const output = {
+    ...needed && lines.length < expected.length && {
+      unsupported:
+        `needs ${needed.name}, which virtual time doesn't have. ${IN_REAL_TIME}`,
+    },
     ...ending,
     lines: lines.length === maxLines
       ? lines
