@@ -10,6 +10,7 @@ import { javascript } from "../../../lib/runtimes/javascript/javascript.ts";
 import { jvm } from "../../../lib/runtimes/jvm/jvm.ts";
 import type { Runtime, Site, Source } from "../../../lib/runtimes/runtime.ts";
 import { rust } from "../../../lib/runtimes/rust/rust.ts";
+import { probeLineOf } from "../../../lib/runtimes/shared/probe.ts";
 import { outcome } from "../../support/outcome.ts";
 import { Project } from "../../support/project.ts";
 import { sitesOf, withProbe } from "../../runtimes/probed.ts";
@@ -177,12 +178,18 @@ Deno.test("JavaScript's probe names the package and its function, in Node.js and
       setInterval(() => {}, 1e6);`,
   });
   const main = `${project.dir}/main.mjs`;
+  const readHeap = javascript.probe!.reader!();
+  const read = (text: string) => probeLineOf(text) ?? readHeap(text);
   const reports = await Promise.all([
-    sitesOf(withProbe(javascript, project.dir, findProgram("node")!), [main]),
+    sitesOf(
+      withProbe(javascript, project.dir, findProgram("node")!),
+      [main],
+      read,
+    ),
     sitesOf(withProbe(javascript, project.dir, Deno.execPath()), [
       `-R=${project.dir}`,
       main,
-    ]),
+    ], read),
   ]);
   for (const sites of reports) {
     assertEquals(described(javascript, sites), ["2 @some/parser parse"]);
