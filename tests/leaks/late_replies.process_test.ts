@@ -128,19 +128,19 @@ test("leaks: a node that fails at a late reply keeps its pass, which says what i
   }
 });
 
-test("leaks: a node that keeps nothing needs only one further cluster", async () => {
+test("leaks: a node that allocates only at its first late reply needs only one further cluster", async () => {
   let starts = 0;
-  const counting = calling(() => {
+  const counting = calling((host) => {
     starts++;
-    return () => {};
+    return keeping(["late"], 1)(host);
   });
   match(await textOf(counting), PASS);
   equal(starts, 3 * 5);
 });
 
 test("leaks: a list that doubles its capacity is never taken for one with a limit", async () => {
-  // One of these sizes has just enough room for each number of made-up replies.
-  for (const size of [60, 62, 63, 64, 66]) {
+  // With one of these first capacities, the spare room would hold a step that is slightly too small.
+  for (const size of [15, 15.5, 15.75, 16, 16.5]) {
     const program = calling(({ heap }) => {
       const reserve = heap.table(KEPT, 8);
       let length = 0;

@@ -201,7 +201,7 @@ export class Cluster {
         this.#write(phase),
         this.#read(phase),
       ]);
-      if (phase.releases) await this.held.release();
+      if (phase.releases) await this.held.release(phase.releases);
       const { pauseMs = THRESHOLDS.deadlineMs.virtual } = phase;
       if (this.#options.pace && pauseMs > 0) await this.#pause(pauseMs);
       await time.sleep(PHASE_MS.idle);

@@ -5,6 +5,8 @@ import { THRESHOLDS } from "./thresholds.ts";
 
 /** Replies arrive in small batches, because one burst would enlarge a node's queues. */
 const BATCH = { replies: 16, ms: 2 };
+/** Nodes often take turns, so this is no multiple of their usual numbers. */
+const SOME_ONE_IN = 7;
 /** No node reaches this id in a run, and it still fits into 32 bits. */
 const FIRST_UNUSED_ID = 1e9;
 
@@ -31,11 +33,13 @@ export class HeldReplies {
     this.#held.push({ reply, dueUs });
   }
 
-  /** Delivers the replies that have been held for long enough. */
-  async release(): Promise<void> {
+  /** Delivers all or some of the replies that have been held for long enough. */
+  async release(share: "all" | "some"): Promise<void> {
     const nowUs = this.#time.nowUs();
-    const due = this.#held.filter(({ dueUs }) => dueUs <= nowUs);
-    this.#held = this.#held.slice(due.length);
+    const isDue = ({ dueUs }: { dueUs: number }, i: number) =>
+      dueUs <= nowUs && (share === "all" || i % SOME_ONE_IN === 0);
+    const due = this.#held.filter(isDue);
+    this.#held = this.#held.filter((one, i) => !isDue(one, i));
     this.#lastReleased = due.at(-1)?.reply ?? this.#lastReleased;
     this.released += due.length;
     await this.#inBatches(due.length, (i) => due[i]!.reply);

@@ -32,9 +32,16 @@ export class ReplyTrial {
 
   async run(cluster: Cluster): Promise<NoVerdict | undefined> {
     await this.#collectReplies(cluster);
-    // In the quiet phase, retries succeed and new data stops spreading.
-    const before = await cluster.measureAfter(1, [QUIET]);
-    const after = await cluster.measureAfter(1, [{ ...QUIET, releases: true }]);
+    // In the quiet phase, retries succeed and new data stops spreading. A few
+    // replies run their code for the first time, which may allocate memory once.
+    const before = await cluster.measureAfter(1, [{
+      ...QUIET,
+      releases: "some",
+    }]);
+    const after = await cluster.measureAfter(1, [{
+      ...QUIET,
+      releases: "all",
+    }]);
     if (!before || !after) return probeSilence(cluster);
     this.replies = after.released;
     if (this.replies === 0) return undefined;

@@ -20,8 +20,8 @@ export interface Phase {
   replies?: ReplyQuestion | "lost" | undefined;
   /** The number of replies with that fate. The default is `THRESHOLDS.late.mostReplies`. */
   maxReplies?: number;
-  /** Whether the held replies arrive at the end of the busy part. */
-  releases?: boolean;
+  /** The held replies that arrive at the end of the busy part. */
+  releases?: "all" | "some";
   /**
    * How long the nodes are suspended in virtual time, in ms. The default is
    * `THRESHOLDS.deadlineMs.virtual`.
@@ -50,7 +50,7 @@ export function roundOf(question: Question, load: LeakLoad): Round {
   const healed = { loses: false, writes: 3 };
   if (question === "lost") return [{ ...busy, loses: true }, healed];
   if (isAboutReplies(question)) {
-    return [{ ...busy, replies: question }, { ...healed, releases: true }];
+    return [{ ...busy, replies: question }, { ...healed, releases: "all" }];
   }
   return [{ loses: question === "outage", reads: 144 }];
 }

@@ -52,7 +52,7 @@ export const THRESHOLDS = {
     mostReplies: 1000,
     /** With this many phases of late replies, a trial in real time ends before the other scenarios. */
     realTimePhases: 3,
-    /** The first number of made-up replies. It far exceeds that of the real ones, so a table must grow. */
+    /** The first number of made-up replies. It makes even a table of bare ids grow visibly. */
     firstImitations: 1000,
     /**
      * The number of made-up replies for each entry of `tableLimit`. Half of them
