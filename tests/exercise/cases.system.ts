@@ -90,11 +90,11 @@ Deno.test("late replies leak in the exercise and in a challenge", async () => {
   const flags = `--table-limit 100 --seed ${seed}`;
   match(
     await gyre(`leaks -w callbacks ${flags}`, STRAYS, 1),
-    /^Leak: .*\n {2}main.py:6 +strays .*\nLate replies cause it/,
+    /^Leak: .*\n {2}main.py:9 +strays .*\nLate replies cause it/,
   );
   match(
     await gyre(`leaks 3c --node-count 2 ${flags}`, REPLIES, 1),
-    /^Leak: .*\n {2}main.py:6 +replies .*\nLate replies cause it/,
+    /^Leak: .*\n {2}main.py:11 +replies .*\nLate replies cause it/,
   );
 });
 

@@ -1,5 +1,10 @@
 """A broadcast node that keeps each reply that comes after its timeout."""
-import itertools, json, sys, threading, time
+
+import itertools
+import json
+import sys
+import threading
+import time
 
 changed = threading.Condition()
 seen, replies, numbers = set(), {}, itertools.count(1)
@@ -41,4 +46,9 @@ for line in sys.stdin:
             seen.update(body["values"])
         elif body["type"] == "read":
             reply["messages"] = list(seen)
-        send(message["src"], type=body["type"] + "_ok", in_reply_to=body["msg_id"], **reply)
+        send(
+            message["src"],
+            type=body["type"] + "_ok",
+            in_reply_to=body["msg_id"],
+            **reply,
+        )

@@ -1,5 +1,8 @@
 """A reaper that keeps each late or second reply."""
-import json, sys, time
+
+import json
+import sys
+import time
 
 LIMIT = 2.0
 waiting, since, strays = {}, {}, {}
