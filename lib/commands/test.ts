@@ -20,8 +20,7 @@ import type {
 } from "./challenges/command.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
-import { checkSamplesFlags, runSamples } from "./samples/command.ts";
-import { readSamples } from "./samples/files.ts";
+import { runSamples, samplesOf } from "./samples/command.ts";
 import { TEST } from "./test_flags.ts";
 import { type TestCommand, testCommandOf } from "./test_options.ts";
 import { type GradedTest, runTest } from "./test_run.ts";
@@ -86,12 +85,7 @@ async function prepare(
   if (values["real-time"] && values["virtual-time"]) {
     throw new UsageError("use --real-time or --virtual-time, not both");
   }
-  if (values.samples !== undefined) {
-    checkSamplesFlags(typed.parsed, typed.challenge);
-  }
-  const samples = values.samples === undefined
-    ? undefined
-    : readSamples(values.samples);
+  const samples = samplesOf(typed);
   const triesVirtualTime = round !== undefined && !values["real-time"] &&
     !values["virtual-time"] && await hasVirtualTime(values.bin!, warn);
   const request = triesVirtualTime

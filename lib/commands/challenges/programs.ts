@@ -117,11 +117,12 @@ function withoutChallenge(
   files: readonly NamedFile[],
   warn: (text: string) => void,
 ): string {
-  const [only, second] = files.filter(isRunnable);
+  const runnable = files.filter(isRunnable);
+  const [only, second] = runnable;
   const isAlone = only && !second && !only.isTool && !only.isDoubtful;
   const { path } = isAlone ? only : mainProgramOf(files) ?? {};
   if (path !== undefined && path !== bin) warn(`the program is ${path}`);
-  const candidates = files.filter(isRunnable).map(({ path }) => path);
+  const candidates = runnable.map(({ path }) => path);
   if (path !== undefined || candidates.length === 0) return path ?? bin;
   throw new ProgramError(
     `the program in ${bin} is unclear: ${adviceOn({ candidates })}`,

@@ -14,12 +14,13 @@ import {
   type SampleResult,
 } from "../../runner/samples/check.ts";
 import { pipeSample } from "../../runner/samples/pipe.ts";
-import { type Arguments, UsageError } from "../../util/command_line.ts";
-import type { RunContext } from "../challenges/command.ts";
+import { UsageError } from "../../util/command_line.ts";
+import type { Request, RunContext } from "../challenges/command.ts";
 import type { TEST } from "../test_flags.ts";
 import { randomSeed } from "../test_options.ts";
 import { type GradedTest, inRealTime } from "../test_run.ts";
 import { record } from "../watch/round.ts";
+import { readSamples } from "./files.ts";
 import { samplesVerdict } from "./verdict.ts";
 
 /** All other flags concern a cluster, or several challenges. */
@@ -37,13 +38,17 @@ const FLAGS: readonly string[] = [
   "date",
 ];
 
-/** @throws {UsageError} The command line asks for something else, too. */
-export function checkSamplesFlags(
-  { given }: Arguments<typeof TEST.flags>,
-  challenge: string | undefined,
-): void {
+/**
+ * Reads the samples of `--samples`, if a request has that flag.
+ *
+ * @throws {UsageError} They can't be read, or the request asks for something else, too.
+ */
+export function samplesOf(
+  { challenge, parsed: { given, values } }: Request<typeof TEST.flags>,
+): Sample[] | undefined {
+  if (values.samples === undefined) return undefined;
   const flag = given.find((name) => !FLAGS.includes(name));
-  if (!flag && !challenge) return;
+  if (!flag && !challenge) return readSamples(values.samples);
   throw new UsageError(
     `--samples runs only the samples: leave out ${
       flag ? `--${flag}` : "the challenge"

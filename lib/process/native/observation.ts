@@ -44,7 +44,7 @@ export class Observation {
     const call = thread.get(REGISTERS.call);
     // Go exits by itself if all its goroutines are blocked.
     if (call === SYSCALL.exit_group) this.#save(pid);
-    if (call !== SYSCALL.write || thread.int(0) !== STDOUT) return false;
+    if (!writesStdout(thread)) return false;
     if (!this.#recorders.has(pid)) {
       const { runtime, path } = executableOf(pid);
       this.#recorders.set(
@@ -91,4 +91,10 @@ function memoryOf(pid: number, path: string): Memory {
 
 function bytesAt(tracee: Tracee, address: number, length: number): Buffer {
   return Buffer.from(tracee.read(address, length).buffer);
+}
+
+/** Whether a thread stands before a write to stdout. Its registers must be loaded. */
+export function writesStdout(thread: Thread): boolean {
+  return thread.get(REGISTERS.call) === SYSCALL.write &&
+    thread.int(0) === STDOUT;
 }
