@@ -3,7 +3,7 @@ import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { Exercised } from "../runner/exercised.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
-import { type NodeError, nodeErrorOf } from "./analysis/node_error.ts";
+import { type NodeError, ownErrorOf } from "./analysis/node_error.ts";
 import type { Blame, Conditions, Mark } from "./analysis/pointers.ts";
 import { firstStuck } from "./analysis/stuck.ts";
 import {
@@ -119,7 +119,7 @@ export function diagnose(
       fix,
       notes,
       shown,
-      nodeError: summary.passed ? undefined : nodeErrorOf(result),
+      nodeError: summary.passed ? undefined : ownErrorOf(result),
       unchecked: isValid
         ? missedCases(result).concat(workload?.unchecked ?? [])
         : [],

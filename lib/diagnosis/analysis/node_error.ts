@@ -34,6 +34,11 @@ export function crashOf(
   return looping === undefined && outcome !== "unknown" ? crash : undefined;
 }
 
+/** Like {@linkcode nodeErrorOf}, but ignores an exit that Gyre has caused. */
+export function ownErrorOf(result: TestResult): NodeError | undefined {
+  return nodeErrorOf(crashOf(result) ? result : { ...result, pipeEvents: [] });
+}
+
 /**
  * Cuts out the middle of a long error, because its source location may be at
  * either end.
