@@ -93,3 +93,10 @@ export const CHALLENGES: ReadonlyMap<string, Challenge> = new Map([
 export function workloadOf(id: string): string | undefined {
   return /^-w (\S+)/.exec(CHALLENGES.get(id)?.options ?? "")?.[1];
 }
+
+/** Returns the number of nodes in a challenge. */
+export function nodeCountOf(id: string): number {
+  return Number(
+    /--node-count (\d+)/.exec(CHALLENGES.get(id)?.options ?? "")?.[1],
+  );
+}

@@ -8,6 +8,7 @@ import {
   LateError,
 } from "../report/terminal/command_result.ts";
 import { blindSpotLine } from "../report/text/blind_spots.ts";
+import { briefErrorsText } from "../report/text/pass_caveats.ts";
 import { isSameRun, isWorthShowing } from "../report/text/short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { plural } from "../util/plural.ts";
@@ -112,7 +113,7 @@ export class Search {
   ): SearchResult {
     const { firstSeed, noVerdictGrade } = this.#plan;
     const { signal, isRow, directory: parent } = this.#context;
-    const { passed, failed } = this.#seeds;
+    const { passed, failed, errorReplies } = this.#seeds;
     const own = verdict === "unknown" ? noVerdictGrade : verdict;
     const grade = signal.aborted ? "interrupted" : own;
     const details = {
@@ -120,9 +121,12 @@ export class Search {
         relative(parent, isRow ? stored.directory : stored.shown()),
       repeat: this.#record?.test.repeat,
     };
+    const errors = grade === "valid" && errorReplies.length > 0
+      ? ` ${briefErrorsText(errorReplies)}.`
+      : "";
     return {
       grade,
-      summary: this.#text[this.#headline]!,
+      summary: this.#text[this.#headline]! + errors,
       lines: this.#text,
       headline: this.#headline,
       unchecked: this.#unchecked && blindSpotLine(this.#unchecked),

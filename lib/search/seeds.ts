@@ -1,4 +1,9 @@
 /** Tries seeds on all cores. */
+import {
+  type ErrorReplies,
+  errorRepliesOf,
+  joinErrorReplies,
+} from "../diagnosis/analysis/error_replies.ts";
 import { cautionsOf, checkHints } from "../diagnosis/hints.ts";
 import type { Note } from "../diagnosis/words/note.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
@@ -48,6 +53,8 @@ export class Seeds {
   readonly failed: number[] = [];
   /** The number of requests of the seeds that broke no check, and of those that succeeded. */
   readonly requests = { sent: 0, ok: 0 };
+  /** The errors that clients got in those seeds. */
+  errorReplies: readonly ErrorReplies[] = [];
   /** The number of those seeds in which no write succeeded. */
   withoutWrites = 0;
   /** The number of seeds that broke no check, but had a data race. */
@@ -242,6 +249,10 @@ export class Seeds {
     const ok = history.filter(({ status }) => status === "ok").length;
     this.requests.sent += history.length;
     this.requests.ok += ok;
+    this.errorReplies = joinErrorReplies([
+      ...this.errorReplies,
+      ...errorRepliesOf(result),
+    ]);
     // Without a challenge, the simulator makes this check itself, and returns no history.
     if (history.length === 0 || !needsSuccesses(this.#plan)) return;
     const gap = WORKLOADS[options.workload]?.create(options).missingEvidence?.(

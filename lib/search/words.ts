@@ -7,6 +7,7 @@ import { raceLines } from "../diagnosis/words/thread_lines.ts";
 import { WORKLOADS } from "../maelstrom/workloads.ts";
 import { blindSpotLine, blindSpotsOf } from "../report/text/blind_spots.ts";
 import type { Frame } from "../report/text/frame.ts";
+import { errorLines, otherSizeText } from "../report/text/pass_caveats.ts";
 import {
   changeLines,
   differenceLines,
@@ -74,10 +75,13 @@ export function passLines(
   const { waitMs = 0 } = seeds.warmUp ?? {};
   const unchecked = uncheckedOf(last, seeds, plan);
   const who = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
+  const nodeCount = last.options.nodeIds.length;
+  const size = otherSizeText({ challenge: plan.challenge, nodeCount });
   return [
-    `${who} passed in ${seconds} s. ${requests.ok} of ${
+    `${who} passed${size} in ${seconds} s. ${requests.ok} of ${
       plural(requests.sent, "request")
     } succeeded.`,
+    ...errorLines(seeds.errorReplies),
     ...plan.maxMs === Infinity ? [] : fewSeedsLines(passed, elapsedMs),
     ...waitMs > 0
       ? [

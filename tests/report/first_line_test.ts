@@ -20,7 +20,8 @@ const hanging = (hangs: (count: number) => boolean): FakeProgram => (node) => {
 Deno.test("a stuck node leads the verdict and its row, as a warning, although the run is valid", async () => {
   const run = await testProgram(ECHO, hanging((count) => count > 3));
   assertEquals([run.verdict, gradeOf(run)], ["valid", "valid"]);
-  const lead = "n1 seems to be stuck, although Maelstrom accepts the run";
+  const lead =
+    "n1 seems to be stuck, although Maelstrom accepts the run on 2 nodes instead of 1";
   assert(run.text.startsWith(`Challenge 1, echo: ${lead}. `), run.text);
   const result = {
     grade: gradeOf(run),
@@ -48,7 +49,7 @@ Deno.test("--strict fails for a stuck node, but not for one that drops a request
     `${ECHO} --strict`,
     hanging((count) => count === 3),
   );
-  match(dropping.text, /^Challenge 1, echo: passed\./);
+  match(dropping.text, /^Challenge 1, echo: passed on 2 nodes instead of 1\./);
 });
 
 Deno.test("a node is stuck after its last two requests without a reply, but not after one", async () => {
@@ -106,4 +107,14 @@ Deno.test("a deadlock also leads a run that isn't valid, if no final read succee
     nodes: ["n0"],
     waitsForLock: true,
   });
+});
+
+Deno.test("a node that Gyre has ended for a loop gives a table no crash to compare", async () => {
+  const { result, diagnosis } = await testProgram(ECHO, (node) => () => {
+    node.crash("Error: quit");
+    return {};
+  });
+  assertEquals(diagnosis.nodeError?.isCrash, true);
+  const ended = diagnosed({ ...result, outcome: "unknown", looping: "n0" });
+  assertEquals(ended.diagnosis.nodeError, undefined);
 });

@@ -43,7 +43,7 @@ Deno.test("the verdict counts only nodes that answered their last read", () => {
     lines[0]!,
     "1 of 2 nodes had no successful final read, which Maelstrom's checks miss. The other node returned the sum of all 1 add",
   );
-  assertEquals(lines[1], "Hint: n1 failed its last read: 22: no");
+  assertEquals(lines[2], "Hint: n1 failed its last read: 22: no");
 });
 
 Deno.test("the hint on unanswered last reads names all nodes", () => {

@@ -128,7 +128,7 @@ Deno.test("flood: a message with a limit on its hops is in no circle", async () 
     };
   };
   const { text } = await testProgram(VIRTUAL, limited);
-  match(text, /: passed\./);
+  match(text, /: passed/);
   doesNotMatch(text, /round and round/);
 });
 
@@ -187,7 +187,7 @@ Deno.test("flood: errors that answer only replies end by themselves", async () =
     "3b --virtual-time --rate 50",
     refusing((type) => type === "tell_ok"),
   );
-  match(text, /: passed\./);
+  match(text, /: passed/);
   doesNotMatch(text, /Errors answer/);
 });
 
@@ -227,7 +227,7 @@ for (
       ticker(tickMs),
     );
     assert(result.messageCount > 8192, text);
-    match(text, /: passed\./);
+    match(text, /: passed/);
     doesNotMatch(text, /round and round/);
   });
 }

@@ -7,6 +7,7 @@ import type { Fault } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { quoted } from "../../util/shell.ts";
+import { type ErrorReplies, errorRepliesOf } from "./error_replies.ts";
 import { type Figures, figuresOf, limitedFigures } from "./figures.ts";
 import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
 import { type Stuck, stuckOf } from "./stuck.ts";
@@ -54,6 +55,8 @@ export interface Summary {
   date: string | undefined;
   workload: string;
   challenge: ChosenChallenge | undefined;
+  /** Runs stored by earlier versions lack it. */
+  nodeCount?: number;
   strict: boolean;
   /** Maelstrom's verdict, which ignores limits and hints. */
   verdict: TestResult["outcome"];
@@ -72,6 +75,8 @@ export interface Summary {
   hints: readonly string[];
   /** The reason why a valid run proves less than it should. */
   gap?: Gap | undefined;
+  /** The errors that clients got in a valid run. */
+  errorReplies?: readonly ErrorReplies[] | undefined;
   /** The nodes that have stopped answering. */
   stuck?: Stuck | undefined;
   figures: Figures;
@@ -130,6 +135,7 @@ export function summaryOf(
     date: options.pace && options.date,
     workload,
     challenge,
+    nodeCount: options.nodeIds.length,
     strict,
     verdict: result.outcome,
     passed: passesChecks && missed.length === 0,
@@ -142,6 +148,7 @@ export function summaryOf(
     gap: isValid && tested
       ? gapOf(tested, result.history, options.nodeIds)
       : undefined,
+    errorReplies: isValid ? errorRepliesOf(result) : undefined,
     stuck,
     figures,
     traffic: trafficOf(result, options.nodeIds, isSet),

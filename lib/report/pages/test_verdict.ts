@@ -12,6 +12,7 @@ import {
   toldRun,
   uncaughtNotes,
 } from "../evidence/told_run.ts";
+import { errorLines } from "../text/pass_caveats.ts";
 import {
   briefVerdict,
   capitalized,
@@ -41,13 +42,14 @@ export function verdictOf(
     : summary.diagnosis.headline;
   const sentence = `${capitalized(text, options.nodeIds)}.`;
   const rest = [
+    ...errorLines(summary.errorReplies),
     ...caveatsOf(options),
     ...remarks ?? [...lateLines(summary), ...challengeNotes(summary)],
   ];
   return {
     shade: options.staleBuild && summary.passed ? "unknown" : shadeOf(summary),
     word: stuck ? undefined : wordOf(summary),
-    headline: stuck ? `${stuckText(stuck, diagnosis.grade)}.` : sentence,
+    headline: stuck ? `${stuckText(stuck, summary)}.` : sentence,
     notes: [
       ...crash && verdict !== "valid"
         ? [{ label: "Error", text: shortened(crash.text) } as const]

@@ -14,6 +14,7 @@ import { thousands } from "../../util/thousands.ts";
 import type { Frame } from "./frame.ts";
 import { NOT_CHECKED } from "../terminal/command_result.ts";
 import { limitLines } from "./limits_table.ts";
+import { briefErrorsText, errorLines, otherSizeText } from "./pass_caveats.ts";
 import { lackLines, serviceLines } from "./traffic_lines.ts";
 
 const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
@@ -73,8 +74,14 @@ function validLines(
     : latencyLines(figures);
   const table = [...figureLines, ...lateLines(summary)];
   if (summary.passed) {
-    const unchecked = uncheckedLines(summary);
-    return [`${headline}. ${cost}`, ...table, ...notes, ...unchecked, ...end];
+    return [
+      `${headline}. ${cost}`,
+      ...table,
+      ...errorLines(summary.errorReplies),
+      ...notes,
+      ...uncheckedLines(summary),
+      ...end,
+    ];
   }
   const but = summary.undecided ? "but the limits can't be judged" : "but";
   const reasons = limits.every(({ met }) => met)
@@ -83,30 +90,33 @@ function validLines(
   return [...reasons, cost, ...end];
 }
 
-/** Returns the verdict in a word or two. */
+/** Returns the verdict in a few words. */
 export function gradeText(summary: Summary): string {
   if (gradeOf(summary) === "unknown") return "no verdict";
-  return summary.passed ? "passed" : "failed";
+  return summary.passed ? `passed${otherSizeText(summary)}` : "failed";
 }
 
 /** Returns the verdict for a row of a table. */
 export function shortVerdict(summary: Diagnosed): string {
-  const { diagnosis, verdict, passed, stuck, gap } = summary;
+  const { diagnosis, verdict, passed, stuck, gap, errorReplies = [] } = summary;
   const text = briefVerdict(summary);
-  if (stuck || gap) return text;
+  const errors = passed && errorReplies.length > 0
+    ? `; ${briefErrorsText(errorReplies)}`
+    : "";
+  if (stuck || gap) return text + errors;
   if (verdict !== "valid") return `${text}: ${diagnosis.headline}`;
   return passed && diagnosis.notes.some(({ kind }) => kind === "stuck")
-    ? `${text}: a request got no reply`
-    : text;
+    ? `${text}: a request got no reply${errors}`
+    : text + errors;
 }
 
 /** Returns the start of that verdict, which needs only the stored results. */
 export function briefVerdict(summary: Summary): string {
   const { verdict, passed, hints, limits, stuck, gap } = summary;
   const count = plural(hints.length, "hint");
-  if (stuck) return stuckText(stuck, gradeOf(summary));
-  if (passed && gap) return `passed, but ${gapText(gap)}`;
-  if (passed && hints.length > 0) return `passed, with ${count}`;
+  if (stuck) return stuckText(stuck, summary);
+  if (passed && gap) return `${gradeText(summary)}, but ${gapText(gap)}`;
+  if (passed && hints.length > 0) return `${gradeText(summary)}, with ${count}`;
   if (summary.undecided) {
     return "no verdict on the limits: Gyre lacked CPU time";
   }
@@ -122,7 +132,7 @@ function headlineOf(summary: Diagnosed, nodeIds: readonly string[]): string {
   const name = challenge
     ? `Challenge ${challenge.id}, ${CHALLENGES.get(challenge.id)!.title}: `
     : "";
-  if (stuck) return `${name}${stuckText(stuck, gradeOf(summary))}. ${sentence}`;
+  if (stuck) return `${name}${stuckText(stuck, summary)}. ${sentence}`;
   if (challenge === undefined) {
     const isStrict = verdict === "valid" && !passed;
     return `${isStrict ? "Invalid" : HEADINGS[verdict]}: ${text}`;
@@ -133,8 +143,9 @@ function headlineOf(summary: Diagnosed, nodeIds: readonly string[]): string {
 /** Returns the verdict of a run with stuck nodes. */
 export function stuckText(
   { nodes, waitsForLock }: Stuck,
-  grade: TestResult["outcome"],
+  summary: Summary,
 ): string {
+  const grade = gradeOf(summary);
   const who = nodes.length > MAX_STUCK
     ? `${nodes[0]} and ${nodes.length - 1} other nodes`
     : listed(nodes);
@@ -142,7 +153,7 @@ export function stuckText(
     ? ["is", "are"]
     : ["seems to be", "seem to be"];
   const verdict = grade === "valid"
-    ? "although Maelstrom accepts the run"
+    ? `although Maelstrom accepts the run${otherSizeText(summary)}`
     : grade === "unknown"
     ? "and the test has no verdict"
     : "and the test failed";
