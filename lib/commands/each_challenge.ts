@@ -11,6 +11,7 @@ import {
   EXIT_CODES,
   worstOf,
 } from "./challenges/command.ts";
+import { withNodeAsBin } from "./challenges/node_flag.ts";
 import { runOne } from "./challenges/run_one.ts";
 import { runTable } from "./challenges/run_table.ts";
 import { selectionOf } from "./challenges/selection.ts";
@@ -20,11 +21,12 @@ import { withExercise } from "./test_exercise.ts";
 /** Returns the exit code of the worst result. */
 export function eachChallenge<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
-  typed: readonly string[],
+  words: readonly string[],
 ): Promise<number> {
   const { line, exitCodes = EXIT_CODES } = command;
-  const running = runCommand(line, typed, async (given) => {
-    const selection = selectionOf(command, given, typed);
+  const running = runCommand(line, words, async (given) => {
+    const typed = withNodeAsBin(given, words);
+    const selection = selectionOf(command, typed);
     const { parsed, args } = selection;
     if (command.watch && parsed.values["watch"]) {
       await command.watch(parsed, typed);

@@ -14,7 +14,7 @@ import type {
   Variables,
 } from "../runtimes/runtime.ts";
 import { all } from "../runtimes/runtimes.ts";
-import { hasAny, textOf } from "../runtimes/shared/folders.ts";
+import { hasAny } from "../runtimes/shared/folders.ts";
 import { ProgramError, shownPath } from "../runtimes/shared/toolchain.ts";
 import { UsageError } from "../util/command_line.ts";
 import { sourceAt } from "../runtimes/source.ts";
@@ -98,11 +98,6 @@ function commandFor(
   const problem = problemWithProgram(path);
   const built = problem && executableFor(path);
   if (built) return { bin: built, args, ...starting(built) };
-  if (problem && isNodeModule(path)) {
-    throw new ProgramError(
-      `${bin} only exports a node: name the script that runs it, such as main.ts, or use gyre sim --node`,
-    );
-  }
   const script = interpreted(path, given);
   const root = all("scripts").find(({ files }) => files.test(path))
     ?.importRootOf?.(
@@ -187,9 +182,4 @@ function notInPath(bin: string, interpreter: string): ProgramError {
   return new ProgramError(
     `${bin} needs ${interpreter}, which is not in the PATH`,
   );
-}
-
-/** Whether a file is a module with `setUp`, as `gyre new` writes it. */
-function isNodeModule(path: string): boolean {
-  return /\.m?[jt]s$/.test(path) && /^export .*\bsetUp\b/m.test(textOf(path));
 }

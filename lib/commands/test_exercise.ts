@@ -29,14 +29,14 @@ export async function withExercise<T extends Flags, Options>(
   typed: readonly string[],
   workshop: Workshop,
 ): Promise<Selection<T>[]> {
-  const parse = (args: readonly string[]) =>
-    parseFlags(command.line, args) as Arguments<T>;
-  const { given, positionals } = parse(typed);
+  const { given, positionals } = parseFlags(command.line, typed) as Arguments<
+    T
+  >;
   const isDecided = positionals.length > 0 || usual.saved.entries.size > 0 ||
     given.some((name) => DECIDING.includes(name));
   if (isDecided) return [usual];
   const args = withArguments(typed, ["-w", "callbacks"]);
-  const exercise = selectionOf(command, parse(args), args);
+  const exercise = selectionOf(command, args);
   const role = await roleOf(command, exercise, workshop);
   if (role === "interrupted") return [];
   if (role === "none") return [usual];

@@ -99,7 +99,14 @@ const FLAGS = {
     help: "ids of the nodes instead, separated by commas",
     traits: ["names-nodes"],
   },
-  node: { short: "n", value: "ID", repeat: "all", traits: ["names-nodes"] },
+  node: {
+    short: "n",
+    value: "FILE|ID",
+    help:
+      'a module that exports "setUp", in place of --bin; or the id of one node, as in Maelstrom',
+    repeat: "all",
+    traits: ["names-nodes"],
+  },
   "nodes-file": { value: "FILE", traits: ["names-nodes", "needs-bin"] },
   "time-limit": {
     value: "S",

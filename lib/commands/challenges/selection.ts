@@ -49,9 +49,9 @@ const NO_FILE: SavedFile = { path: "", entries: new Map() };
 /** @throws {UsageError} A challenge is unknown, or `gyre.json` has a mistake. */
 export function selectionOf<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
-  given: Arguments<T>,
   typed: readonly string[],
 ): Selection<T> {
+  const given = parseFlags(command.line, typed) as Arguments<T>;
   const complete = withDefaults(command, given, typed);
   const parsed = parseFlags(command.line, complete) as Arguments<T>;
   const args = withoutSwitch(complete, "--save");

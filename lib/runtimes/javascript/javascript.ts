@@ -7,6 +7,7 @@ import { isOwnFile, pathOf } from "../shared/own_files.ts";
 import { findExceptions, isException } from "../shared/stacks.ts";
 import { staleBuildOf } from "./compiled.ts";
 import { launch } from "./launch.ts";
+import { STARTS_NODE } from "./node_module.ts";
 import { observer } from "./observer.ts";
 import { probe } from "./probe.ts";
 import { projects } from "./project.ts";
@@ -30,8 +31,7 @@ export const javascript: Runtime = {
   blindSpots: () => [],
   scripts: {
     files: /(?<!\.d)\.[cm]?[jt]s$/,
-    main:
-      /^((Deno|process)\.exit\()?(await |new |void )?([\w.()]+\.)?(main|run|serve|start|listen|on)\(|^require\(.*\.on\(|^if \((import\.meta|require)\.main\b/m,
+    main: STARTS_NODE,
     entry: /^(main|index)\./,
     interpreter: ["node"],
     launch,

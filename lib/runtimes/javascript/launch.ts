@@ -8,8 +8,9 @@ import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, isAbsolute, posix } from "node:path";
 import process from "node:process";
-import { pathToFileURL } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { system } from "../../process/system/system.ts";
+import { IS_SOURCE, LIB } from "../../util/installation.ts";
 import type { Launch, ScriptFile } from "../runtime.ts";
 import { hasAny, isFile } from "../shared/folders.ts";
 import {
@@ -20,6 +21,7 @@ import {
   UnreadyProgram,
 } from "../shared/toolchain.ts";
 import { type Needs, needsOf } from "./needs.ts";
+import { isNodeModule, servingNode, stdioOf } from "./node_module.ts";
 import { installed, type Project, projectOf } from "./project.ts";
 import { RUNNERS, settingsOf } from "./runners.ts";
 import {
@@ -65,8 +67,9 @@ export function launch(file: ScriptFile): Launch | undefined {
     start,
   };
   const name = posix.basename(program);
-  if (!followsFirstLine(script, name, args)) {
-    const launched = asProject(script);
+  const isModule = !isStartable && isNodeModule(path);
+  if (isModule || !followsFirstLine(script, name, args)) {
+    const launched = isModule ? asNodeModule(script) : asProject(script);
     return {
       ...launched,
       ...hasOptions(start) && { firstLine: undefined },
@@ -149,6 +152,22 @@ function asProject(script: Script): Launch {
   }
   return wanted && withRunner(script, wanted, flags) ||
     withSubstitute(script, wanted, flags);
+}
+
+/** Prefers the project's copy of Gyre, because the node must share its classes with the module. */
+function asNodeModule(script: Script): Launch {
+  const { path, project } = script;
+  const stdio = stdioOf(project);
+  if (stdio !== undefined) return servingNode(asProject(script), stdio);
+  if (IS_SOURCE) {
+    const config = fileURLToPath(new URL("../deno.json", LIB));
+    return servingNode(withDeno(script, [["--config", config]]));
+  }
+  throw new ProgramError(
+    `${
+      shownPath(path)
+    } only exports a node, and its project lacks @gyre/node: install the project's packages, create a project with gyre new, or use gyre sim --node`,
+  );
 }
 
 /** Starts a script whose project names no runner, or one that is missing. */

@@ -4,7 +4,7 @@ import type { Projects } from "../runtime.ts";
 import { ancestorsOf, hasAny, isFile, textOf } from "../shared/folders.ts";
 import { parseCommand } from "./start_script.ts";
 
-const DENO_MANIFESTS = ["deno.json", "deno.jsonc"];
+export const DENO_MANIFESTS: readonly string[] = ["deno.json", "deno.jsonc"];
 const MANIFESTS = [...DENO_MANIFESTS, "package.json"];
 /** The files that show each package manager. The default is npm. */
 const MANAGERS = {
