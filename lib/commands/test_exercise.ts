@@ -32,7 +32,7 @@ export async function withExercise<T extends Flags, Options>(
   const { given, positionals } = parseFlags(command.line, typed) as Arguments<
     T
   >;
-  const isDecided = positionals.length > 0 || usual.saved.entries.size > 0 ||
+  const isDecided = positionals.length > 0 || usual.programs.size > 0 ||
     given.some((name) => DECIDING.includes(name));
   if (isDecided) return [usual];
   const args = withArguments(typed, ["-w", "callbacks"]);

@@ -156,6 +156,7 @@ test("gyre.json: a mistake gets its key and a suggestion, and nothing is lost", 
         "challenges.1 appears twice",
       ],
       [entry({ options: { concurrency: "n" } }), "concurrency is wrong"],
+      [entry({ args: ["x".repeat(1e6)] }), "over 1 MB"],
       ["[]", "the file must be an object"],
       ['{"chalenges": {}}', 'chalenges is unknown: did you mean "challenges"?'],
       ['{"3d": {}}', '3d must be inside "challenges"'],
@@ -218,4 +219,66 @@ test("gyre.json: the printed commands decide a row, and a missing program or han
     );
     match(stdout, /gyre.json:\n.* test 1 --bin PROGRAM --save\n/);
     match(stderr, /^Not in gyre.json: 3a, 3b, .*6c\. To add one: /m);
+  }));
+
+test("--save: a broken program keeps its row, and a later program is named", () =>
+  inFolder(
+    { "deno.json": "{}", "echo.js": `import "./gone.js";\n${ECHO}` },
+    async (cwd) => {
+      await gyreIn(cwd, "test all --save");
+      Deno.writeTextFileSync(join(cwd, "kafka.js"), ECHO);
+      const { code, stdout, stderr } = await gyreIn(cwd, "test");
+      assertEquals(code, 255);
+      match(stdout, /^1 +echo.js +doesn't build/);
+      match(stderr, /doesn't name: kafka.js\n.* test 5a --bin kafka.js --save/);
+    },
+  ));
+
+test("--save: it waits for another one, and keeps its entry and the file's mode", () =>
+  inFolder({ "gyre.json": "" }, (cwd) => {
+    const file = join(cwd, "gyre.json");
+    Deno.chmodSync(file, 0o600);
+    const { mode } = Deno.statSync(file);
+    // The other command ends while this one waits.
+    Deno.writeTextFileSync(`${file}.lock`, json({ 2: { bin: "b" } }), {
+      mode: 0o600,
+    });
+    const { wait } = Atomics;
+    Atomics.wait = () => {
+      Deno.renameSync(`${file}.lock`, file);
+      return "ok";
+    };
+    try {
+      writeSaved(file, new Map([["1", { bin: "a" }]]));
+    } finally {
+      Atomics.wait = wait;
+    }
+    assertEquals([...readSaved(file).entries.keys()], ["1", "2"]);
+    assertEquals(Deno.statSync(file).mode, mode);
+  }));
+
+test("gyre.json: it applies in the subfolders of its repository", () =>
+  inFolder({
+    ...SOLUTIONS,
+    ".git/HEAD": "",
+    "clone/.git/HEAD": "",
+    "py/ids/node.py": PYTHON,
+    "gyre.json": json({
+      2: { bin: "py\\ids" },
+      4: { bin: "4-cas", options: { rate: 5 } },
+    }),
+  }, async (cwd) => {
+    const both = ["2 --bin ../py/ids/node.py", "4 --bin . --rate 5"];
+    const folders = {
+      "4-cas": { "test": both, "sim": [both[0]!, "4 --bin ."] },
+      "4-crdt": { "test 4 --save": ["4 --bin . --rate 5"] },
+      "clone": { "test 4 --bin a": ["4 --bin a"] },
+    };
+    for (const [name, expected] of Object.entries(folders)) {
+      assertEquals(
+        await requestsIn(join(cwd, name), Object.keys(expected)),
+        expected,
+      );
+    }
+    match(Deno.readTextFileSync(join(cwd, "gyre.json")), /"bin": "4-crdt"/);
   }));

@@ -1,4 +1,5 @@
 /** Prints a table that has ended, and the commands that change its rows. */
+import { relative } from "node:path";
 import process from "node:process";
 import { storeSizeLines } from "../../report/store/size.ts";
 import { saveTable } from "../../report/store/tables.ts";
@@ -10,6 +11,7 @@ import { FILE_NAME } from "../saved/file.ts";
 import { record } from "../watch/round.ts";
 import { envFlags, leadingChallenges } from "./arguments.ts";
 import type { ChallengeCommand } from "./command.ts";
+import { fits } from "./pick_program.ts";
 import type { Selection, Table } from "./selection.ts";
 import { type EndedRow, type Row, tableLines } from "./table.ts";
 
@@ -23,7 +25,7 @@ type Saving = (challenges: string, bin: string, args?: string[]) => string;
 export function printTable<T extends Flags, Options>(
   { gyre, round }: ChallengeCommand<T, Options>,
   selection: Selection<T>,
-  { named, unlisted }: Table,
+  table: Table,
   rows: readonly EndedRow[],
   unused: readonly string[],
 ): void {
@@ -32,17 +34,13 @@ export function printTable<T extends Flags, Options>(
   const saving = savingOf(selection, gyre ?? "gyre");
   const remarks = [
     ...unused.length > 0 ? [`Not run: ${unused.join(", ")}`] : [],
-    ...unlisted.slice(0, 1).map((id) =>
-      `Not in ${saved.path}: ${unlisted.join(", ")}. To add one: ${
-        saving(id, "PROGRAM")
-      }`
-    ),
+    ...unsavedLines(table, rows, saved.path, saving),
     ...storeSizeLines(),
   ];
   if (!values["json"]) {
     const bin = values["bin"] as string | undefined;
     // Once the file exists, `all` means only its challenges.
-    const isUnsaved = named.includes("all") && !values["save"] &&
+    const isUnsaved = table.named.includes("all") && !values["save"] &&
       rows.some(({ verdict }) => verdict === undefined);
     const commands = bin === undefined
       ? []
@@ -66,6 +64,36 @@ export function printTable<T extends Flags, Options>(
     if (stdout.isTTY) return;
   }
   if (remarks.length > 0) console.error(["", ...remarks].join("\n"));
+}
+
+/** Names the programs and the challenges that `gyre.json` lacks. */
+function unsavedLines(
+  { unlisted, unsaved }: Table,
+  rows: readonly Row[],
+  file: string,
+  saving: Saving,
+): string[] {
+  const programs = unsaved
+    .filter(({ path }) =>
+      !rows.some(({ program }) => program && relative(program, path) === "")
+    )
+    .map((one) => ({ ...one, path: relative(".", one.path) || "." }));
+  const lines: string[] = [];
+  if (programs.length > 0) {
+    const paths = programs.map(({ path }) => path).join(", ");
+    lines.push(`Programs that ${file} doesn't name: ${paths}`);
+  }
+  if (unlisted.length > 0) {
+    const [example = saving(unlisted[0]!, "PROGRAM")] = unlisted.flatMap((id) =>
+      programs.filter((one) => fits(one, id)).map(({ path }) =>
+        saving(id, path)
+      )
+    );
+    lines.push(
+      `Not in ${file}: ${unlisted.join(", ")}. To add one: ${example}`,
+    );
+  }
+  return lines;
 }
 
 /** The commands keep the user's variables and arguments, because the programs may need them. */

@@ -2,6 +2,7 @@
 import { join, relative, resolve } from "node:path";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
 import { type Found, programsIn } from "../../runtimes/programs.ts";
+import { isFile } from "../../runtimes/shared/folders.ts";
 import {
   NotOneProgram,
   ProgramError,
@@ -278,7 +279,7 @@ function programsOf(files: readonly NamedFile[]): NamedFile[] {
   return files.filter(({ kind }) => kind === "program");
 }
 
-function isRunnable({ kind }: NamedFile): boolean {
+export function isRunnable({ kind }: NamedFile): boolean {
   return kind === "program" || kind === "script";
 }
 
@@ -293,6 +294,14 @@ export function exactProgram(bin: string): string {
     sourceAt(path)?.compiler === compiler
   );
   return only && !second && !isProgram(files) ? only.path : bin;
+}
+
+/** Returns the script for a challenge in a folder that no build tool can turn into a program. */
+export function scriptIn(folder: string, id: string): string | undefined {
+  if (sourceAt(folder)) return undefined;
+  const files = withNames(programsIn(folder), folder);
+  const isBuilt = files.some(({ path, alias }) => alias || !isFile(path));
+  return isBuilt ? undefined : pickNamed(id, files).program;
 }
 
 /** Whether a path names a folder that is a program itself. */

@@ -4,7 +4,7 @@ import { interruptibly } from "../../process/system/interrupt.ts";
 import { type Grade, NOT_RUN } from "../../report/terminal/command_result.ts";
 import type { CommandLine, Flags } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
-import { save, savedFlags } from "../saved/requests.ts";
+import { isWorthSaving, save, savedFlags } from "../saved/requests.ts";
 import { failurePrinter } from "../watch/failures.ts";
 import { requestFor, withFlags, withProgram } from "./arguments.ts";
 import { type ChallengeCommand, type Workshop, worstOf } from "./command.ts";
@@ -60,7 +60,7 @@ export async function runTable<T extends Flags, Options>(
       onAbort(signal, () => view.print(() => console.error(STOPPING)));
       await dropUnsolved(tasks, signal);
       if (values["save"] && !signal.aborted) {
-        const text = save(saved, [...tasks.keys()].map(requestOf));
+        const text = save(saved, rows.filter(isWorthSaving).map(requestOf));
         console.error(`${line.name}: ${text}`);
       }
       await runRows(tasks, {

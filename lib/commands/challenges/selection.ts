@@ -12,7 +12,11 @@ import { orElse } from "../../util/or_else.ts";
 import { quoted } from "../../util/shell.ts";
 import type { Entry } from "../saved/entry.ts";
 import { readSaved, type SavedFile, savedPathFor } from "../saved/file.ts";
-import { savedPrograms } from "../saved/requests.ts";
+import {
+  defaultFolder,
+  savedPrograms,
+  unsavedPrograms,
+} from "../saved/programs.ts";
 import {
   endOfOptions,
   isChallengeWord,
@@ -23,6 +27,7 @@ import {
   withoutSwitch,
 } from "./arguments.ts";
 import type { ChallengeCommand } from "./command.ts";
+import type { NamedFile } from "./pick_program.ts";
 
 /** The challenges and programs that a command line asks for. */
 export interface Selection<T extends Flags> {
@@ -42,6 +47,8 @@ export interface Table {
   named: readonly string[];
   /** The challenges that `all` leaves out, because `gyre.json` lacks them. */
   unlisted: readonly string[];
+  /** The programs that `all` leaves out for the same reason. */
+  unsaved: readonly NamedFile[];
 }
 
 const NO_FILE: SavedFile = { path: "", entries: new Map() };
@@ -69,15 +76,20 @@ export function selectionOf<T extends Flags, Options>(
   }
   const bin = parsed.values["bin"] as string | undefined;
   const saved = bin && hasChallenge ? readSaved(savedPathFor(bin)) : NO_FILE;
-  const mayBeProgram = given.given.includes("bin") && !named.includes("all");
-  const known = command.ids ?? [...CHALLENGES.keys()];
-  return {
-    parsed,
-    args,
-    table: isTable ? tableOf(named, known, saved) : undefined,
+  const hasBin = given.given.includes("bin");
+  const folder = hasBin ? bin! : defaultFolder(saved);
+  const programs = savedPrograms(
     saved,
-    programs: savedPrograms(saved, bin ?? "", mayBeProgram),
-  };
+    folder,
+    hasBin && !named.includes("all"),
+  );
+  // A parent's file doesn't list the challenges of a subfolder's own programs.
+  const isForOthers = programs.size === 0 && saved.path.startsWith("..");
+  const known = command.ids ?? [...CHALLENGES.keys()];
+  const table = isTable
+    ? tableOf(named, known, isForOthers ? NO_FILE : saved, folder)
+    : undefined;
+  return { parsed, args, table, saved, programs };
 }
 
 /** Without `--bin`, the program is `.`. Without a challenge or workload either, the challenges are `all`. */
@@ -124,8 +136,10 @@ function strayWord(word: string): UsageError {
 function tableOf(
   named: readonly string[],
   known: readonly string[],
-  { path, entries }: SavedFile,
+  saved: SavedFile,
+  folder: string,
 ): Table {
+  const { path, entries } = saved;
   const wrong = named.find((id) => id !== "all" && !known.includes(id));
   if (wrong !== undefined) throw unknownChallenge(wrong, known);
   const all = known.filter((id) => entries.size === 0 || entries.has(id));
@@ -134,7 +148,12 @@ function tableOf(
     throw new UsageError(`${path} has no challenge that this command checks`);
   }
   if (entries.size === 0 || !named.includes("all")) {
-    return { ids, named, unlisted: [] };
+    return { ids, named, unlisted: [], unsaved: [] };
   }
-  return { ids, named: ids, unlisted: known.filter((id) => !ids.includes(id)) };
+  return {
+    ids,
+    named: ids,
+    unlisted: known.filter((id) => !ids.includes(id)),
+    unsaved: unsavedPrograms(saved, folder),
+  };
 }

@@ -1,22 +1,21 @@
 /** Finds, reads and writes `gyre.json`, which has the program for each challenge. */
-import {
-  existsSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { CHALLENGES } from "../../maelstrom/challenges.ts";
-import { isInside } from "../../runtimes/shared/folders.ts";
+import {
+  ancestorsOf,
+  hasAny,
+  isInside,
+} from "../../runtimes/shared/folders.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { harmless } from "../../util/harmless.ts";
 import { orElse } from "../../util/or_else.ts";
 import { entriesIn, type Entry, Mistake } from "./entry.ts";
+import { updateFile } from "./update_file.ts";
 
 export const FILE_NAME = "gyre.json";
+const MAX_BYTES = 1_000_000;
 
 /** Stands for the file's folder in arguments and variables. Nodes start elsewhere, so a relative path won't do. */
 const ROOT = "${root}";
@@ -28,10 +27,17 @@ export interface SavedFile {
   entries: ReadonlyMap<string, Entry>;
 }
 
-/** Returns the path of the file in the folder of `--bin` if it has one, or else of that in the working directory. */
+/**
+ * Looks for the file in the folder of `--bin`, and then from the working directory up
+ * to the repository's root. Without a file, it returns the path for a new one.
+ */
 export function savedPathFor(bin: string): string {
-  const own = join(bin, FILE_NAME);
-  return orElse(() => existsSync(own), false) ? own : FILE_NAME;
+  const has = (name: string) => (folder: string) =>
+    orElse(() => hasAny(folder, [name]), false);
+  const ancestors = orElse(() => ancestorsOf("."), []);
+  const parents = ancestors.slice(1, ancestors.findIndex(has(".git")) + 1)
+    .map((folder) => relative(".", folder));
+  return join([bin, ".", ...parents].find(has(FILE_NAME)) ?? ".", FILE_NAME);
 }
 
 /** @throws {UsageError} The file has a mistake. */
@@ -39,10 +45,18 @@ export function readSaved(path: string): SavedFile {
   const folder = dirname(path);
   const entries = [...parse(path, textAt(path))].map(([id, entry]) => {
     const { bin, ...rest } = relocated(entry, ROOT, resolve(folder));
-    const named = isAbsolute(bin) ? bin : join(folder, bin);
-    return [id, { bin: named, ...rest }] as const;
+    return [id, { bin: programPath(folder, bin), ...rest }] as const;
   });
   return { path, entries: new Map(entries) };
+}
+
+/** Returns an entry's `bin` as the user would type it in the working directory. */
+function programPath(folder: string, bin: string): string {
+  if (isAbsolute(bin)) return bin;
+  // The file may come from Windows.
+  const name = hasAny(folder, [bin]) ? bin : bin.replaceAll("\\", "/");
+  const path = join(folder, name);
+  return path.startsWith("..") ? relative(".", path) || "." : path;
 }
 
 /**
@@ -54,6 +68,10 @@ export function writeSaved(
   path: string,
   added: ReadonlyMap<string, Entry>,
 ): void {
+  updateFile(path, () => textWith(path, added));
+}
+
+function textWith(path: string, added: ReadonlyMap<string, Entry>): string {
   const before = textAt(path);
   const entries = parse(path, before);
   const folder = resolve(dirname(path));
@@ -69,10 +87,7 @@ export function writeSaved(
     .map((id) => `"${id}": ${JSON.stringify(entries.get(id), null, 2)}`);
   const indented = members.join(",\n").replaceAll(/^/gm, "    ");
   const text = `{\n  "challenges": {\n${indented}\n  }\n}\n`;
-  replaceFile(
-    path,
-    before?.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text,
-  );
+  return before?.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text;
 }
 
 /** Makes an entry's paths independent of the place of its folder, and of the system. */
@@ -106,6 +121,7 @@ function relocated(entry: Entry, from: string, to: string): Entry {
 function textAt(path: string): string | undefined {
   if (!orElse(() => existsSync(path), false)) return undefined;
   try {
+    if (statSync(path).size > MAX_BYTES) throw new Error("it is over 1 MB");
     const bytes = readFileSync(path);
     // Windows PowerShell writes UTF-16.
     return new TextDecoder(bytes[0] === 0xff ? "utf-16le" : "utf-8")
@@ -147,19 +163,5 @@ function checkRepeats(json: string): void {
       throw new Mistake([...parents, key], "appears twice: remove one");
     }
     open.at(-1)!.add(key);
-  }
-}
-
-/** A rename is atomic, so a full disk can't cost the user the old entries. */
-function replaceFile(path: string, text: string): void {
-  const target = orElse(() => realpathSync(path), path);
-  const draft = `${target}.${crypto.randomUUID()}`;
-  try {
-    writeFileSync(draft, text);
-    renameSync(draft, target);
-  } catch (error) {
-    rmSync(draft, { force: true });
-    const { message } = error as Error;
-    throw new UsageError(`${path} can't be written: ${message}`);
   }
 }

@@ -1,6 +1,4 @@
 /** Moves settings between `gyre.json` and the request for a challenge. */
-import { dirname, resolve } from "node:path";
-import { isInside } from "../../runtimes/shared/folders.ts";
 import {
   type Arguments,
   type CommandLine,
@@ -10,7 +8,8 @@ import {
 } from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
 import type { Request } from "../challenges/command.ts";
-import { exactProgram, isProgramFolder } from "../challenges/programs.ts";
+import { exactProgram } from "../challenges/programs.ts";
+import type { Row } from "../challenges/table.ts";
 import { TEST } from "../test_flags.ts";
 import { type Entry, SAVED_FLAGS } from "./entry.ts";
 import { type SavedFile, writeSaved } from "./file.ts";
@@ -18,29 +17,6 @@ import { type SavedFile, writeSaved } from "./file.ts";
 /** The saved options that `gyre sim` and `gyre leaks` use. A program may depend on them. */
 const SHARED_OPTIONS: readonly string[] = ["topology", "node-count"];
 const NODE_FLAGS: readonly string[] = withTrait(TEST.flags, "names-nodes");
-
-/**
- * Returns the entries whose programs apply. `--bin` overrides an entry unless it
- * names that program, or a folder of solutions that contains it.
- *
- * @param mayBeProgram Whether the user may mean a folder as one program, such as a Go package.
- */
-export function savedPrograms(
-  { path, entries }: SavedFile,
-  bin: string,
-  mayBeProgram: boolean,
-): Map<string, Entry> {
-  if (entries.size === 0) return new Map();
-  const isProgram = mayBeProgram && isProgramFolder(bin);
-  const isTop = resolve(bin) === resolve(dirname(path));
-  return new Map(
-    [...entries].filter(([, entry]) =>
-      isProgram
-        ? resolve(bin) === resolve(entry.bin)
-        : isTop || isInside(bin, entry.bin)
-    ),
-  );
-}
 
 /** Returns the flags for the options of an entry, except those that the user has given. */
 export function savedFlags<T extends Flags>(
@@ -61,6 +37,14 @@ export function savedFlags<T extends Flags>(
         ? `--${name}=${value}`
         : [`--${name}`, String(value)]
     );
+}
+
+/**
+ * Whether `--save` records a row. A program that doesn't start keeps its row, unless
+ * only asking it would tell whether it solves the challenge.
+ */
+export function isWorthSaving({ verdict, mayBeUnsolved }: Row): boolean {
+  return verdict === undefined || verdict === "not-started" && !mayBeUnsolved;
 }
 
 /** Records the requests in the file, and returns the sentence that says so. */

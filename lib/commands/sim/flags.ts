@@ -20,7 +20,7 @@ import { quoted } from "../../util/shell.ts";
 import { endOfOptions, isChallengeWord } from "../challenges/arguments.ts";
 import type { Request } from "../challenges/command.ts";
 import { COMMANDS } from "../commands.ts";
-import { FILE_NAME } from "../saved/file.ts";
+import { savedPathFor } from "../saved/file.ts";
 import { TEST, type TestTrait } from "../test_flags.ts";
 
 /** The limits of a search, unless the user sets one. */
@@ -303,7 +303,7 @@ export function needsBin({ given, positionals }: Parsed): boolean {
   if (positionals.some(isChallengeWord)) return true;
   return !given.includes("workload") &&
     withTrait(SIM.flags, "not-with-bin", given).length === 0 &&
-    isFile(FILE_NAME);
+    isFile(savedPathFor("."));
 }
 
 /** Returns the seeds that the flags ask for. */
