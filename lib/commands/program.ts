@@ -59,6 +59,10 @@ export function programOf(
 ): Program {
   env &&= withAbsolutePaths(env);
   const program = commandFor(bin, args, env);
+  const variables = { ...process.env, ...env, ...program.env };
+  for (const file of [bin!, ...args]) {
+    for (const one of all("scripts")) one.removeStaleCaches?.(file, variables);
+  }
   return env ? { ...program, env: { ...env, ...program.env } } : program;
 }
 
@@ -142,7 +146,7 @@ function commandFor(
           warning: `starting ${bin} with ${interpreter}`,
           forMaelstrom: `Maelstrom needs more: ${forMaelstrom}`,
         },
-      ...staleness(path),
+      ...staleness(path, [interpreter, ...script.args.slice(0, -1)]),
     };
   }
   const [, program, file = "SCRIPT"] = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/
@@ -161,20 +165,28 @@ function starting(file: string): Pick<Program, "warning" | "staleBuild"> {
 
 function staleness(
   file: string,
+  runner?: readonly string[],
 ): Pick<Program, "warning" | "forMaelstrom" | "staleBuild"> | undefined {
-  const staleBuild = staleBuildOf(file);
-  return staleBuild && {
+  const staleBuild = staleBuildOf(file, runner);
+  if (staleBuild === undefined) return undefined;
+  const [program, build] = [file, staleBuild.file].map(shownPath);
+  const subject = build === program ? "which" : `whose import ${build}`;
+  return {
     staleBuild,
     forMaelstrom: undefined,
-    warning: `starting ${
-      shownPath(file)
-    }, which is older than its source. ${staleBuild.step}`,
+    warning:
+      `starting ${program}, ${subject} is older than its source. ${staleBuild.step}`,
   };
 }
 
 /** Says whether a program is older than the source that Gyre can find for it. */
-export function staleBuildOf(file: string): StaleBuild | undefined {
-  return all("projects").map((one) => one.staleBuildOf?.(file)).find(Boolean) ??
+export function staleBuildOf(
+  file: string,
+  runner?: readonly string[],
+): StaleBuild | undefined {
+  return all("projects").map((one) => one.staleBuildOf?.(file, runner)).find(
+    Boolean,
+  ) ??
     staleExecutable(file);
 }
 

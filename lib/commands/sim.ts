@@ -1,4 +1,5 @@
 /** `gyre sim`: searches many short runs for a failure. */
+import { resolve } from "node:path";
 import process from "node:process";
 import { diagnose } from "../diagnosis/diagnose.ts";
 import { type Invocation, invocationOf } from "../report/pages/first_screen.ts";
@@ -19,6 +20,7 @@ import type { RunContext, TaskResult } from "./challenges/command.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
 import { linesStep, type Repeater } from "./lines_step.ts";
+import { staleBuildOf } from "./program.ts";
 import { argumentsWith, needsBin, SIM, type SimRequest } from "./sim/flags.ts";
 import { nodeSearchOf } from "./sim/node_options.ts";
 import { forProgram, type Prepared } from "./sim/program_search.ts";
@@ -76,6 +78,9 @@ export function sim(
       return {
         options: { ...prepared, args: request.args, invocation },
         test: prepared.test,
+        staleBuild: values.node
+          ? staleBuildOf(resolve(values.node))
+          : undefined,
         needs: "machine",
         errorGrade: prepared.plan.noVerdictGrade,
       };

@@ -162,6 +162,8 @@ export interface Scripts {
     env: Variables,
     interpreter?: string,
   ): ImportRoot | undefined;
+  /** Removes the cached code that the interpreter would run in place of edited source. The file may be in any language. */
+  removeStaleCaches?(file: string, env: Variables): void;
   /** Returns the project's own copy of the usual interpreter, if it has one. */
   interpreterOf?(path: string, env: Variables): string | undefined;
   /** The usual interpreter, and its arguments before the script. */
@@ -231,8 +233,15 @@ export interface Projects {
    * @throws {ProgramError}
    */
   commandOf?(folder: string): NodeCommand & { file: string };
-  /** Says whether a file is a build of such a project that is older than its source. */
-  staleBuildOf?(file: string): StaleBuild | undefined;
+  /**
+   * Says whether a file is, or imports, a build of such a project that is older than its source.
+   *
+   * @param runner The interpreter's name and flags, if Gyre has chosen them.
+   */
+  staleBuildOf?(
+    file: string,
+    runner?: readonly string[],
+  ): StaleBuild | undefined;
 }
 
 /** A run in virtual time. */

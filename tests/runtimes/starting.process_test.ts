@@ -217,3 +217,33 @@ test("source that isn't built gets a command that can build it", async () => {
     );
   }
 });
+
+test("TypeScript is out of date if its runner loads old JavaScript", async () => {
+  for (
+    const [text, expected] of Object.entries({
+      'import "./b.js";': ["deno", "ts-node"],
+      'import "./between.js";': ["deno", "ts-node"],
+      'import "./b";': ["ts-node"],
+      'import type { B } from "./b.js";': [],
+    })
+  ) {
+    const files = {
+      "a.ts": text,
+      "between.ts": 'import "./b.js";',
+      "b.js": "",
+      "b.ts": "",
+    };
+    await inFolder(files, (folder) => {
+      const script = join(folder, "a.ts");
+      Deno.utimeSync(join(folder, "b.js"), 1, 1);
+      const runners = ["deno", "tsx", "ts-node"].filter((name) =>
+        staleBuildOf(script, [name])
+      );
+      assertEquals(runners, expected, text);
+      assertEquals(
+        /whose import .*b\.js/.test(programOf(script, []).warning!),
+        runners.includes("deno"),
+      );
+    });
+  }
+});

@@ -282,3 +282,20 @@ Deno.test("projects: a committed build is old only if its source has changed sin
     assertEquals(isStaleAfter(project, "a.js", "a.ts"), isStale, command);
   }
 });
+
+Deno.test("Python: old bytecode hides no edit, and other bytecode stays", async () => {
+  using project = new Project({
+    "node.py": echoInPython("import kept\nfrom a.b import OK", "assert OK"),
+    "a/b.py": "OK = 0",
+    "kept.py": "",
+  });
+  const sameTime = "touch -t 202001010000 a/b.py";
+  await logOf(
+    project,
+    `${sameTime} && ${PYTHON} -m compileall . && touch -d tomorrow __pycache__/*
+    printf 'OK = 1' > a/b.py && ${sameTime}`,
+  );
+  const env = { PYTHONDONTWRITEBYTECODE: "1" };
+  assertEquals((await project.gyre(`${ECHO} --bin node.py`, env)).code, 0);
+  assertEquals(await logOf(project, "ls __pycache__/kept.*"), []);
+});

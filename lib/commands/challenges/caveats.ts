@@ -17,9 +17,9 @@ const MAX_ERROR_LINES = 8;
 
 export async function withCaveats<Options>(
   result: TaskResult<Options>,
-  { test }: Task<Options>,
+  { test, staleBuild = test?.staleBuild }: Task<Options>,
 ): Promise<TaskResult<Options>> {
-  if (test?.staleBuild) return withStaleBuild(result, test.staleBuild);
+  if (staleBuild) return withStaleBuild(result, staleBuild);
   const error = test?.substitute && result.nodeError?.isCrash &&
     await loadError(test);
   if (!error) return result;

@@ -84,6 +84,8 @@ export interface Task<Options> {
   options: Options;
   /** The program and its workload, unless the nodes run in the simulator. */
   test?: Omit<TestOptions, "seed"> | undefined;
+  /** An old build that the nodes in the simulator load. */
+  staleBuild?: TestOptions["staleBuild"];
   needs: Needs;
   /**
    * The number of node processes that the task starts. It limits how many tasks

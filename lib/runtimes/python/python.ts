@@ -4,6 +4,7 @@ import type { Crash, Frame, Runtime, Wait } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
 import { textOf } from "../shared/folders.ts";
 import { borderOf, findExceptions, placesOf } from "../shared/stacks.ts";
+import { removeStaleCaches } from "./bytecode.ts";
 import { interpreterOf } from "./environment.ts";
 import { importRootOf } from "./imports.ts";
 import { isLibrary } from "./libraries.ts";
@@ -32,6 +33,7 @@ export const python: Runtime = {
     interpreter: ["python3"],
     importRootOf,
     interpreterOf,
+    removeStaleCaches,
     // "python" comes first, as it respects a virtual environment. The installer puts only "py" on the PATH.
     aliases: ["python", "py", "python3"],
     printsPath:
