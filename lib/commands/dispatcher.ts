@@ -44,6 +44,10 @@ export async function runCommandIn(
     "report/terminal/safe_console",
   );
   terminal.guardConsole();
+  const errors: { reportUncaught(command: string): void } = await load(
+    "commands/unexpected_error",
+  );
+  errors.reportUncaught(`gyre ${name}`);
   return await module.main(rest, { ...host.self(), version: host.version });
 }
 

@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { wasmExample } from "../runtimes/runtimes.ts";
+import { isFile } from "../runtimes/shared/folders.ts";
 import { orElse } from "../util/or_else.ts";
 import { quoted } from "../util/shell.ts";
 import { problemWithFormat } from "./executable_format.ts";
@@ -32,6 +33,7 @@ export function problemWithProgram(path: string): string | undefined {
   if (stat.isDirectory()) {
     return `${path} is a directory in which Gyre finds no program: name the program itself`;
   }
+  if (!stat.isFile()) return `${path} is not a regular file`;
   if (isWebAssembly(path)) return undefined;
   if (path.endsWith(".wasm")) {
     return `${path} is not WebAssembly: build it for wasip1, ${wasmExample()}`;
@@ -73,6 +75,7 @@ export function firstLine(path: string): string {
 }
 
 function startOf(path: string): Buffer {
+  if (!isFile(path)) return Buffer.alloc(0);
   const file = orElse(() => openSync(path, "r"), undefined);
   if (file === undefined) return Buffer.from("#!"); // it may be executable, but not readable
   const bytes = Buffer.alloc(MAX_FIRST_LINE);

@@ -1,10 +1,8 @@
 /** Runs a task once, and turns an error into a result. */
-import { MachineError } from "../../process/machine.ts";
 import { LateError } from "../../report/terminal/command_result.ts";
-import { isDiskFull, StoreError } from "../../report/store/store.ts";
-import { errorText } from "../../search/nodes/load.ts";
-import { WorkerError } from "../../search/watched_worker.ts";
+import { isDiskFull } from "../../report/store/store.ts";
 import { type Flags, UsageError } from "../../util/command_line.ts";
+import { unexpectedText } from "../unexpected_error.ts";
 import { withCaveats } from "./caveats.ts";
 import type {
   ChallengeCommand,
@@ -37,13 +35,9 @@ export function resultOfError<Options>(
   return { summary, lines: [], ...isLate && thrown.result, grade, error };
 }
 
-/** Returns the message of an expected error, and the stack of any other. */
 function textOf(error: unknown): string {
   if (isDiskFull(error)) {
     return "the disk is full, so the run is not stored completely. Free some space, for example in store/";
   }
-  const isExpected = error instanceof StoreError ||
-    error instanceof MachineError || error instanceof WorkerError ||
-    (error as Error).name === "NotCapable"; // Deno's message names the missing permission
-  return isExpected ? (error as Error).message : errorText(error);
+  return unexpectedText(error);
 }

@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { guardConsole } from "../../report/terminal/safe_console.ts";
 import { sim } from "../sim.ts";
+import { reportUncaught } from "../unexpected_error.ts";
 
 const hasTask = existsSync("deno.json") &&
   /"sim":/.test(readFileSync("deno.json", "utf8"));
@@ -15,4 +16,5 @@ const typed = !("Deno" in globalThis) ? ["npx", "gyre", "sim"] : [
   ...hasTask ? ["task", "sim"] : ["run", "-A", "@gyre/node/sim/cli"],
 ];
 guardConsole();
+reportUncaught("gyre sim");
 process.exit(await sim(process.argv.slice(2), typed));

@@ -1,0 +1,36 @@
+/**
+ * Reports the errors that no command handles. None comes from the user's code, which
+ * runs only in other processes and in the simulator's workers.
+ */
+import process from "node:process";
+
+/** The runtime throws these for a mistake in the code. Gyre throws others for the problems that it foresees. */
+const BUG_NAMES: readonly string[] = [
+  "TypeError",
+  "RangeError",
+  "ReferenceError",
+  "SyntaxError",
+];
+/** These codes mean a wrong system call. Others, such as EACCES, concern the machine. */
+const BUG_CODES: readonly string[] = ["EISDIR", "EBADF"];
+
+/** Returns an error's message. A bug gets its stack, and a line that blames Gyre. */
+export function unexpectedText(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const { name, code = "", message, stack } = error as NodeJS.ErrnoException;
+  // Deno throws a TypeError if it can't download a package.
+  const isBug = code !== "ERR_MODULE_NOT_FOUND" &&
+    (BUG_NAMES.includes(name) || BUG_CODES.includes(code));
+  return isBug
+    ? `this is a bug in Gyre, not in your program.\nPlease report it, with your command and this stack:\n${stack}`
+    : message;
+}
+
+/** Lets an uncaught error end the process with that text. */
+export function reportUncaught(command: string): void {
+  const report = (error: unknown) => {
+    console.error(`${command}: ${unexpectedText(error)}`);
+    process.exit(1);
+  };
+  process.on("uncaughtException", report).on("unhandledRejection", report);
+}
