@@ -1,6 +1,6 @@
 /** Resolves `--bin` to source that Gyre builds, or to the command that starts a node. */
 import { existsSync, realpathSync } from "node:fs";
-import { delimiter, isAbsolute, resolve } from "node:path";
+import { delimiter, isAbsolute, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { findProgram, withExtension } from "../process/find_program.ts";
 import { interpreted } from "../process/interpreters.ts";
@@ -14,7 +14,7 @@ import type {
   Variables,
 } from "../runtimes/runtime.ts";
 import { all } from "../runtimes/runtimes.ts";
-import { hasAny } from "../runtimes/shared/folders.ts";
+import { hasAny, isInside } from "../runtimes/shared/folders.ts";
 import { ProgramError, shownPath } from "../runtimes/shared/toolchain.ts";
 import { UsageError } from "../util/command_line.ts";
 import { sourceAt } from "../runtimes/source.ts";
@@ -99,7 +99,8 @@ function commandFor(
     if (found === undefined) throw notInPath(bin, built.bin);
     return { bin: found, args: [...built.args, ...args], ...starting(file) };
   }
-  const problem = problemWithProgram(path);
+  const shown = isInside(".", path) ? `.${sep}${relative(".", path)}` : path;
+  const problem = problemWithProgram(shown);
   const built = problem && executableFor(path);
   if (built) return { bin: built, args, ...starting(built) };
   const script = interpreted(path, given);
