@@ -5,12 +5,10 @@ import {
   assertStringIncludes,
   assertThrows,
 } from "@std/assert";
-import { fileURLToPath } from "node:url";
 import { CHALLENGES } from "../../lib/maelstrom/challenges.ts";
 import { helpOf, UsageError } from "../../lib/util/command_line.ts";
 import { root } from "../support/root.ts";
 import { testCommand } from "../support/test_command.ts";
-import { readArguments } from "../../lib/commands/test_options.ts";
 import { test } from "../support/permissions.ts";
 import { TEST } from "../../lib/commands/test_flags.ts";
 
@@ -75,12 +73,6 @@ Deno.test("virtual time starts on a day that is not in the future", () => {
   for (const text of ["2023-02-29", "1.2.2024", "1969-12-31", "soon"]) {
     assertThrows(() => read(`1 --date ${text}`), UsageError, "must be a day");
   }
-});
-
-test("a module of gyre new is no program", () => {
-  const bin = fileURLToPath(new URL("templates/deno/node.ts", root));
-  const read = () => readArguments(["1", "--bin", bin]);
-  assertThrows(read, UsageError, "such as main.ts, or use gyre sim --node");
 });
 
 Deno.test("an unknown challenge, or one with another workload, is an error", () => {

@@ -226,7 +226,8 @@ test("--save: a broken program keeps its row, and a later program is named", () 
   inFolder(
     { "deno.json": "{}", "echo.js": `import "./gone.js";\n${ECHO}` },
     async (cwd) => {
-      await gyreIn(cwd, "test all --save");
+      const saving = await gyreIn(cwd, "test all --save");
+      match(saving.stderr, /saved challenge 1 /);
       Deno.writeTextFileSync(join(cwd, "kafka.js"), ECHO);
       const { code, stdout, stderr } = await gyreIn(cwd, "test");
       assertEquals(code, 255);
