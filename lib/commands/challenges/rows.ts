@@ -108,12 +108,17 @@ async function play<Options>(
   onEnded();
 }
 
+/** A row without a verdict keeps its own reason, because Gyre may have ended its node. */
+function comparedError(result?: CommandResult): CommandResult["nodeError"] {
+  return result?.grade === "unknown" ? undefined : result?.nodeError;
+}
+
 function settle(row: Row, result: CommandResult, rows: readonly Row[]): void {
-  const { nodeError } = result;
+  const nodeError = comparedError(result);
   row.sameErrorAs = nodeError &&
     rows.find((one) =>
-      !one.sameErrorAs && one.result?.nodeError?.text === nodeError.text &&
-      one.result.nodeError.isCrash === nodeError.isCrash
+      !one.sameErrorAs && comparedError(one.result)?.text === nodeError.text &&
+      one.result?.nodeError?.isCrash === nodeError.isCrash
     );
   row.result = result;
   const isConfirmed = result.grade !== "valid" &&
