@@ -119,6 +119,7 @@ async function prepare(
     );
   }
   test.failFast = failsFast(request);
+  test.stopsIfMalformed = round !== undefined;
   const hasLimits = limitsOf(challenge, test) !== undefined;
   return {
     options: {

@@ -9,6 +9,7 @@ import { ALL_RULES } from "./causes/programs.ts";
 import { findCauses } from "./causes/rules.ts";
 import type { AnyCause } from "./detectors/cause.ts";
 import { lateInput } from "./detectors/late_input.ts";
+import { endlessRetry } from "./detectors/endless_retry.ts";
 import { floodOf } from "./detectors/programs.ts";
 import { isStore, type TracedMessage } from "./messages/message.ts";
 import {
@@ -99,8 +100,10 @@ function programCauses(result: TestResult, subject: Subject): AnyCause[] {
       ? nodes![0] === node
       : operations?.includes(operation!))
   );
-  return isRejected
-    ? overdueCauses(result, subject)
+  if (isRejected) return overdueCauses(result, subject);
+  // A failure that the history proves matters more than the loop.
+  return result.endlessLoop && result.outcome === "unknown"
+    ? endlessRetry(result.endlessLoop, subject.table)
     : findCauses(ALL_RULES, subject);
 }
 

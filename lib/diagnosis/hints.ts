@@ -46,6 +46,7 @@ export function cautionsOf(result: TestResult): Note[] {
   return [
     ...hint("exit", exitHints(result.samples ?? [])),
     ...hint("held-back", heldBackHint(result)),
+    ...hint("slowed-loop", slowedLoopHint(result)),
     ...hint("thread-error", error ? [threadErrorText(error)] : []),
     ...mutualWaitNotes(result, "Hint"),
     ...hint("stuck", hang.length > 0 ? hang : blockedHint(result)),
@@ -80,6 +81,14 @@ function blockedHint({ stacks = [], history }: TestResult): Hint {
 
 function unindented(lines: readonly string[]): string[] {
   return lines.map((line) => line.trim());
+}
+
+function slowedLoopHint({ slowedLoop }: TestResult): Hint {
+  if (slowedLoop === undefined) return [];
+  const { node, type, store, tries } = slowedLoop;
+  return [
+    `${node} retried a failing "${type}" to ${store} ${tries} times in quick succession. Gyre slowed that loop down, so expect more messages in real time`,
+  ];
 }
 
 function heldBackHint({ heldBack }: TestResult): Hint {

@@ -4,6 +4,7 @@ import { isClient } from "../diagnosis/messages/message.ts";
 import { drawLatencyUs, type Latency } from "../maelstrom/latency.ts";
 import type { Service } from "../maelstrom/services.ts";
 import { MAX_LINE } from "../process/output.ts";
+import type { SendBody } from "../node/node.ts";
 import type { Message } from "../rpc/message.ts";
 import type { TracedBody } from "../sim/trace/event.ts";
 import { type Deferred, deferred } from "../util/deferred.ts";
@@ -64,6 +65,8 @@ export interface TestNetworkOptions {
   services: Readonly<Record<string, Service>>;
   /** Returns the extra delay of each copy of a message between nodes and services, in µs. */
   delaysUs?: ((message: Message) => number[]) | undefined;
+  /** Returns the time for which a service holds back a reply, in µs. */
+  holdsUs?: ((request: Message, reply: SendBody) => number) | undefined;
   /** Whether clients stay, so that a late reply is no fault. */
   keepsClients?: boolean;
   /** Whether only Gyre has the workload. Faults then don't say what Maelstrom would do. */
@@ -313,7 +316,7 @@ export class TestNetwork {
   }
 
   #arrive({ sent, message }: Parcel): void {
-    const { services, time } = this.#options;
+    const { services, time, holdsUs } = this.#options;
     const { src, dest, body } = message;
     const write = this.nodes.get(dest);
     const receive = this.#clients.get(dest);
@@ -335,7 +338,11 @@ export class TestNetwork {
     const reply = services[dest]!.handle(message);
     if (reply === undefined) return;
     const in_reply_to = (body.msg_id ?? null) as number;
-    this.send({ src: dest, dest: src, body: { ...reply, in_reply_to } });
+    const send = () =>
+      this.send({ src: dest, dest: src, body: { ...reply, in_reply_to } });
+    const us = holdsUs?.(message, reply);
+    if (us) time.schedule(time.nowUs() + us, send);
+    else send();
   }
 }
 

@@ -36,6 +36,8 @@ export interface TestOptions extends WorkloadOptions, Caveats {
   script?: Script | undefined;
   /** Whether the test stops soon after its history proves a failure. */
   failFast?: boolean;
+  /** Whether `failFast` also stops, without a verdict, if all replies to one type of request are malformed. */
+  stopsIfMalformed?: boolean;
   /** Whether a test in real time repeats one with a flood. It then ends at the flood's start. */
   expectsFlood?: boolean;
   /** Whether stuck nodes are ended without being asked for their stacks, which takes time. */

@@ -8,6 +8,7 @@ import type { Lag } from "./lag.ts";
 import type { ThreadError } from "./log_errors.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { Fault, SentMessage } from "./network.ts";
+import type { RetryLoop } from "./retry_loops.ts";
 import type { SampleResult } from "./samples/check.ts";
 import type { Race } from "./threads/races.ts";
 import type { Stacks } from "./threads/stacks.ts";
@@ -19,7 +20,7 @@ export interface TestResult {
   outcome: "valid" | "invalid" | "unknown" | "failed";
   /** The reason why the test ended early. */
   failure: string | undefined;
-  /** Whether the test left out requests, because its failure was certain. */
+  /** Whether the test left out requests, because its failure was certain, or likely with `stopsIfMalformed`. */
   stoppedEarly?: true | undefined;
   /** Whether a node did something that works only in real time. */
   needsRealTime?: boolean;
@@ -51,6 +52,10 @@ export interface TestResult {
   threadSwitch?: ThreadSwitch | undefined;
   /** The node that was in an endless loop when the test ended. */
   looping?: string | undefined;
+  /** The first loop of retries that virtual time has slowed down. */
+  slowedLoop?: RetryLoop | undefined;
+  /** The loop of retries that has ended the test. */
+  endlessLoop?: RetryLoop | undefined;
   /** For each node of a short run, the kinds of bugs that it could show. */
   coverage?: readonly (Coverage | undefined)[];
   /** The nodes' ids. */

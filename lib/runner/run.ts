@@ -1,5 +1,6 @@
 /** Runs one test: starts the nodes, sends requests, causes faults, and checks the history. */
 import type { Finding } from "../checkers/history.ts";
+import { isClient } from "../diagnosis/messages/message.ts";
 import { maelstromServices } from "../maelstrom/services.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
 import { topology } from "../maelstrom/topology.ts";
@@ -18,6 +19,8 @@ import {
   OUTPUT_CHECK,
   provenFailures,
 } from "./conclusion.ts";
+import type { FaultRecord } from "./disruptions.ts";
+import { alwaysMalformed } from "./fail_fast/malformed.ts";
 import { type FailureWatch, failureWatch } from "./fail_fast/watch.ts";
 import { findFlood, findKnownFlood, tooManyText } from "./flood.ts";
 import { type Lag, watchLag } from "./lag.ts";
@@ -29,6 +32,12 @@ import type { TestOptions } from "./options.ts";
 import { Processes, type ProcessesContext } from "./processes.ts";
 import { type Hang, isNeverAnswered, Resender } from "./resend.ts";
 import type { TestResult } from "./result.ts";
+import {
+  endlessText,
+  isEndless,
+  type RetryLoop,
+  RetryLoops,
+} from "./retry_loops.ts";
 import type { SampleResult } from "./samples/check.ts";
 import {
   runWorkloadSamples,
@@ -106,6 +115,10 @@ export class TestRun {
   #startUs = 0;
   /** The record ends at the message that proves a flood, although the nodes take a moment to stop. */
   #isFlooded = false;
+  readonly #loops = new RetryLoops((loop) => this.#checkLoop(loop));
+  #endlessLoop: RetryLoop | undefined;
+  /** Whether all phases have ended. */
+  #isPlayed = false;
   /** Whether a node did something that can't be simulated. An endless loop counts, too. */
   #isUnsupported = false;
   #loadMs = 0;
@@ -167,8 +180,12 @@ export class TestRun {
       delaysUs: nemesis instanceof ScriptedNemesis
         ? ({ src, dest }) => nemesis.delaysUs(src, dest)
         : undefined,
+      holdsUs: this.#options.pace &&
+        ((request, reply) =>
+          this.#loops.add(request, reply, this.#time.nowUs())),
       onSend: (message) => {
         if (this.#isFlooded) return;
+        if (isClient(message.src)) this.#loops.requested(message.dest);
         if (this.#messages.add(message)) this.#checkFlood();
         if (logNetSend) print(`sent ${message.line}`);
       },
@@ -216,6 +233,24 @@ export class TestRun {
     this.cutShort(tooManyText(betweenNodes, this.progress.nowMs, flood));
   }
 
+  /** Ends a test for a loop of retries. After the last phase, that would only hide a request that hangs. */
+  #checkLoop(loop: RetryLoop): void {
+    if (this.#isFlooded || this.#isPlayed) return;
+    if (!isEndless(loop, this.#record())) return;
+    this.#isFlooded = true;
+    this.#endlessLoop = loop;
+    this.cutShort(endlessText(loop));
+  }
+
+  #record(): FaultRecord & Pick<TestResult, "history"> {
+    return {
+      history: this.#load.history,
+      causedFaults: this.#nemesis.faults,
+      messages: this.#messages.kept,
+      messageCount: this.#messages.count,
+    };
+  }
+
   get progress(): TestProgress {
     const nowUs = this.#time.nowUs();
     const leftUs = (this.#recoveredUs ?? 0) - nowUs;
@@ -257,6 +292,7 @@ export class TestRun {
     if (!this.#options.pace) this.#endLag = watchLag(this.#time);
     try {
       await Promise.race([this.#play(), this.#failure.promise]);
+      this.#isPlayed = true;
       const { history } = this.#load;
       const coverage = this.#options.nodeIds.filter(() => this.#options.script)
         .map((node) => this.#processes.get(node)?.coverage?.());
@@ -296,6 +332,8 @@ export class TestRun {
     }
     const proven = this.#proven();
     if (proven.length > 0) return proven;
+    const malformed = alwaysMalformed(this.#workload, history, this.#faults);
+    if (malformed) return [malformed];
     // A search for a linearization may reach its limit in the longer history.
     throw new NoVerdict(
       "the test was stopped for a failure that its final check can't confirm: add --no-fail-fast",
@@ -363,6 +401,7 @@ export class TestRun {
       time: this.#time,
       workload: this.#workload,
       history: this.#load.history,
+      faults: this.#faults,
       messageCount: () => this.#messages.count,
     });
   }
@@ -465,13 +504,7 @@ export class TestRun {
     if (this.#wrongOutput()) return [];
     if (hang) return [hang.entry.node];
     const { history } = this.#load;
-    const unanswered = unansweredOf({
-      history,
-      answeredAgain,
-      causedFaults: this.#nemesis.faults,
-      messages: this.#messages.kept,
-      messageCount: this.#messages.count,
-    });
+    const unanswered = unansweredOf({ ...this.#record(), answeredAgain });
     const open = history.filter(({ index }) => !answeredAgain?.includes(index));
     return [
       ...new Set([
@@ -523,6 +556,8 @@ export class TestRun {
       races: this.#processes.threads.races,
       stacks: this.#processes.threads.stacks,
       looping: this.#processes.threads.looping,
+      slowedLoop: this.#loops.slowed,
+      endlessLoop: this.#endlessLoop,
       history,
       nodes: this.#options.nodeIds,
       setUp: this.#messages.setUp,

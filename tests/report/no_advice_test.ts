@@ -310,6 +310,17 @@ const OPPOSITES: Record<Remedy["kind"] | "no-handler" | "windows", Opposite> = {
     program: lagging(false),
     says: "only when the next one came",
   },
+  "check-from": {
+    name: "its cas lacks a key",
+    args: "4 --virtual-time --node-count 1",
+    program: (node) => async () => {
+      for (;;) {
+        await node.call("lin-kv", { type: "cas", key: "sum", from: 0, to: 1 });
+      }
+    },
+    says: "create_if_not_exists",
+    not: "'from' must",
+  },
   "no-handler": {
     name: "it loses the callback of an RPC",
     args: SHORT,

@@ -147,3 +147,40 @@ for (const [name, [line, program]] of Object.entries(WHOLE)) {
     assertEquals(result.history, whole.result.history);
   });
 }
+
+/** A single broadcast node that misspells a field in some reads. */
+const misspelling =
+  (isWrong: (reads: number) => boolean): FakeProgram => () => {
+    const messages: number[] = [];
+    let reads = 0;
+    return ({ type, message }) => {
+      if (type === "read") {
+        return isWrong(++reads) ? { values: messages } : { messages };
+      }
+      messages.push(message);
+      return {};
+    };
+  };
+
+Deno.test("fail fast: only a watch stops for malformed replies, and gives no verdict", async () => {
+  const program = misspelling((reads) => reads < 50);
+  const { text, result } = await testProgram(`3a ${FAST} --watch`, program);
+  match(text, /no verdict\. .*missing field 'messages'[^]*So far, no "read"/);
+  assert(result.elapsedMs < 8000);
+  assert((await testProgram(`3a ${FAST}`, program)).passed);
+});
+
+Deno.test("fail fast: a watch goes on after a success, or if only the first replies are malformed", async () => {
+  const cases: [string, (reads: number) => boolean][] = [
+    ["3a", (reads) => reads > 1 && reads < 50],
+    ["3a", (reads) => reads < 15],
+    ["3a --rate 200 --time-limit 2", (reads) => reads < 50],
+  ];
+  for (const [line, isWrong] of cases) {
+    const run = await testProgram(
+      `${line} ${FAST} --watch`,
+      misspelling(isWrong),
+    );
+    assert(run.passed, run.text);
+  }
+});

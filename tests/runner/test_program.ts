@@ -18,7 +18,8 @@ export async function testProgram(
   const args = line.split(" ");
   const command = testCommand(args);
   const failFast = args.includes("--fail-fast");
-  const options = { ...command.options, seed: 1, failFast };
+  const stopsIfMalformed = args.includes("--watch");
+  const options = { ...command.options, seed: 1, failFast, stopsIfMalformed };
   const machine = fakeMachine(program);
   const run = new TestRun(options, machine, { print() {} });
   if (interruptMs !== undefined) {

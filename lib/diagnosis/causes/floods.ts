@@ -2,7 +2,12 @@
 import type { Mark } from "../analysis/pointers.ts";
 import type { PlainCause } from "../detectors/cause.ts";
 import { storm } from "../detectors/storm.ts";
-import { labelOf, linkOf, type TracedMessage } from "../messages/message.ts";
+import {
+  isStore,
+  labelOf,
+  linkOf,
+  type TracedMessage,
+} from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import { errorText, typeText } from "../words/phrases.ts";
 import { mark, MAX_EVIDENCE, type Rule, type Rules } from "./rule.ts";
@@ -42,9 +47,14 @@ export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
     proves: "never",
     words({ node, perRequest, count = 0, messages: [first, reply] }) {
       const same = `the same ${typeText(first)} to ${first!.dest}`;
+      const sentences = [
+        ...perRequest
+          ? [`The nodes sent ${perRequest} messages per request`]
+          : [],
+        ...count > 1 ? [`${node} sent ${same} at least ${count} times`] : [],
+      ];
       return [
-        `The nodes sent ${perRequest} messages per request`,
-        count > 1 ? `. ${node} sent ${same} at least ${count} times` : "",
+        sentences.join(". "),
         reply?.body.type === "error" ? `, and got ${errorText(reply)}` : "",
       ];
     },
@@ -65,7 +75,7 @@ function copyMarks(
     if (keyOf(one) === keyOf(copies.at(-round.length)!)) copies.push(one);
   }
   const start = history.filter(({ f, invokedAt }) =>
-    f === "add" && invokedAt <= round[0]!.sentMs
+    !isStore(round[0]!.dest) && f === "add" && invokedAt <= round[0]!.sentMs
   ).slice(-RECENT).find(({ value }) => table.carries(round[0]!, value));
   return copies.slice(1, round.length + more)
     .flatMap((copy) => mark(copy, "evidence", { label: "the same again" }))

@@ -70,6 +70,7 @@ export interface StoreCause extends Evidence {
  * Causes of too many messages:
  * - `circle`: each message repeats the one before it, as soon as that has arrived. Or errors answer errors.
  * - `storm`: the nodes sent `perRequest` messages per request, and the first one `count` times. Replies follow their requests.
+ *   An endless loop of retries has no `perRequest`.
  *
  * Causes of a missing reply. The first message is the client's request:
  * - `undelivered`: the last message, the request or its reply, was lost.
@@ -182,13 +183,15 @@ export type Remedy =
   | { kind: "repeat-cas" }
   /** A node repeats a failed `cas` with the value of an old read. */
   | { kind: "read-again" }
+  /** A node repeats a failed `cas` without end, and not because of an old read. */
+  | { kind: "check-from" }
   /** A node read from seq-kv without writing a new value first. */
   | { kind: "sync" }
   /** lww-kv lost a write, or returned an old value. */
   | { kind: "use-lin-kv" }
-  /** A node gave up when a store answered a read with error 20. */
+  /** A node gave up, or retried without end, when a store answered a read with error 20. */
   | { kind: "start-empty" }
-  /** A node gave up when a store answered a `cas` with error 20. */
+  /** A node gave up, or retried without end, when a store answered a `cas` with error 20. */
   | { kind: "create-key" }
   /** Two nodes made the same id, and nothing suggests rounding. */
   | { kind: "own-ids" }

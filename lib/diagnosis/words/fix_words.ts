@@ -58,6 +58,8 @@ export function fixText(remedy: Remedy, usesLibrary = false): string {
       return "acknowledge an addition only when a cas from the current value has succeeded, however many tries that takes";
     case "read-again":
       return "read the value again before each repeat of the cas";
+    case "check-from":
+      return "'from' must equal the key's current value, also in its type. If the key is a lock, release it on every path";
     case "sync":
       return usesLibrary
         ? "seq-kv may return old values: read with { sync: true }"

@@ -46,6 +46,9 @@ export function problemWords(result: TestResult): ProblemWords {
       `The test ended early (${failure}), so only the replies until then were checked.`,
     );
   }
+  if (result.stoppedEarly && first?.outcome === "unknown" && isRepeat(first)) {
+    lines.push(`So far, ${first.text}.`);
+  }
   const isUnanswered = first?.kind === "no-final-read" || silentNode(result);
   const node = [first?.nodes?.[0] ?? "", ...Object.keys(warnings)].find((id) =>
     id in warnings

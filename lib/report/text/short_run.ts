@@ -56,6 +56,7 @@ export function requestCount(history: readonly HistoryEntry[]): number {
  */
 export function isWorthShowing(result: TestResult): boolean {
   return result.failure === undefined || result.looping !== undefined ||
+    result.endlessLoop !== undefined ||
     tableOf(result).perRequest >= STORM_PER_REQUEST ||
     caseOf(result).causes.some(({ kind }) => kind === "circle");
 }

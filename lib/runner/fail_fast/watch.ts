@@ -3,7 +3,9 @@ import type { HistoryEntry } from "../../checkers/history.ts";
 import type { TestWorkload } from "../../maelstrom/test_workload.ts";
 import type { TestTime } from "../../process/machine.ts";
 import { isCertainFailure } from "../conclusion.ts";
+import type { Fault } from "../network.ts";
 import type { TestOptions } from "../options.ts";
+import { alwaysMalformed } from "./malformed.ts";
 import { type Checker, inOtherThread } from "./other_thread.ts";
 
 /** The shortest time between two checks, in ms. */
@@ -16,12 +18,13 @@ export interface WatchedTest {
   time: TestTime;
   workload: TestWorkload;
   history: readonly HistoryEntry[];
+  faults: readonly Fault[];
   /** Returns the number of messages so far. */
   messageCount(): number;
 }
 
 export interface FailureWatch {
-  /** Starts the checks, and resolves if the history proves a failure. */
+  /** Starts the checks, and resolves when the test may stop. */
   untilCertain(): Promise<void>;
   end(): void;
 }
@@ -34,18 +37,30 @@ export function failureWatch(
   options: TestOptions,
   test: WatchedTest,
 ): FailureWatch | undefined {
-  const { time, workload } = test;
-  if (workload.checksOnlyFinalReads && options.availability !== 1) return;
-  // A played peer keeps its part of the record in this thread.
-  const checker = options.pace || workload.peer
-    ? inThisThread(options, test)
-    : inOtherThread(options, test.history);
+  const { time, workload, history, faults } = test;
+  const checker = checkerOf(options, test);
+  if (!checker && !options.stopsIfMalformed) return;
+  const mayStop = () =>
+    checker?.hasProof() ||
+    options.stopsIfMalformed && alwaysMalformed(workload, history, faults);
   return {
     async untilCertain() {
-      do await time.sleep(INTERVAL_MS); while (!checker.hasProof());
+      do await time.sleep(INTERVAL_MS); while (!mayStop());
     },
-    end: () => checker.end?.(),
+    end: () => checker?.end?.(),
   };
+}
+
+function checkerOf(
+  options: TestOptions,
+  test: WatchedTest,
+): Checker | undefined {
+  const { workload, history } = test;
+  if (workload.checksOnlyFinalReads && options.availability !== 1) return;
+  // A played peer keeps its part of the record in this thread.
+  return options.pace || workload.peer
+    ? inThisThread(options, test)
+    : inOtherThread(options, history);
 }
 
 /**
