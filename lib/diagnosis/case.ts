@@ -74,6 +74,13 @@ function subjectIn(result: TestResult): Subject {
 }
 
 function causesOf(result: TestResult, subject: Subject): AnyCause[] {
+  // Wrong output or a proven failure matters more than the loop.
+  if (
+    result.endlessLoop && result.outcome === "unknown" &&
+    result.faults.length === 0
+  ) {
+    return endlessRetry(result.endlessLoop, subject.table);
+  }
   const { causes = programCauses(result, subject), isShort, outcome } = result;
   // Shrinking removes requests but not background messages, so a short run can
   // look like a storm. Report a storm there only if the run has no verdict.
@@ -100,10 +107,8 @@ function programCauses(result: TestResult, subject: Subject): AnyCause[] {
       ? nodes![0] === node
       : operations?.includes(operation!))
   );
-  if (isRejected) return overdueCauses(result, subject);
-  // A failure that the history proves matters more than the loop.
-  return result.endlessLoop && result.outcome === "unknown"
-    ? endlessRetry(result.endlessLoop, subject.table)
+  return isRejected
+    ? overdueCauses(result, subject)
     : findCauses(ALL_RULES, subject);
 }
 

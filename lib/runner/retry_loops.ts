@@ -5,6 +5,7 @@
  * virtual time tell them apart, and those are costly at full speed. So the
  * store first slows the loop down.
  */
+import type { HistoryEntry } from "../checkers/history.ts";
 import type { SendBody } from "../node/node.ts";
 import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
 import type { Message } from "../rpc/message.ts";
@@ -145,15 +146,22 @@ export class RetryLoops {
  * no fault can explain that. A lock's holder may need any time to recover from one.
  */
 export function isEndless(
-  { node, firstUs }: RetryLoop,
+  loop: RetryLoop,
   run: FaultRecord & Pick<TestResult, "history">,
 ): boolean {
-  const blocksClient = run.history.some((one) => {
-    const us = firstUs - 1000 * one.invokedAt;
-    return one.node === node && one.unanswered && !one.isAnsweredLate &&
-      us >= 0 && us < TIMEOUT_US;
-  });
+  const blocksClient = run.history.some((one) =>
+    one.unanswered && !one.isAnsweredLate && beganDuring(loop, one)
+  );
   return blocksClient && disruptionsOf(run).length === 0;
+}
+
+/** Whether a loop began while a client waited for its node to answer a request. */
+export function beganDuring(
+  loop: RetryLoop,
+  { node, invokedAt }: Pick<HistoryEntry, "node" | "invokedAt">,
+): boolean {
+  const us = loop.firstUs - 1000 * invokedAt;
+  return node === loop.node && us >= 0 && us < TIMEOUT_US;
 }
 
 /** Returns the reason why a loop has ended a test. */

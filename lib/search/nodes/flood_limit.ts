@@ -1,6 +1,8 @@
 /** Ends a simulation whose nodes flood each other. The simulator's own limit would take hours. */
 import type { Check } from "../../checkers/check.ts";
+import { endlessText } from "../../runner/retry_loops.ts";
 import type { SimulationOptions } from "../../sim/mod.ts";
+import type { TracedRetries } from "./traced_retries.ts";
 
 /** The name of the check. Its violation means that there is no verdict. */
 export const FLOOD = "flood";
@@ -11,6 +13,7 @@ const MAX_STEPS = { perSecond: 10_000, perRequest: 8 };
 export function withFloodLimit(
   options: SimulationOptions,
   share = 1,
+  retries?: TracedRetries,
 ): SimulationOptions {
   const { nodes = 3, operations = 100, checks = [] } = options;
   const maxSteps = Math.ceil(
@@ -22,6 +25,7 @@ export function withFloodLimit(
     return {
       name: FLOOD,
       check(_, nowMs) {
+        if (retries?.endless) return endlessText(retries.endless);
         if (nowMs >= sinceMs + 1000) [steps, sinceMs] = [0, nowMs];
         return ++steps > maxSteps
           ? `the nodes handled more than ${maxSteps} messages and timers within a second, too many to simulate`

@@ -35,6 +35,7 @@ import {
 import { seedResult } from "./tables.ts";
 import type { Ran, Shrank, Task } from "./tasks.ts";
 import { EMPTY_RESULT, testResultOf } from "./test_result.ts";
+import { TracedRetries } from "./traced_retries.ts";
 
 /** The maximum number of lines of the trace, and of the log, that are kept to explain a failure. */
 const MAX_EXPLAINED = 500_000;
@@ -71,14 +72,17 @@ function check({ options }: Planned): void {
 }
 
 /** Plans a seed's run, with nodes that report their progress. */
-async function planFollowed({ choices, task }: Task): Promise<Planned> {
+async function planFollowed(
+  { choices, task }: Task,
+  retries?: TracedRetries,
+): Promise<Planned> {
   const { options, ...planned } = await plan(choices);
   const nodeClass = task === "follow"
     ? followed((what) => say({ alive: what }))
     : beating(() => say({ alive: undefined }));
   const limited = choices.node === undefined
     ? options
-    : withFloodLimit(options, choices.floodShare);
+    : withFloodLimit(options, choices.floodShare, retries);
   return { ...planned, options: { ...limited, nodeClass } };
 }
 
@@ -87,7 +91,8 @@ async function run(
   observer?: SimulationObserver,
 ): Promise<Ran> {
   const { choices, inFull, logLevel } = task;
-  const planned = await planFollowed(task);
+  const retries = new TracedRetries();
+  const planned = await planFollowed(task, retries);
   check(planned);
   const trace: string[] = [];
   const logs: LogLine[] = [];
@@ -103,6 +108,7 @@ async function run(
       if (logs.length < MAX_EXPLAINED) logs.push(...logLines(entry, sent));
     },
     onTrace(line) {
+      if (choices.node !== undefined) retries.add(line);
       if (line.includes('"e":"send"')) {
         sent++;
         if (trace.length < MAX_EXPLAINED) observer?.sent();
@@ -128,6 +134,7 @@ async function run(
       ? {
         ...testResultOf(result, options, trace.slice(0, MAX_EXPLAINED)),
         threadError,
+        endlessLoop: retries.endless,
       }
       : { ...EMPTY_RESULT, outcome: "valid" },
     logs: isShown ? logs : [],
