@@ -6,12 +6,14 @@
  * store first slows the loop down.
  */
 import type { HistoryEntry } from "../checkers/history.ts";
+import {
+  patternsOf,
+  type RetryLoop,
+} from "../diagnosis/messages/retry_loop.ts";
 import type { SendBody } from "../node/node.ts";
 import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
 import type { Message } from "../rpc/message.ts";
-import { canonical } from "../util/canonical.ts";
 import { disruptionsOf, type FaultRecord } from "./disruptions.ts";
-import type { TestResult } from "./result.ts";
 
 /** A loop runs at full speed for this many failures. */
 const FREE_TRIES = 1000;
@@ -24,32 +26,6 @@ const PAUSE_US = 5000;
 /** A loop without a try for this long has ended, in µs. */
 const IDLE_US = 1_000_000;
 const TIMEOUT_US = 1000 * CLIENT_TIMEOUT_MS;
-
-/** A series of one node's failed requests. It ends when any node succeeds with an equal request. */
-export interface RetryLoop {
-  node: string;
-  store: string;
-  type: string;
-  /** One of the request's {@linkcode patternsOf}. */
-  pattern: string;
-  tries: number;
-  /** The number of requests that clients had sent to the node before. */
-  requestsBefore: number;
-  /** The times of the first and the last reply on the machine's clock, in µs. */
-  firstUs: number;
-  lastUs: number;
-}
-
-/**
- * Returns two ways to recognize a retry. A loop that reads the value again
- * changes its `from`, so only `loose` stays the same.
- */
-export function patternsOf(
-  { dest, body }: { dest: string; body: Readonly<Record<string, unknown>> },
-): Record<"exact" | "loose", string> {
-  const loose = canonical([dest, body["type"], body["key"]]);
-  return { loose, exact: loose + canonical([body["from"]]) };
-}
 
 export class RetryLoops {
   /** The first loop that was slowed down. */
@@ -147,7 +123,7 @@ export class RetryLoops {
  */
 export function isEndless(
   loop: RetryLoop,
-  run: FaultRecord & Pick<TestResult, "history">,
+  run: FaultRecord & { history: readonly HistoryEntry[] },
 ): boolean {
   const blocksClient = run.history.some((one) =>
     one.unanswered && !one.isAnsweredLate && beganDuring(loop, one)

@@ -1,6 +1,7 @@
 /** Runs one test: starts the nodes, sends requests, causes faults, and checks the history. */
 import type { Finding } from "../checkers/history.ts";
 import { isClient } from "../diagnosis/messages/message.ts";
+import type { RetryLoop } from "../diagnosis/messages/retry_loop.ts";
 import { maelstromServices } from "../maelstrom/services.ts";
 import type { TestWorkload } from "../maelstrom/test_workload.ts";
 import { topology } from "../maelstrom/topology.ts";
@@ -32,12 +33,7 @@ import type { TestOptions } from "./options.ts";
 import { Processes, type ProcessesContext } from "./processes.ts";
 import { type Hang, isNeverAnswered, Resender } from "./resend.ts";
 import type { TestResult } from "./result.ts";
-import {
-  endlessText,
-  isEndless,
-  type RetryLoop,
-  RetryLoops,
-} from "./retry_loops.ts";
+import { endlessText, isEndless, RetryLoops } from "./retry_loops.ts";
 import type { SampleResult } from "./samples/check.ts";
 import {
   runWorkloadSamples,

@@ -1,8 +1,8 @@
 /** Explains the loop of retries that has ended a test. */
-import { patternsOf, type RetryLoop } from "../../runner/retry_loops.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { TracedMessage } from "../messages/message.ts";
+import { patternsOf, type RetryLoop } from "../messages/retry_loop.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { PlainCause, Remedy } from "./cause.ts";
 import { remedyForRepeats } from "./repeats.ts";

@@ -1,11 +1,8 @@
 /** Finds endless retries in the trace of a running simulation. Its latency already slows them down. */
 import { isClient, isStore } from "../../diagnosis/messages/message.ts";
+import type { RetryLoop } from "../../diagnosis/messages/retry_loop.ts";
 import type { Message } from "../../rpc/message.ts";
-import {
-  beganDuring,
-  type RetryLoop,
-  RetryLoops,
-} from "../../runner/retry_loops.ts";
+import { beganDuring, RetryLoops } from "../../runner/retry_loops.ts";
 import type { TraceEvent } from "../../sim/trace/event.ts";
 
 /** Parsing every line would slow a search down. */
