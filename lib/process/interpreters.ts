@@ -6,7 +6,6 @@ import process from "node:process";
 import type { Launch, Scripts, Variables } from "../runtimes/runtime.ts";
 import { all } from "../runtimes/runtimes.ts";
 import { shownPath } from "../runtimes/shared/toolchain.ts";
-import { quoted } from "../util/shell.ts";
 import { findProgram } from "./find_program.ts";
 import { firstLine, problemWithProgram } from "./program_file.ts";
 import { isWindows, system } from "./system/system.ts";
@@ -80,7 +79,7 @@ function asProject(
   const line = lineFor(launched.firstLine);
   const steps = [
     ...line === firstLine(path) ? [] : [`the first line ${line}`],
-    ...statSync(path).mode & 0o111 ? [] : [`chmod +x ${quoted(path)}`],
+    ...statSync(path).mode & 0o111 ? [] : [`chmod +x ${shownPath(path)}`],
     ...findProgram(name!) ? [] : [`${name} in the PATH`],
   ];
   return {
@@ -112,7 +111,7 @@ function onPosix(
     return undefined;
   }
   const [interpreter, ...args] = scripts.interpreter;
-  const chmod = `chmod +x ${quoted(path)}`;
+  const chmod = `chmod +x ${shownPath(path)}`;
   // The script's own choice counts, unless that is just the usual one, or missing.
   if (bin && existsSync(bin) && named.at(-1) !== interpreter) {
     return {

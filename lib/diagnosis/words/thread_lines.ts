@@ -1,5 +1,6 @@
 /** Data races and blocked threads in words. */
-import { basename } from "node:path";
+import { basename, isAbsolute, relative } from "node:path";
+import { isInside } from "../../runtimes/shared/folders.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { NodeErrors, TestResult } from "../../runner/result.ts";
 import type { Race } from "../../runner/threads/races.ts";
@@ -137,10 +138,13 @@ export function shortName({ name = "", file = "" }: Place): string {
   return parts.slice(/^[A-Z]/.test(parts.at(-2) ?? "") ? -2 : -1).join("::");
 }
 
+/** A file below the working directory gets its path, so that editors can open it. */
 export function fileAndLine(
   { file, line }: Pick<Frame, "file" | "line">,
 ): string {
-  return file && line ? `${basename(file)}:${line}` : "?";
+  if (!file || !line) return "?";
+  const isLocal = isAbsolute(file) && isInside(".", file);
+  return `${isLocal ? relative(".", file) : basename(file)}:${line}`;
 }
 
 /**

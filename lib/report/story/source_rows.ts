@@ -1,5 +1,7 @@
 /** The source around the lines of a failure, for the terminal. */
+import { isAbsolute, relative } from "node:path";
 import { shortName } from "../../diagnosis/words/thread_lines.ts";
+import { isInside } from "../../runtimes/shared/folders.ts";
 import type { Mark } from "../evidence/code_marks.ts";
 import { readOwnSource, type RunProgram } from "../evidence/own_source.ts";
 import { type Window, windowsOf } from "../evidence/windows.ts";
@@ -36,7 +38,7 @@ export function sourceRows(
 ): string[] {
   const marks = all.filter(({ file, line }) => file && line);
   const linesAt = readerOf(program);
-  const nameOf = placeNamer(marks);
+  const nameOf = namerOf(marks, style);
   const rowsIn = (window: Window<Mark>) =>
     windowRows(window, marks, linesAt, nameOf, style);
   const fitted = (chosen: readonly Mark[], leastContext: number) =>
@@ -63,6 +65,23 @@ export function sourceRows(
     }
   }
   return fitted(chosen, LEAST_CONTEXT);
+}
+
+/**
+ * Names places by paths that an editor can open. In a file or a pipe, a source
+ * outside the working directory gets only a short name.
+ */
+function namerOf(
+  marks: readonly Mark[],
+  { columns }: Style,
+): (mark: Mark) => string {
+  const shortNameOf = placeNamer(marks);
+  return (mark) => {
+    const { file = "", line } = mark;
+    const getsPath = isAbsolute(file) &&
+      (columns !== undefined || isInside(".", file));
+    return getsPath ? `${relative(".", file)}:${line}` : shortNameOf(mark);
+  };
 }
 
 function readerOf(program: RunProgram): LinesAt {

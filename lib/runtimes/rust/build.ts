@@ -153,7 +153,7 @@ async function buildProject(
         process.env["CARGO_BUILD_RUSTFLAGS"] ?? ""
       } ${FRAME_POINTERS}`,
     },
-  });
+  }, metadata.workspace_root);
   // Macros may print to stdout, too.
   const { executable, filenames }: Artifact = JSON.parse(
     messages.match(/\{"reason":"compiler-artifact".*"executable":".*/g)!.at(

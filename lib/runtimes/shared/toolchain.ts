@@ -1,6 +1,6 @@
 /** Runs the user's compilers. */
 import { once } from "node:events";
-import { relative } from "node:path";
+import { relative, resolve } from "node:path";
 import process from "node:process";
 import { text } from "node:stream/consumers";
 import { interruptibly } from "../../process/system/interrupt.ts";
@@ -9,6 +9,10 @@ import { UsageError } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { quoted } from "../../util/shell.ts";
 import type { Source } from "../runtime.ts";
+import { isFile } from "./folders.ts";
+
+/** Matches a path before a line number: Go puts it at the start of a line, and Rust after an arrow. */
+const ERROR_PATH = /^([ \t]*(?:--> |::: )?)([^:\n]+)(?=:\d)/gm;
 
 /** A tool has refused the source. */
 export class BuildFailure extends Error {
@@ -80,6 +84,7 @@ type Variables = Readonly<Record<string, string>>;
 /**
  * Runs a tool in the source's folder, whose files may choose its version and settings.
  *
+ * @param root The folder to which the paths in the tool's errors are relative.
  * @returns Its stdout.
  * @throws {BuildFailure | ProgramError | InterruptedBuild} It fails, is not installed, or is ended.
  */
@@ -87,6 +92,7 @@ export async function runTool(
   { folder, typed }: Source,
   [tool, ...args]: Command,
   env: Variables = {},
+  root: string = folder,
 ): Promise<string> {
   const options = { cwd: folder, env: { ...process.env, PWD: folder, ...env } };
   const [code, stdout, stderr] = await interruptibly(async (signal) => {
@@ -111,8 +117,18 @@ export async function runTool(
     if (signal.aborted) throw new InterruptedBuild();
     return outcome;
   });
-  if (code !== 0) throw new BuildFailure(tool, stderr.trimEnd());
-  return stdout;
+  if (code === 0) return stdout;
+  throw new BuildFailure(tool, withLocalPaths(stderr.trimEnd(), root));
+}
+
+/** Makes the paths in a compiler's errors relative to the working directory, so that editors can open them. */
+function withLocalPaths(errors: string, root: string): string {
+  return errors.replace(ERROR_PATH, (all, start: string, path: string) => {
+    const file = resolve(root, path);
+    return file !== resolve(path) && isFile(file)
+      ? start + relative(".", file)
+      : all;
+  });
 }
 
 /**
