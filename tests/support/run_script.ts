@@ -144,6 +144,7 @@ async function runNow(
   };
   const stderr = {
     isTTY: false,
+    on() {},
     write: (text: string) => write("stderr", text),
   };
   const restore = [

@@ -1,4 +1,5 @@
 /** Filters all that a command prints to the console, because any line may quote a node or a file name. */
+import process from "node:process";
 import { format } from "node:util";
 import { harmless } from "../../util/harmless.ts";
 
@@ -15,14 +16,22 @@ export function coloured(text: string, code: number): string {
   return own;
 }
 
-/** Makes the console of this thread print no control characters but Gyre's own colours. */
+/**
+ * Makes the console of this thread print no control characters but Gyre's own colours.
+ * It ignores a closed terminal, because the command must still end its nodes and remove their files.
+ */
 export function guardConsole(): void {
+  process.stderr.on("error", () => {});
   for (const name of ["log", "error", "warn", "info", "debug"] as const) {
     const print = console[name];
-    console[name] = (...values: unknown[]) =>
-      print(
-        format(...values).split(COLOURED)
-          .map((part) => ownTexts.has(part) ? part : harmless(part)).join(""),
-      );
+    console[name] = (...values: unknown[]) => {
+      const text = format(...values).split(COLOURED)
+        .map((part) => ownTexts.has(part) ? part : harmless(part)).join("");
+      try {
+        print(text);
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== "EIO") throw error;
+      }
+    };
   }
 }
