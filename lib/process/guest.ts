@@ -62,6 +62,8 @@ export interface GuestHost {
 
 /** Creates the guests of one test. */
 export interface Guests {
+  /** Their working directory, if that is on the disk. */
+  readonly cwd?: string;
   /** Prepares a program, without running any of its code. */
   create(
     program: Pick<

@@ -46,6 +46,7 @@ export async function openMachine(
   let index = 0;
   return {
     time,
+    cwd: guests.cwd,
     // deno-lint-ignore require-await -- errors become rejections
     start: async (process) =>
       new VirtualProcess(process, { ...context, experiment, index: index++ }),
@@ -70,6 +71,7 @@ export function realMachine(holdMs?: () => number): Machine {
   const { cwd, env } = folder ? placeIn(folder) : { cwd: tmpdir(), env: {} };
   return {
     time: new RealTime(),
+    cwd: folder && cwd,
     start: (options) =>
       LineProcess.start({
         ...options,

@@ -9,6 +9,13 @@ import { MachineError } from "./machine.ts";
 /** The nodes' part of the folder. Gyre keeps its own files beside it. */
 const NODES = "tmp";
 
+let onCreated: ((folder: string) => void) | undefined;
+
+/** Sets the function that gets each folder which this thread creates from now on. */
+export function onRunFolder(listener: (folder: string) => void): void {
+  onCreated = listener;
+}
+
 /**
  * Creates a folder. Its path always has the same length, so that it doesn't change a node's addresses.
  *
@@ -17,6 +24,7 @@ const NODES = "tmp";
 export function createRunFolder(): string {
   try {
     const folder = mkdtempSync(resolve(tmpdir(), "gyre-run-"));
+    onCreated?.(folder);
     mkdirSync(join(folder, NODES));
     return folder;
   } catch (error) {

@@ -1,6 +1,7 @@
 /** The result of a test. */
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import type { Message } from "../rpc/message.ts";
+import type { NodeFiles } from "../process/node_files.ts";
 import type { Coverage } from "../runtimes/runtime.ts";
 import type { Cause } from "../diagnosis/detectors/cause.ts";
 import type { RetryLoop } from "../diagnosis/messages/retry_loop.ts";
@@ -58,6 +59,8 @@ export interface TestResult {
   endlessLoop?: RetryLoop | undefined;
   /** For each node of a short run, the kinds of bugs that it could show. */
   coverage?: readonly (Coverage | undefined)[];
+  /** The files that the nodes have left in their working directory. */
+  files?: NodeFiles | undefined;
   /** The nodes' ids. */
   nodes?: readonly string[] | undefined;
   /** All operations. */

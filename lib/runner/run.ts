@@ -11,6 +11,7 @@ import {
   MachineError,
   type TestTime,
 } from "../process/machine.ts";
+import { readNodeFiles } from "../process/node_files.ts";
 import { deferred } from "../util/deferred.ts";
 import { Random } from "../util/random.ts";
 import {
@@ -284,6 +285,16 @@ export class TestRun {
 
   /** Runs the test. No process outlives it. */
   async run(): Promise<TestResult> {
+    try {
+      const result = await this.#runNodes();
+      const { cwd } = this.#machine;
+      return { ...result, files: cwd ? readNodeFiles(cwd) : undefined };
+    } finally {
+      this.#machine.close();
+    }
+  }
+
+  async #runNodes(): Promise<TestResult> {
     if (this.#options.failFast) this.#watch = this.#createWatch();
     if (!this.#options.pace) this.#endLag = watchLag(this.#time);
     try {
@@ -316,7 +327,6 @@ export class TestRun {
       return this.#result(await this.#examine(error), error.message);
     } finally {
       await this.#stop();
-      this.#machine.close();
     }
   }
 

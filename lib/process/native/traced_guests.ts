@@ -52,6 +52,7 @@ export function tracedGuests(
   const unpin = pinToCore(core);
   const stopTicks = startTicks();
   return {
+    cwd,
     create: (program, host) => {
       const { file, args = [], env: added, probe, reports } = program;
       const own = { ...settings.env, ...added };
