@@ -7,7 +7,7 @@ export const ENTRIES: readonly string[] = [
   ...Object.keys(COMMANDS).map((name) => `commands/${name}`),
   "commands/challenges/worker",
   "commands/challenges/stated/shell_words",
-  "commands/unexpected_error",
+  "report/terminal/unexpected_error",
   "report/pages/formatter",
   "report/terminal/safe_console",
   "runner/fail_fast/worker",

@@ -48,12 +48,12 @@ export type Build = (
 ) => Promise<string>;
 
 /** Returns a function that builds each program only once, for all challenges of a command. */
-export function builder(): Build {
+export function builder(note: (line: string) => void = console.error): Build {
   const builds = new Map<string, Promise<string>>();
   return (source, purpose, isProbed = false) => {
     const key = JSON.stringify([source.typed, purpose, isProbed]);
     if (!builds.has(key)) {
-      builds.set(key, build(source, purpose, console.error, isProbed));
+      builds.set(key, build(source, purpose, note, isProbed));
     }
     return builds.get(key)!;
   };

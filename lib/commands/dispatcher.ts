@@ -45,7 +45,7 @@ export async function runCommandIn(
   );
   terminal.guardConsole();
   const errors: { reportUncaught(command: string): void } = await load(
-    "commands/unexpected_error",
+    "report/terminal/unexpected_error",
   );
   errors.reportUncaught(`gyre ${name}`);
   return await module.main(rest, { ...host.self(), version: host.version });

@@ -16,7 +16,11 @@ import { realTimeLine } from "../search/words.ts";
 import { Workers } from "../search/workers.ts";
 import { UsageError, withTrait } from "../util/command_line.ts";
 import { onAbort } from "../util/on_abort.ts";
-import type { RunContext, TaskResult } from "./challenges/command.ts";
+import type {
+  ChallengeCommand,
+  RunContext,
+  TaskResult,
+} from "./challenges/command.ts";
 import type { Self } from "./commands.ts";
 import { eachChallenge } from "./each_challenge.ts";
 import { linesStep, type Repeater } from "./lines_step.ts";
@@ -39,10 +43,12 @@ const NOT_REPEATED = Object.fromEntries(
 const LOG_MS = 15_000;
 
 /** A search, and the command line that asked for it. */
-interface SimOptions extends Prepared {
+export interface SimOptions extends Prepared {
   args: readonly string[];
   invocation: Invocation;
 }
+
+export type SimCommand = ChallengeCommand<typeof SIM.flags, SimOptions>;
 
 /** Runs `gyre sim`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
@@ -61,7 +67,13 @@ export function sim(
   gyre?: string,
 ): Promise<number> {
   const isHelp = args.join(" ") === "--bin --help";
-  return eachChallenge<typeof SIM.flags, SimOptions>({
+  const command = simCommand(typedCommand(typed, process), gyre);
+  return eachChallenge(command, isHelp ? ["--help"] : args);
+}
+
+/** @param program The shell command that starts a search. */
+export function simCommand(program: string, gyre?: string): SimCommand {
+  return {
     line: SIM,
     gyre,
     needsBin,
@@ -85,9 +97,8 @@ export function sim(
         errorGrade: prepared.plan.noVerdictGrade,
       };
     },
-    run: (options, context) =>
-      search(options, typedCommand(typed, process), context),
-  }, isHelp ? ["--help"] : args);
+    run: (options, context) => search(options, program, context),
+  };
 }
 
 async function forNodes(request: SimRequest): Promise<Prepared> {

@@ -27,6 +27,7 @@ import { type GradedTest, runTest } from "./test_run.ts";
 import { simArguments } from "./test_to_sim.ts";
 import { typedCommand } from "./typed_command.ts";
 import { joinRound, record, type Round } from "./watch/round.ts";
+import { wrapConsole } from "./watch/screen.ts";
 import { programsAmong } from "./watch/sources.ts";
 import { watch } from "./watch/watch.ts";
 
@@ -50,16 +51,22 @@ export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
 };
 
 /** Runs `gyre test`, and returns its exit code. */
-export function main(args: readonly string[], self: Self): Promise<number> {
+export async function main(
+  args: readonly string[],
+  self: Self,
+): Promise<number> {
   const gyre = typedCommand(self.typed, process);
   const closingLines = isNamedMaelstrom() ? maelstromLines : undefined;
   const round = joinRound();
+  if (round && !args.includes("--json")) wrapConsole(gyre);
   return eachChallenge<typeof TEST.flags, GradedTest>({
     ...TEST_COMMAND,
     line: TEST,
     gyre,
     closingLines,
     round,
+    // Loading the search would slow the start of every other test.
+    search: round && (await import("./watch/search.ts")).searchBriefly,
     findsExercise: !isNamedMaelstrom(),
     prepare: (request, workshop) => prepare(request, workshop, round),
     watch: ({ values }, typed) => watch(self, values, typed),
@@ -132,6 +139,7 @@ async function prepare(
       triesVirtualTime,
     },
     test,
+    name: samples ? "samples" : challenge?.id ?? test.workload,
     needs: test.pace ? "core" : hasLimits ? "machine" : "cpu-time",
     processes: test.nodeIds.length,
     count: command.testCount,

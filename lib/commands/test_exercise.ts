@@ -29,9 +29,8 @@ export async function withExercise<T extends Flags, Options>(
   typed: readonly string[],
   workshop: Workshop,
 ): Promise<Selection<T>[]> {
-  const { given, positionals } = parseFlags(command.line, typed) as Arguments<
-    T
-  >;
+  const parsed = parseFlags(command.line, typed) as Arguments<T>;
+  const { given, positionals } = parsed;
   const isDecided = positionals.length > 0 || usual.programs.size > 0 ||
     given.some((name) => DECIDING.includes(name));
   if (isDecided) return [usual];

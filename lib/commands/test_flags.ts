@@ -85,7 +85,7 @@ const FLAGS = {
   },
   watch: {
     help:
-      "test again after each change of the source, in virtual time where that works",
+      "after each change of the source, search briefly for a failure and test again, in virtual time where that works",
     traits: ["neutral", "only-test"],
   },
   "node-count": {
@@ -237,7 +237,7 @@ const FLAGS = {
     traits: ["neutral", "needs-bin", "ignored-by-sim"],
   },
   "real-time": {
-    help: "with --watch, don't use virtual time",
+    help: "with --watch, don't use virtual time, and skip the short search",
     traits: ["neutral"],
   },
   date: {

@@ -27,6 +27,7 @@ import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { TestRun } from "../runner/run.ts";
 import { mayBeDelay } from "../search/delays.ts";
+import { failureKind } from "../search/judge.ts";
 import { onAbort } from "../util/on_abort.ts";
 import { withoutSwitch, withSeed } from "./challenges/arguments.ts";
 import type { RunContext, TaskResult } from "./challenges/command.ts";
@@ -34,7 +35,7 @@ import { linesStep } from "./lines_step.ts";
 import { TEST } from "./test_flags.ts";
 import { randomSeed, type TestCommand } from "./test_options.ts";
 import { canShrink } from "./test_to_sim.ts";
-import { record, type Round } from "./watch/round.ts";
+import { record, recordFolders, type Round } from "./watch/round.ts";
 
 /** The time between updates of the progress line, in ms. */
 const PROGRESS_MS = 200;
@@ -56,6 +57,8 @@ export interface GradedTest {
   round: Round | undefined;
   /** Whether the test runs again in real time if virtual time can't run its program. */
   triesVirtualTime: boolean;
+  /** If a short search has looked for races: the kinds of bugs that it could not find. */
+  blindSpots?: readonly string[];
 }
 
 export async function runTest(
@@ -68,6 +71,7 @@ export async function runTest(
   const hasLimits = limitsOf(grading.challenge, options) !== undefined;
   const isFree = async () => hasLimits && !options.pace && await staysFree();
   const wasFreeBefore = await isFree();
+  recordFolders(round); // a row may have a thread of its own
   const machine = await openMachine({ ...options, core: context.core });
   const { directory, shown } = createStore(options.workload);
   record(round, { kind: "began", path: directory });
@@ -83,7 +87,13 @@ export async function runTest(
   const ms = performance.now() - start;
   const wasFree = wasFreeBefore && await isFree();
   const summary = diagnose(result, options, { ...grading, wasFree }, ms);
-  const frame = verdictFrame(summary, options.nodeIds, lastRun(summary));
+  const blindSpots = blindSpotsOf(graded);
+  const frame = verdictFrame(
+    summary,
+    options.nodeIds,
+    lastRun(summary),
+    blindSpots,
+  );
   const run = { result, options, logs, invocation, frame };
   const lines = textOf(run, summary);
   const { program, gyre } = invocation;
@@ -104,19 +114,20 @@ export async function runTest(
     grade,
     shade: shadeOf(summary),
     summary: shortVerdict(summary),
-    unchecked: uncheckedLines(summary)[0],
+    unchecked: uncheckedLines(summary, blindSpots)[0],
     lines,
     json: stored,
     repeat: `add --seed ${options.seed}${date}`,
     nodeError: summary.diagnosis.nodeError,
+    failureKind: summary.diagnosis.cause?.kind ?? failureKind(result),
+    files: result.files,
     lead,
   }, async () => {
     await saveTest(directory, ended);
     return context.isRow ? directory : shown();
   });
   const name = grading.challenge?.id ?? options.workload;
-  const hasFailed = shadeOf(summary) !== "valid";
-  record(round, { kind: "ended", name, path: directory, hasFailed });
+  record(round, { kind: "stored", name, path: directory });
   const isDoubtful = !options.pace && grade !== "interrupted" &&
     (summary.passed
       ? result.history.some(({ unanswered }) => unanswered)
@@ -140,6 +151,14 @@ export async function runTest(
     ...step,
     ...isDoubtful && { retry: { ...graded, test: options } },
   };
+}
+
+/** Virtual time runs one thread at a time, so a test in it rarely shows a race. */
+function blindSpotsOf({ test, blindSpots }: GradedTest): string[] {
+  if (!test.pace) return [];
+  return blindSpots
+    ? ["rare races (use gyre sim)", ...blindSpots]
+    : ["races, which virtual time can hide (use gyre sim)"];
 }
 
 /** Returns the same test in real time, and says why. */

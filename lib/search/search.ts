@@ -116,7 +116,10 @@ export class Search {
     const { passed, failed, errorReplies } = this.#seeds;
     const own = verdict === "unknown" ? noVerdictGrade : verdict;
     const grade = signal.aborted ? "interrupted" : own;
+    const shown = this.#record?.run.result;
+    const diagnosis = this.#record?.test.stored.diagnosis;
     const details = {
+      files: shown?.files,
       directory: stored &&
         relative(parent, isRow ? stored.directory : stored.shown()),
       repeat: this.#record?.test.repeat,
@@ -130,9 +133,11 @@ export class Search {
       lines: this.#text,
       headline: this.#headline,
       unchecked: this.#unchecked && blindSpotLine(this.#unchecked),
+      blindSpots: this.#unchecked,
+      failureKind: diagnosis?.cause?.kind ?? (shown && failureKind(shown)),
       ...details,
       lead: this.#record?.test.lead,
-      nodeError: this.#record?.test.stored.diagnosis.nodeError,
+      nodeError: diagnosis?.nodeError,
       json: {
         verdict,
         passed: grade === "valid",

@@ -229,6 +229,11 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     full: tests("exercise/cases.system"),
     reuses: BINARY,
   },
+  "watch": {
+    does: "a watch on a small terminal, with learners' mistakes in Go and Rust",
+    stage: "systems",
+    full: tests("commands/watch.system"),
+  },
   "guide": {
     does: "the commands and the output of docs/guide.md; needs Go",
     stage: "systems",

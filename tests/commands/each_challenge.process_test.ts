@@ -46,6 +46,7 @@ async function runs(
   try {
     const code = await eachChallenge<typeof TEST.flags, string>({
       ...TEST_COMMAND,
+      search: undefined,
       line: TEST,
       prepare({ parsed: { values }, args, challenge = "" }) {
         if (values.bin === folder && !isOneProgram) throw new NotOneProgram("");

@@ -37,6 +37,7 @@ async function requestsOf(line: string): Promise<string[]> {
   const requests: string[] = [];
   await eachChallenge<Flags, undefined>({
     ...commands[name as "test"] as ChallengeCommand<Flags, unknown>,
+    search: undefined,
     prepare({ args, challenge, parsed: { values } }) {
       const isOneProgram = isFile("main.go") || isFile("cmd/a/main.go");
       if (challenge && String(values["bin"]) === "." && !isOneProgram) {

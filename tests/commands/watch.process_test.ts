@@ -1,8 +1,8 @@
 /** `gyre test --watch`. */
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import { existsSync, mkdirSync, readdirSync, truncateSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync, readdirSync, truncateSync } from "node:fs";
+import { join } from "node:path";
 import process from "node:process";
 import { Sources } from "../../lib/commands/watch/sources.ts";
 import { lackOfNative } from "../../lib/process/native/open.ts";
@@ -14,75 +14,42 @@ import { inFolder } from "./folder.ts";
 import {
   DUPLICATE_IDS,
   ECHO,
-  GYRE,
   gyreIn,
   nodeWith,
   UNIQUE_IDS,
 } from "./repository.ts";
+import { IDLE, LAST_LINE, save, startWatch } from "./running_watch.ts";
 
 const isWindows = Deno.build.os === "windows";
-const IDLE = /watching \d+ files/;
+const lacksVirtualTime = !hasPermissions || await lackOfNative() !== undefined;
 const SOLUTIONS = {
   "deno.json": "{}",
   "echo.js": ECHO,
   "unique-ids.js": DUPLICATE_IDS,
 };
 
-/** Saves a file as many editors do: they write a new one, and rename it. */
-function save(path: string, text: string): void {
-  mkdirSync(dirname(path), { recursive: true });
-  Deno.writeTextFileSync(`${path}~`, text);
-  Deno.renameSync(`${path}~`, path);
-}
-
-/** Starts a watch, with stdout and stderr in one stream. */
-function startWatch(cwd: string, line: string, env = {}) {
-  const child = new Deno.Command("sh", {
-    args: ["-c", 'exec "$@" 2>&1', "sh", ...GYRE, ...line.split(" ")],
-    cwd,
-    env: { NO_COLOR: "1", ...env },
-    stdin: "null",
-    stdout: "piped",
-  }).spawn();
-  const reader = child.stdout.pipeThrough(new TextDecoderStream()).getReader();
-  let unread = "";
-  const signal = () => orElse(() => child.kill("SIGINT"), undefined);
-  const interrupt = async () => {
-    signal();
-    while (!(await reader.read()).done);
-    return (await child.status).code;
-  };
-  return {
-    /** Returns the output since the last call, up to a pattern. */
-    async until(pattern: RegExp): Promise<string> {
-      while (!pattern.test(unread)) {
-        const { done, value } = await reader.read();
-        assert(!done, `the watch has ended: ${unread}`);
-        unread += value;
-      }
-      const { index, 0: found } = pattern.exec(unread)!;
-      const text = unread.slice(0, index + found.length);
-      unread = unread.slice(text.length);
-      return text;
-    },
-    signal,
-    interrupt,
-    [Symbol.asyncDispose]: async () => void await interrupt(),
-  };
-}
-
 test("watch: only source files count, however they are saved", () =>
   inFolder({ "go.mod": "", "cmd/a/main.go": "", "node": "\0" }, async (cwd) => {
     const sources = new Sources();
     sources.add(join(cwd, "cmd/a"), Infinity);
     const ignored = [
-      ...["node", "node.log", "state.json", "go.sum", "cmd/a/.main.go.swp"],
+      ...["node", "node.log", "state.json", "Cargo.lock", "cmd/a/.main.go.swp"],
       "target/generated.rs",
+      "vendor/a/a.go",
+      "tmp/gyre-run-1/a.js",
       ...["cmd/a/.#main.go", "target/debug/build/out.rs", "dist/main.js"],
       ...["__pycache__/a.pyc", "store/echo/20261231T093010.565Z/a.js", "a.jar"],
     ];
     const never = new AbortController().signal;
-    for (const name of ["cmd/a/main.go", "store/new.go", "go.mod", "b/c.py"]) {
+    for (
+      const name of [
+        "cmd/a/main.go",
+        "store/new.go",
+        "go.mod",
+        "go.sum",
+        "b/c.py",
+      ]
+    ) {
       for (const other of ignored) save(join(cwd, other), name);
       save(join(cwd, name), "");
       assertEquals(await sources.changes(never), [join(cwd, name)]);
@@ -196,7 +163,7 @@ test({
 test({
   name:
     "watch: it uses virtual time, unless the program needs the real network",
-  ignore: !hasPermissions || await lackOfNative() !== undefined,
+  ignore: lacksVirtualTime,
   async fn() {
     using server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
     const connecting = nodeWith(
@@ -247,5 +214,71 @@ test({
       match(await watch.until(IDLE), /«3»\n.*«1»/);
       save(join(cwd, "main.js"), "console.log(3)");
       match(await watch.until(IDLE), /Valid: 1 sample passed/);
+    }),
+});
+
+test({
+  name: "watch: it follows links to folders, but not in circles or into store/",
+  ignore: isWindows,
+  fn: () =>
+    inFolder({
+      "own/go.mod": "",
+      "common/a.go": "",
+      "own/store/20261231T093010.565Z/b.js": "",
+      "other.go": "",
+    }, async (cwd) => {
+      const links = {
+        "own/common": "../common",
+        "common/back": "../own",
+        "own/up": "..",
+        "own/broken": "nowhere",
+        "own/store/latest": "20261231T093010.565Z",
+      };
+      for (const [path, target] of Object.entries(links)) {
+        Deno.symlinkSync(target, join(cwd, path));
+      }
+      const sources = new Sources();
+      sources.add(join(Deno.realPathSync(cwd), "own"), Infinity);
+      assertEquals(sources.count, 2);
+      const linked = Deno.realPathSync(join(cwd, "common/a.go"));
+      save(linked, "changed");
+      assertEquals(await sources.changes(new AbortController().signal), [
+        linked,
+      ]);
+    }),
+});
+
+test({
+  name:
+    "watch: it waits for a program, searches before it tests, and gives both results",
+  ignore: lacksVirtualTime,
+  fn: () =>
+    inFolder({ "deno.json": "{}" }, async (cwd) => {
+      await using watch = startWatch(cwd, "test 1 --watch --time-limit 0.3");
+      match(await watch.until(LAST_LINE), /search: not run\. Test: not run/);
+
+      save(join(cwd, "echo.js"), nodeWith("{ eco: body.echo }"));
+      match(
+        await watch.until(/Challenge 1/),
+        /Short search of 1: Seed \d+ fails.*'eco'/,
+      );
+      match(await watch.until(LAST_LINE), /search: failed\. Test: failed/);
+      assertEquals(storedRuns(join(cwd, "store")).length, 2);
+
+      save(join(cwd, "echo.js"), ECHO);
+      const text = await watch.until(LAST_LINE);
+      match(text, /Not checked: rare races[^]*search: passed\. Test: passed/);
+      doesNotMatch(text, /running in virtual time|the program for/);
+      assertEquals(storedRuns(join(cwd, "store")).length, 1);
+    }),
+});
+
+test({
+  name: "a pass in virtual time says that it has not looked for races",
+  ignore: lacksVirtualTime,
+  fn: () =>
+    inFolder(SOLUTIONS, async (cwd) => {
+      const { stdout } = await gyreIn(cwd, "test 1 --virtual-time");
+      match(stdout, /passed.*\nNot checked: races.*use gyre sim/);
     }),
 });

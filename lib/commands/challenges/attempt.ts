@@ -2,7 +2,7 @@
 import { LateError } from "../../report/terminal/command_result.ts";
 import { isDiskFull } from "../../report/store/store.ts";
 import { type Flags, UsageError } from "../../util/command_line.ts";
-import { unexpectedText } from "../unexpected_error.ts";
+import { unexpectedText } from "../../report/terminal/unexpected_error.ts";
 import { withCaveats } from "./caveats.ts";
 import type {
   ChallengeCommand,

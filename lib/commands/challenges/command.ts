@@ -86,6 +86,8 @@ export interface Task<Options> {
   test?: Omit<TestOptions, "seed"> | undefined;
   /** An old build that the nodes in the simulator load. */
   staleBuild?: TestOptions["staleBuild"];
+  /** Its name in a watch: a challenge, a workload or "samples". */
+  name?: string;
   needs: Needs;
   /**
    * The number of node processes that the task starts. It limits how many tasks
@@ -126,6 +128,24 @@ export interface Telling {
 /** The story of a failure, and the parts of its result that a repeat has changed. */
 export interface Finished extends Pick<CommandResult, "json" | "lead"> {
   story: Story;
+}
+
+/** The form in which a verdict is printed. */
+export interface Output {
+  isJson: boolean;
+  isVerbose: boolean;
+  /** Whether a table follows. */
+  isRow: boolean;
+  /** The words before the verdict. */
+  label?: string;
+  /** In a watch on a terminal: the number of rows that the verdict may take. */
+  rows?: number | undefined;
+}
+
+/** A task after the short search of a watch. */
+export interface Searched<Options> {
+  task: Task<Options>;
+  finding?: CommandResult | undefined;
 }
 
 export const EXIT_CODES: Readonly<Record<Grade, number>> = {
@@ -175,6 +195,14 @@ export interface ChallengeCommand<T extends Flags, Options> {
   watch?(parsed: Arguments<T>, typed: readonly string[]): Promise<void>;
   /** The round of a watch that this command runs. */
   round?: Round | undefined;
+  /** Runs the short search of that round, and prints its result. */
+  search?:
+    | ((
+      task: Task<Options>,
+      workshop: Workshop,
+      output: Output,
+    ) => Promise<Searched<Options>>)
+    | undefined;
   /** @throws {UsageError} An argument is wrong, or the program can't be built. */
   prepare(request: Request<T>, workshop: Workshop): Promise<Task<Options>>;
   run(options: Options, context: RunContext): Promise<TaskResult<Options>>;

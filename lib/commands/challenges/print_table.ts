@@ -8,7 +8,7 @@ import { plainText } from "../../report/text/event_words.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
 import { FILE_NAME } from "../saved/file.ts";
-import { record } from "../watch/round.ts";
+import { record, unsaid } from "../watch/round.ts";
 import { envFlags, leadingChallenges } from "./arguments.ts";
 import type { ChallengeCommand } from "./command.ts";
 import { fits } from "./pick_program.ts";
@@ -32,23 +32,24 @@ export function printTable<T extends Flags, Options>(
   const { stdout, env } = process;
   const { parsed: { values }, saved } = selection;
   const saving = savingOf(selection, gyre ?? "gyre");
-  const remarks = [
+  const remarks = unsaid(round, [
     ...unused.length > 0 ? [`Not run: ${unused.join(", ")}`] : [],
     ...unsavedLines(table, rows, saved.path, saving),
     ...storeSizeLines(),
-  ];
+  ]);
   if (!values["json"]) {
     const bin = values["bin"] as string | undefined;
     // Once the file exists, `all` means only its challenges.
     const isUnsaved = table.named.includes("all") && !values["save"] &&
       rows.some(({ verdict }) => verdict === undefined);
-    const commands = bin === undefined
+    const choices = bin === undefined
       ? []
       : choiceLines(rows, saving, isUnsaved ? saving("all", bin) : undefined);
+    const commands = unsaid(round, choices).length > 0 ? choices : [];
     // Another run could end differently, even with the same seed.
     const storeDetails = () => {
       const path = gyre && saveTable(tableLines(rows, { gyre }));
-      if (path) record(round, { kind: "ended", name: "table", path });
+      if (path) record(round, { kind: "stored", name: "table", path });
       return path && `${gyre} show ${quoted(path)}`;
     };
     const lines = tableLines(rows, {

@@ -1,32 +1,26 @@
 /** Runs a command for one challenge or workload, and prints its verdict. */
-import process from "node:process";
 import { storeSizeLines } from "../../report/store/size.ts";
-import { storyLines } from "../../report/story/story.ts";
-import {
-  detailsLines,
-  type Grade,
-  leadLines,
+import type {
+  CommandResult,
+  Grade,
 } from "../../report/terminal/command_result.ts";
-import { StatusLine } from "../../report/terminal/status_line.ts";
-import { paintFor } from "../../report/terminal/verdict_colour.ts";
 import type { Arguments, Flags } from "../../util/command_line.ts";
-import { stringifyExact } from "../../util/exact_json.ts";
-import { interruptibly } from "../../process/system/interrupt.ts";
 import { save, savedFlags } from "../saved/requests.ts";
+import { recordResult, unsaid } from "../watch/round.ts";
+import { rowsForVerdict, VERDICT_ROWS } from "../watch/screen.ts";
 import { attempt } from "./attempt.ts";
 import type {
   ChallengeCommand,
-  RunContext,
+  Output,
   Task,
   TaskResult,
   Workshop,
 } from "./command.ts";
 import { requestOf, type Start, withFlags, withProgram } from "./arguments.ts";
+import { printVerdict, withContext } from "./print_verdict.ts";
 import { withProgramFor } from "./programs.ts";
 import type { Selection } from "./selection.ts";
 import { programText } from "./table.ts";
-
-type Output = Record<"isJson" | "isVerbose", boolean>;
 
 /** Returns the grade of the last run. */
 export async function runOne<T extends Flags, Options>(
@@ -35,27 +29,69 @@ export async function runOne<T extends Flags, Options>(
   workshop: Workshop,
 ): Promise<Grade> {
   const task = await prepare(command, selection, workshop);
-  const { grade } = await runAndPrint(command, task, selection.parsed, false);
-  for (const line of storeSizeLines()) console.error(line);
-  return grade;
+  const output = outputOf(command, selection.parsed);
+  const { result } = await runAndPrint(command, task, workshop, output);
+  for (const line of unsaid(command.round, storeSizeLines())) {
+    console.error(line);
+  }
+  return result.grade;
 }
 
-/** Runs a task as often as it asks for, and prints each verdict. Returns the last result. */
+/** @param tableRows The height of the table that follows, if one does. */
+export function outputOf<T extends Flags, Options>(
+  { round }: ChallengeCommand<T, Options>,
+  { values }: Arguments<T>,
+  tableRows = 0,
+): Output {
+  const isVerbose = !!values["verbose"];
+  return {
+    isJson: !!values["json"],
+    isVerbose,
+    isRow: tableRows > 0,
+    rows: round && !isVerbose ? rowsForVerdict(tableRows) : undefined,
+  };
+}
+
+/**
+ * Runs a task as often as it asks for, and prints each verdict. In a watch, a short search comes first.
+ * Returns the last result, and the finding of that search.
+ */
 export async function runAndPrint<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
-  task: Task<Options>,
-  { values }: Arguments<T>,
-  isRow: boolean,
-): Promise<TaskResult<Options>> {
-  const output = { isJson: !!values["json"], isVerbose: !!values["verbose"] };
+  prepared: Task<Options>,
+  workshop: Workshop,
+  output: Output,
+): Promise<
+  { result: TaskResult<Options>; finding: CommandResult | undefined }
+> {
+  const { isRow, rows } = output;
+  const { task = prepared, finding } =
+    await command.search?.(prepared, workshop, output) ?? {};
   for (let left = task.count ?? 1;; left--) {
     const result = await withContext(
       task,
       (context) => attempt(command, task, { ...context, isRow }),
     );
-    await print(command, task, result, output);
-    if (result.grade !== "valid" || left === 1) return result;
+    recordResult(command.round, "test", task.name ?? "", result);
+    const { grade, failureKind } = result;
+    // Only a failure of another kind may push a finding off the screen.
+    const keepsFinding = finding &&
+      (grade === "valid" || grade === "unknown" ||
+        failureKind === finding.failureKind);
+    if (keepsFinding && rows !== undefined) {
+      await printVerdict(command, task, headlineOnly(result), {
+        ...output,
+        rows: VERDICT_ROWS,
+      });
+    } else await printVerdict(command, task, result, output);
+    if (grade !== "valid" || left === 1) return { result, finding };
   }
+}
+
+function headlineOnly(
+  { grade, shade = grade, summary, lines }: CommandResult,
+): CommandResult {
+  return { grade, shade, summary, lines: lines.slice(0, 1) };
 }
 
 async function prepare<T extends Flags, Options>(
@@ -85,67 +121,4 @@ async function prepare<T extends Flags, Options>(
   return entry
     ? await prepareWith(entry.bin, entry)
     : await withProgramFor(typed.challenge, bin, prepareWith, warn);
-}
-
-/** Runs a step that shows its progress, and that the user can interrupt. */
-function withContext<Result>(
-  { logMs }: Task<unknown>,
-  step: (context: RunContext) => Promise<Result>,
-): Promise<Result> {
-  const status = new StatusLine(logMs);
-  return interruptibly((signal, stopListening) =>
-    step({
-      signal,
-      isRow: false,
-      isPrinted: true,
-      note: (line) => status.note(line),
-      progress: (text) => status.show(text),
-      started() {},
-      blocks: stopListening,
-    })
-  ).finally(() => status.end());
-}
-
-/** Prints the verdict at once, and the story of a failure when the lines of the user's code are found. */
-async function print<T extends Flags, Options>(
-  { line: { name }, gyre, closingLines }: ChallengeCommand<T, Options>,
-  task: Task<Options>,
-  result: TaskResult<Options>,
-  { isJson, isVerbose }: Output,
-): Promise<void> {
-  const { grade, shade = grade, lines, headline = 0, telling, error } = result;
-  const { stdout, env } = process;
-  const paint = paintFor(stdout, env);
-  const hasText = !isJson && lines.length > 0;
-  // Ctrl-C must only skip the lines, even if it comes right after the verdict.
-  const finished = await withContext(task, async (context) => {
-    const start = telling
-      ? [...lines.slice(0, headline), ...telling.opening]
-      : lines;
-    if (hasText) {
-      console.log(
-        start.with(headline, paint(start[headline]!, shade)).join("\n"),
-      );
-    }
-    return await telling?.finish(context);
-  });
-  const { json, ...ended } = { ...result, ...finished };
-  const details = [
-    ...detailsLines(ended),
-    ...leadLines(ended, gyre, isVerbose),
-  ];
-  if (isJson) {
-    if (json) console.log(stringifyExact(json));
-    for (const line of details) console.error(line);
-  } else if (hasText) {
-    const below = [...details, ...closingLines?.(result) ?? []];
-    const columns = stdout.isTTY && stdout.columns || undefined;
-    const style = { isVerbose, paint, columns, below };
-    const rest = [
-      ...finished ? storyLines(finished.story, style) : [],
-      ...below,
-    ];
-    if (rest.length > 0) console.log(rest.join("\n"));
-  }
-  if (error !== undefined) console.error(`${name}: ${error}`);
 }

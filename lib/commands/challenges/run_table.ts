@@ -6,6 +6,8 @@ import type { CommandLine, Flags } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { isWorthSaving, save, savedFlags } from "../saved/requests.ts";
 import { failurePrinter } from "../watch/failures.ts";
+import { orderOf } from "../watch/order.ts";
+import { recordRows, searchRows } from "../watch/rows.ts";
 import { requestFor, withFlags, withProgram } from "./arguments.ts";
 import { type ChallengeCommand, type Workshop, worstOf } from "./command.ts";
 import type { Picked } from "./pick_program.ts";
@@ -14,14 +16,17 @@ import { printTable } from "./print_table.ts";
 import { adviceOn, programsFor } from "./programs.ts";
 import { RowThreads } from "./row_threads.ts";
 import { runRows } from "./rows.ts";
-import { runAndPrint } from "./run_one.ts";
+import { outputOf, runAndPrint } from "./run_one.ts";
 import type { Selection, Table } from "./selection.ts";
-import { type EndedRow, jsonOf, type Row } from "./table.ts";
+import { type EndedRow, folded, jsonOf, type Row } from "./table.ts";
 import { viewOf } from "./table_view.ts";
 import { dropUnsolved, NO_PROGRAM } from "./unsolved.ts";
 
 const STOPPING =
   "Stopping the nodes, and storing their runs. Press Ctrl-C again to skip that.";
+
+/** The rows around a table: blank lines, the totals, and two notes. */
+const FRAME_ROWS = 6;
 
 /** Returns the worst grade. */
 export async function runTable<T extends Flags, Options>(
@@ -42,14 +47,18 @@ export async function runTable<T extends Flags, Options>(
       row.stated ?? row.saved,
     );
   const prepare = preparer(command, requestOf, bin, workshop);
-  const failed = rows.filter(({ id }) => round?.failed.includes(id));
+  const output = outputOf(command, parsed, folded(rows).length + FRAME_ROWS);
+  const { ordered = rows, first, searched = [] } = round
+    ? orderOf(rows.filter(({ result }) => !result), round)
+    : {};
   // The user waits for this verdict and its lines, so no other build comes first.
-  const first = values["json"] ? [] : failed.slice(0, 1);
-  for (const [row, task] of await prepare(first)) {
-    row.result = await runAndPrint(command, task, parsed, true);
+  for (
+    const [row, task] of await prepare(first && !output.isJson ? [first] : [])
+  ) {
+    Object.assign(row, await runAndPrint(command, task, workshop, output));
     row.isPrinted = true;
   }
-  const tasks = await prepare([...new Set([...failed, ...rows])]);
+  const tasks = await prepare(ordered);
   const view = viewOf(rows);
   const printAtOnce = round && !values["json"]
     ? failurePrinter(rows, round, command.gyre)
@@ -63,11 +72,20 @@ export async function runTable<T extends Flags, Options>(
         const text = save(saved, rows.filter(isWorthSaving).map(requestOf));
         console.error(`${line.name}: ${text}`);
       }
+      await searchRows(
+        searched,
+        tasks,
+        signal,
+        (task) => command.search?.(task, workshop, output),
+      );
       await runRows(tasks, {
         command,
         signal,
         view,
-        onEnded: () => view.print(values["json"] ? printJson : printAtOnce),
+        onEnded() {
+          recordRows(round, rows);
+          view.print(values["json"] ? printJson : printAtOnce);
+        },
         threads: new RowThreads(line.name),
         machine: () => ({
           capacity: capacityOfMachine(),
@@ -82,6 +100,7 @@ export async function runTable<T extends Flags, Options>(
   const ended = rows.map((row): EndedRow =>
     Object.assign(row, { result: row.result ?? NOT_RUN })
   );
+  recordRows(round, rows);
   printJson();
   const unused = others.filter((path) =>
     !rows.some(({ program }) => program === path)

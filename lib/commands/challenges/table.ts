@@ -2,6 +2,8 @@
 import {
   type CommandResult,
   detailsLines,
+  filesLines,
+  type Grade,
   leadLines,
 } from "../../report/terminal/command_result.ts";
 import { type Paint, PLAIN } from "../../report/terminal/verdict_colour.ts";
@@ -62,6 +64,8 @@ export interface Row {
   lacks?: "arguments" | "program" | undefined;
   /** Whether its details were printed when it ended. */
   isPrinted?: boolean;
+  /** The failure that the short search of a watch has found. */
+  finding?: CommandResult | undefined;
 }
 
 export type EndedRow = Row & { result: CommandResult };
@@ -116,9 +120,16 @@ export function summaryOfRow(row: EndedRow): string {
   if (sameErrorAs && result.nodeError!.isCrash) {
     return `failed: a node crashed with the same error as in ${sameErrorAs.id}`;
   }
+  if (row.finding && result.grade === "valid") {
+    return "failed the short search, but passed the test";
+  }
   return unconfirmed && result.grade === "valid"
     ? `${result.summary} (only when repeated alone)`
     : result.summary;
+}
+
+export function shadeOfRow({ result, finding }: EndedRow): Grade {
+  return finding?.grade ?? result.shade ?? result.grade;
 }
 
 export interface TableLayout {
@@ -162,9 +173,7 @@ function rowLines(
       columns - labels[i]!.length,
     );
     return labels[i] +
-      (row.isOptional
-        ? summary
-        : paint(summary, row.result.shade ?? row.result.grade));
+      (row.isOptional ? summary : paint(summary, shadeOfRow(row)));
   });
 }
 
@@ -255,7 +264,8 @@ function closingLines(
 }
 
 /** Failures come first, then rows without a verdict, and then passes. */
-function rankOf({ result: { grade } }: EndedRow): number {
+function rankOf({ result, finding }: EndedRow): number {
+  const { grade } = finding ?? result;
   return grade === "valid"
     ? 2
     : grade === "unknown" || grade === "interrupted"
@@ -306,7 +316,7 @@ function detailsOf(
   );
   return [
     ...grade === "valid"
-      ? lines.slice(1)
+      ? [...lines.slice(1), ...filesLines(result)]
       : [...lines, ...detailsLines(result), ...leadLines(result, gyre)],
     ...gyre && result.forLines
       ? [

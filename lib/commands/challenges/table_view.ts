@@ -7,6 +7,7 @@ import {
   labelsOf,
   programText,
   type Row,
+  shadeOfRow,
   summaryOfRow,
 } from "./table.ts";
 
@@ -132,7 +133,7 @@ export class LiveTable implements TableView {
         ? line.slice(0, label.length) +
           this.#paint(
             line.slice(label.length),
-            row.result.shade ?? row.result.grade,
+            shadeOfRow({ ...row, result: row.result }),
           )
         : line;
     });

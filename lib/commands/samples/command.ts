@@ -19,7 +19,6 @@ import type { Request, RunContext } from "../challenges/command.ts";
 import type { TEST } from "../test_flags.ts";
 import { randomSeed } from "../test_options.ts";
 import { type GradedTest, inRealTime } from "../test_run.ts";
-import { record } from "../watch/round.ts";
 import { readSamples } from "./files.ts";
 import { samplesVerdict } from "./verdict.ts";
 
@@ -80,10 +79,7 @@ export async function runSamples(
     }
     return await runSamples(samples, inRealTime(graded, context), context);
   }
-  const verdict = samplesVerdict(results, test, graded.invocation.program);
-  const hasFailed = verdict.grade !== "valid";
-  record(graded.round, { kind: "ended", name: "samples", hasFailed });
-  return verdict;
+  return samplesVerdict(results, test, graded.invocation.program);
 }
 
 /** Each run gets a machine of its own, so that it finds no files of earlier runs. */

@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { guardConsole } from "../../report/terminal/safe_console.ts";
 import { sim } from "../sim.ts";
-import { reportUncaught } from "../unexpected_error.ts";
+import { reportUncaught } from "../../report/terminal/unexpected_error.ts";
 
 const hasTask = existsSync("deno.json") &&
   /"sim":/.test(readFileSync("deno.json", "utf8"));

@@ -1,6 +1,6 @@
 /** Prints the failures in a watch's table that the user has probably just caused, without waiting for the other rows. */
 import { type EndedRow, type Row, sectionOf } from "../challenges/table.ts";
-import { record, type Round } from "./round.ts";
+import type { Round } from "./round.ts";
 
 /**
  * Prints the first row whose program can't be built or started. Returns a
@@ -18,15 +18,14 @@ export function failurePrinter(
   const hasFailed = ({ result }: Row) =>
     result?.grade === "invalid" || result?.grade === "failed";
   const unstarted = rows.filter((row) => row.verdict && hasFailed(row));
-  for (const { id } of unstarted) {
-    record(round, { kind: "not-started", name: id });
-  }
   unstarted.slice(0, 1).forEach(print);
   const others = rows.filter((row) =>
-    !unstarted.includes(row) && !round.failed.includes(row.id)
+    !unstarted.includes(row) && !row.isPrinted && !round.failed.includes(row.id)
   );
   return () => {
     if (others.some(({ isPrinted }) => isPrinted)) return;
-    others.filter(hasFailed).slice(0, 1).forEach(print);
+    others.filter((row) => hasFailed(row) && !row.finding).slice(0, 1).forEach(
+      print,
+    );
   };
 }

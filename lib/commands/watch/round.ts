@@ -4,11 +4,13 @@
  */
 import { appendFileSync } from "node:fs";
 import process from "node:process";
+import { onRunFolder } from "../../process/run_folder.ts";
 import {
   interruptAll,
   onInterrupt,
   outlastInterrupts,
 } from "../../process/system/interrupt.ts";
+import type { CommandResult } from "../../report/terminal/command_result.ts";
 import { textOf } from "../../runtimes/shared/folders.ts";
 
 /** The variable that passes a {@linkcode Round} to its process, as JSON. */
@@ -17,16 +19,39 @@ export const ROUND_VARIABLE = "GYRE_WATCH_ROUND";
 export interface Round {
   /** The file to which the round appends its events. */
   journal: string;
-  /** The challenges that did not pass in their latest run. */
+  /** The challenges that failed their latest search or test, and those that passed. */
   failed: readonly string[];
+  passed: readonly string[];
+  /** The files that have changed since the last complete round. */
+  changed: readonly string[];
+  /** The notes that earlier rounds have printed. */
+  said: readonly string[];
 }
 
-/** `name` is a challenge, a workload, "table" or "samples". Samples are not stored, so they have no `path`. */
+/** A "doubtful" pass has a warning in its first line. */
+export type Outcome =
+  | "passed"
+  | "doubtful"
+  | "no-verdict"
+  | "not-run"
+  | "failed";
+
+export interface StepResult {
+  kind: "result";
+  step: "search" | "test";
+  /** A challenge, a workload or "samples". */
+  name: string;
+  outcome: Outcome;
+}
+
 export type RoundEvent =
   | { kind: "program"; path: string }
+  | { kind: "folder"; path: string }
   | { kind: "began"; path: string }
-  | { kind: "ended"; name: string; path?: string; hasFailed?: boolean }
-  | { kind: "not-started"; name: string };
+  /** It supersedes the run or table of the same name. A search that passes stores nothing. */
+  | { kind: "stored"; name: string; path: string | undefined }
+  | { kind: "said"; text: string }
+  | StepResult;
 
 /** Returns the round that this process runs, if any. It is cancelled when its input ends. */
 export function joinRound(): Round | undefined {
@@ -41,12 +66,48 @@ export function joinRound(): Round | undefined {
   onInterrupt(cancel);
   outlastInterrupts(); // the watch kills a round that takes too long
   process.stdin.on("end", cancel).resume();
-  return JSON.parse(text);
+  const round: Round = JSON.parse(text);
+  recordFolders(round);
+  return round;
+}
+
+/** Lets the watch remove this thread's temporary folders. A round that is killed can't do that. */
+export function recordFolders(round: Round | undefined): void {
+  onRunFolder((path) => record(round, { kind: "folder", path }));
 }
 
 /** Any thread may call this. */
 export function record(round: Round | undefined, event: RoundEvent): void {
   if (round) appendFileSync(round.journal, `${JSON.stringify(event)}\n`);
+}
+
+export function recordResult(
+  round: Round | undefined,
+  step: StepResult["step"],
+  name: string,
+  result: CommandResult,
+): void {
+  if (result.grade === "interrupted") return;
+  record(round, { kind: "result", step, name, outcome: outcomeOf(result) });
+}
+
+/** An error of Gyre or of the system says nothing about the program. */
+export function outcomeOf(
+  { grade, shade = grade, lines }: CommandResult,
+): Outcome {
+  if (grade === "valid") return shade === "valid" ? "passed" : "doubtful";
+  const hasFailed = grade === "invalid" || grade === "failed";
+  return hasFailed && lines.length > 0 ? "failed" : "no-verdict";
+}
+
+/** Returns the notes that no earlier round has printed. The caller must print them. */
+export function unsaid(
+  round: Round | undefined,
+  notes: readonly string[],
+): string[] {
+  const fresh = notes.filter((text) => !round?.said.includes(text));
+  for (const text of fresh) record(round, { kind: "said", text });
+  return fresh;
 }
 
 /** The last line is left out if the round was killed while it wrote that. */

@@ -2,15 +2,14 @@
  * Notices changes of source files. It compares listings, because notifications
  * miss files that an editor replaces, and don't cross into containers.
  */
-import { statSync } from "node:fs";
+import { readdirSync, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { FOREIGN } from "../../runtimes/build_tools.ts";
 import { all } from "../../runtimes/runtimes.ts";
 import {
   ancestorsOf,
-  filesIn,
   hasAny,
   isFile,
   isInside,
@@ -25,10 +24,11 @@ const INTERVAL_MS = 100;
 const REST = 10;
 const MAX_DEPTH = 10;
 
-/** Folders with output or other people's code, and the runs in `store/`. */
+/** Folders with output or other people's code, and those of Gyre's runs. */
 const SKIPPED =
-  /^(\..*|node_modules|site-packages|target|dist|dist-newstyle|_?build|out|obj|CMakeFiles|\d{8}T[\d.]+Z)$/;
-const OTHER_SOURCE = /\.(h|hpp|sh)$/;
+  /^(\..*|node_modules|vendor|site-packages|target|dist|dist-newstyle|_?build|out|obj|CMakeFiles|gyre-run-.*|\d{8}T[\d.]+Z)$/;
+/** Unlike most lock files, `go.sum` is not written by a build, and can mend one. */
+const OTHER_SOURCE = /\.(h|hpp|sh)$|^go\.sum$/;
 /** Gyre starts these like scripts, but they are the output of a build. */
 const BUILT = /\.(jar|dll)$/;
 
@@ -98,9 +98,10 @@ export class Sources {
   }
 
   #list(): Listing {
-    const skips = (folder: string) => SKIPPED.test(basename(folder));
-    const sources = [...this.#folders]
-      .flatMap((folder) => filesIn(folder, MAX_DEPTH, skips)).filter(isSource);
+    const seen = new Set<string>();
+    const sources = [...this.#folders].flatMap((folder) =>
+      sourcesIn(folder, MAX_DEPTH, seen)
+    );
     if (this.#samples) {
       sources.push(this.#samples, ...pairedFiles(this.#samples));
     }
@@ -123,6 +124,30 @@ export function programsAmong(args: readonly string[]): string[] {
   return args.filter((arg) =>
     LANGUAGES.some((files) => files.test(arg)) && isFile(arg)
   );
+}
+
+/**
+ * Lists the source files below a folder, and behind its links to other folders.
+ *
+ * @param seen The real paths of the linked folders so far. This adds to it.
+ */
+function sourcesIn(folder: string, depth: number, seen: Set<string>): string[] {
+  const entries = orElse(
+    () => readdirSync(folder, { withFileTypes: true }),
+    [],
+  );
+  return entries.flatMap((entry) => {
+    const path = join(folder, entry.name);
+    const isLink = entry.isSymbolicLink() && !isFile(path);
+    if (!isLink && !entry.isDirectory()) return isSource(path) ? path : [];
+    if (depth === 0 || SKIPPED.test(entry.name)) return [];
+    if (!isLink) return sourcesIn(path, depth - 1, seen);
+    const target = orElse(() => realpathSync(path), folder);
+    const isKnown = seen.has(target) || isInside(target, folder);
+    if (isKnown || SKIPPED.test(basename(target))) return [];
+    seen.add(target);
+    return sourcesIn(target, depth - 1, seen);
+  });
 }
 
 function isSource(path: string): boolean {

@@ -9,21 +9,25 @@ import {
   interruptibly,
   outlastInterrupts,
 } from "../../process/system/interrupt.ts";
-import { removeStored } from "../../report/store/store.ts";
+import { paintFor } from "../../report/terminal/verdict_colour.ts";
 import { shownPath } from "../../runtimes/shared/toolchain.ts";
 import { UsageError } from "../../util/command_line.ts";
-import { harmless } from "../../util/harmless.ts";
+import { onAbort } from "../../util/on_abort.ts";
 import { plural } from "../../util/plural.ts";
 import { withArguments, withoutSwitch } from "../challenges/arguments.ts";
 import type { Self } from "../commands.ts";
 import { TEST, type TestValues } from "../test_flags.ts";
 import { randomSeed } from "../test_options.ts";
+import { onEnter } from "./enter.ts";
+import { lastLine } from "./last_line.ts";
+import { Memory } from "./memory.ts";
 import {
   eventsIn,
   type Round,
   ROUND_VARIABLE,
-  type RoundEvent,
+  type StepResult,
 } from "./round.ts";
+import { clearScreen, screenOf } from "./screen.ts";
 import { Sources } from "./sources.ts";
 
 /** A cancelled round gets this long to end its nodes, in ms. Then it is killed, and they end with it. */
@@ -36,9 +40,10 @@ const CANCEL_MS = 2000;
  */
 export async function watch(
   self: Self,
-  { bin, samples, save, seed }: TestValues,
+  values: TestValues,
   args: readonly string[],
 ): Promise<void> {
+  const { samples, save } = values;
   if (save) {
     throw new UsageError("use --save first, and then --watch without it");
   }
@@ -46,7 +51,7 @@ export async function watch(
   const folder = createRunFolder();
   const state = new Watch(self, join(folder, "journal"), new Sources(samples));
   const own = withoutSwitch(args, "--watch");
-  await interruptibly((signal) => state.run(bin!, own, seed, signal))
+  await interruptibly((signal) => state.run(values, own, signal))
     .finally(() => removeRunFolder(folder));
 }
 
@@ -54,10 +59,7 @@ class Watch {
   readonly #self: Self;
   readonly #journal: string;
   readonly #sources: Sources;
-  /** The challenges that did not pass in their latest run. */
-  readonly #failed = new Set<string>();
-  /** The latest complete run of each challenge that this watch has stored. */
-  readonly #kept = new Map<string, string>();
+  readonly #memory = new Memory();
 
   constructor(self: Self, journal: string, sources: Sources) {
     this.#sources = sources;
@@ -66,38 +68,43 @@ class Watch {
   }
 
   async run(
-    bin: string,
+    { bin, json, seed: fixedSeed }: TestValues,
     args: readonly string[],
-    fixedSeed: number | undefined,
     signal: AbortSignal,
   ): Promise<void> {
-    const sources = this.#sources;
-    sources.add(bin, Infinity);
+    this.#sources.add(bin!, Infinity);
+    const ownsScreen = !json && screenOf() !== undefined;
+    let enter = new AbortController();
+    const stopReading = ownsScreen ? onEnter(() => enter.abort()) : undefined;
+    onAbort(signal, () => enter.abort());
     let seed = randomSeed();
-    while (true) {
-      if (this.#failed.size === 0) seed = randomSeed();
+    if (ownsScreen) clearScreen();
+    while (!signal.aborted) {
+      enter = new AbortController();
       const added = fixedSeed === undefined ? ["--seed", String(seed)] : [];
-      const change = sources.changes(signal);
-      if (await this.#play(withArguments(args, added), change)) {
-        const files = plural(sources.count, "file");
-        console.error(`\n${TEST.name}: watching ${files}. Ctrl-C ends this.`);
-      }
-      const [first, ...others] = await change;
-      if (first === undefined || signal.aborted) return;
-      const more = others.length > 0
-        ? ` and ${plural(others.length, "other file")}`
-        : "";
-      console.error(`\n──── ${harmless(shownPath(first))}${more} changed ────`);
+      const change = this.#sources.changes(enter.signal);
+      const results = await this.#play(withArguments(args, added), change);
+      if (results) this.#printEnd(results, stopReading !== undefined);
+      const files = await change;
+      if (signal.aborted) break;
+      this.#memory.addChanges(files);
+      const keepsSeed = files.length > 0 &&
+        this.#memory.facts.failed.length > 0;
+      if (!keepsSeed) seed = randomSeed();
+      if (ownsScreen) clearScreen();
+      else console.error("");
+      console.error(`──── ${reasonText(files, fixedSeed ?? seed)} ────`);
     }
+    stopReading?.();
   }
 
-  /** Runs one round, and cancels it when `cancellation` resolves. Returns whether it ran to its end. */
+  /** Runs one round, and cancels it when `cancellation` resolves. Returns its results if it ran to its end. */
   async #play(
     args: readonly string[],
     cancellation: Promise<unknown>,
-  ): Promise<boolean> {
+  ): Promise<StepResult[] | undefined> {
     const { file, args: start } = this.#self;
-    const round: Round = { journal: this.#journal, failed: [...this.#failed] };
+    const round: Round = { ...this.#memory.facts, journal: this.#journal };
     const startMs = Date.now();
     const child = spawn(file, [...start, "test", ...args], {
       stdio: ["pipe", "inherit", "inherit"],
@@ -112,35 +119,33 @@ class Watch {
     const timer = setTimeout(() => child.kill("SIGKILL"), CANCEL_MS);
     await exit;
     clearTimeout(timer);
-    this.#learn(eventsIn(this.#journal), startMs);
+    const events = eventsIn(this.#journal);
     rmSync(this.#journal, { force: true });
-    return isWhole;
+    for (const event of events) {
+      if (event.kind === "program") this.#sources.add(event.path, startMs);
+      if (event.kind === "folder") removeRunFolder(event.path);
+    }
+    this.#memory.learn(events, isWhole);
+    return isWhole ? events.filter((one) => one.kind === "result") : undefined;
   }
 
-  /** Notes a round's programs and failures, and removes the runs that are cancelled or superseded. */
-  #learn(events: readonly RoundEvent[], startMs: number): void {
-    const stored = new Set(this.#kept.values());
-    for (const event of events) {
-      switch (event.kind) {
-        case "program":
-          this.#sources.add(event.path, startMs);
-          break;
-        case "not-started":
-          this.#failed.add(event.name);
-          break;
-        case "began":
-          stored.add(event.path);
-          break;
-        case "ended":
-          if (event.path !== undefined) {
-            stored.add(event.path);
-            this.#kept.set(event.name, event.path);
-          }
-          if (event.hasFailed) this.#failed.add(event.name);
-          else this.#failed.delete(event.name);
-      }
-    }
-    for (const path of this.#kept.values()) stored.delete(path);
-    for (const path of stored) removeStored(path);
+  #printEnd(results: readonly StepResult[], hasKeyboard: boolean): void {
+    const paint = paintFor(process.stderr, process.env);
+    const files = plural(this.#sources.count, "file");
+    const keys = `${hasKeyboard ? "Enter runs again. " : ""}Ctrl-C ends this.`;
+    const status = paint(`${TEST.name}: watching ${files}. ${keys}`, "soft");
+    console.error(`${status}\n${lastLine(results, paint)}`);
   }
+}
+
+/** Says why a round starts. Without changed files, the user has pressed Enter. */
+function reasonText(
+  [first, ...others]: readonly string[],
+  seed: number,
+): string {
+  if (first === undefined) return `again, with seed ${seed}`;
+  const more = others.length > 0
+    ? ` and ${plural(others.length, "other file")}`
+    : "";
+  return `${shownPath(first)}${more} changed`;
 }

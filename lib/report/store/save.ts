@@ -1,13 +1,15 @@
 /** Writes the files of a test that has ended. */
 import {
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import { FILES_FOLDER } from "../../process/node_files.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { FoundLines } from "../evidence/told_run.ts";
@@ -60,7 +62,7 @@ export function textOf(
   return verdictText(storyOf(test, summary, found), style);
 }
 
-/** Writes the results, the history, the messages and the report. The directory already has the nodes' logs. */
+/** Writes the results, the history, the messages, the report and the nodes' files. The directory already has the nodes' logs. */
 export async function saveTest(
   directory: string,
   test: EndedTest,
@@ -72,6 +74,11 @@ export async function saveTest(
   // This encodes several times as fast as `writeFileSync` does in Deno.
   const page = new TextEncoder().encode(await pageOf(directory, test));
   writeFileSync(join(directory, "index.html"), page);
+  for (const [name, contents] of result.files?.kept ?? []) {
+    const path = join(directory, FILES_FOLDER, name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, contents);
+  }
 }
 
 /** Stores a test again, with the lines of the user's code. If that fails, the files stay as they were. */

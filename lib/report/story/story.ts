@@ -1,4 +1,6 @@
 /** Tells a failure in the terminal: its cause, its messages, the source, and the fix. */
+import { stripVTControlCharacters } from "node:util";
+import { problemsOf } from "../../diagnosis/analysis/problems.ts";
 import { type Note, noteText } from "../../diagnosis/words/note.ts";
 import { raceLines } from "../../diagnosis/words/thread_lines.ts";
 import type { TestOptions } from "../../runner/options.ts";
@@ -14,13 +16,17 @@ import type { Tone } from "../terminal/verdict_colour.ts";
 import type { Frame } from "../text/frame.ts";
 import { lineCaveats, lockCaveats } from "../text/place_lines.ts";
 import type { LogLine } from "../text/timeline.ts";
-import { eventsOf } from "./events.ts";
+import { eventsOf, type TimelineEvent } from "./events.ts";
+import { firstLines, shortTimeline } from "./fit.ts";
 import { sourceRows } from "./source_rows.ts";
-import { rowsOf, SCREEN, type Style, wrapped } from "./style.ts";
+import { rowsOf, SCREEN, sentenceRows, type Style } from "./style.ts";
 import { timelineRows } from "./timeline_rows.ts";
 
 /** Stands for `Details:` and the next step, if they are not known yet. */
 const USUAL_END = ["", ""];
+
+/** The share of a small screen that one part may take. It has room for a whole sentence. */
+const SHARE = { most: 0.4, leastRows: 4 };
 
 const WHOLE_RUN = "--verbose shows the whole run, with the nodes' logs.";
 const FIRST_RUN_RACE =
@@ -49,72 +55,139 @@ export function verdictText(story: Story, style: Style): string[] {
 
 /** Returns the lines after the opening. Blank lines separate their parts. */
 export function storyLines(story: Story, style: Style): string[] {
-  const { frame, options, startedMs, found } = story;
+  const { frame: { title, opening, isComplete }, found } = story;
   const { result, diagnosis } = toldRun(story);
-  const locks = lockCaveats(result, diagnosis, found?.lines);
-  if (frame.isComplete && !found) return locks;
-  const marks = codeMarksOf(result, diagnosis, found?.lines);
-  const { details, before, after } = frame.isComplete
-    ? { details: [], before: [], after: [] }
-    : partsOf(story, style);
-  const repeat = repeatSentences(story, options)
-    .flatMap((text) => sentenceRows(text, style));
-  const uncaught = uncaughtNotes(toldRun(story))
-    .flatMap((note) => noteRows(note, style));
-  const remarks = [
-    ...locks,
-    ...found ? lineCaveats(found.lines, marks) : [],
-    ...frame.isComplete ? [] : remarksOf(story, style),
-  ].flatMap((text) => sentenceRows(text, style));
+  if (isComplete && !found) return lockCaveats(result, diagnosis, undefined);
+  const parts = partsOf(story, style);
+  const { repeat, details, cause, facts, uncaught, advice, extras } = parts;
+  const timeline = [
+    ...title && !isComplete ? [title] : [],
+    ...timelineRows(parts.events, style),
+  ];
   const withSource = (source: readonly string[]) => [
-    ...repeat.length > 0 ? ["", ...repeat] : [],
+    ...spaced([repeat]),
     ...details,
-    ...[...before, uncaught, source, ...after]
-      .flatMap((part) => part.length > 0 ? ["", ...part] : []),
+    ...spaced([cause, timeline, facts, uncaught, source, advice, extras]),
     "",
-    ...remarks,
+    ...parts.remarks,
   ];
   // The row of this empty source is left for the shell's prompt.
   const { below = USUAL_END } = style;
-  const used = rowsOf([...frame.opening, ...withSource([""]), ...below], style);
-  const program = { ...options, startedMs };
-  return withSource(sourceRows(marks, program, SCREEN.rows - used, style));
+  const used = rowsOf([...opening, ...withSource([""]), ...below], style);
+  return withSource(parts.source(SCREEN.rows - used));
 }
 
+/** Returns as much of those lines as fits some rows. The parts take their rows in the order of their importance. */
+export function storyWithin(
+  story: Story,
+  rows: number,
+  style: Style,
+): string[] {
+  if (story.frame.isComplete && !story.found) {
+    return [...firstLines(storyLines(story, style), rows, style)];
+  }
+  const parts = partsOf(story, style);
+  let left = rows;
+  const take = (lines: readonly string[], most = left) => {
+    const all = lines.flatMap((line) =>
+      rowsOf([line], style) > 1
+        ? sentenceRows(stripVTControlCharacters(line), style)
+        : line
+    );
+    const taken = firstLines(all, Math.min(most, left), style);
+    left -= rowsOf(taken, style);
+    return taken;
+  };
+  const share = Math.max(SHARE.leastRows, Math.floor(rows * SHARE.most));
+  const source = take(parts.source(share));
+  const cause = take(parts.cause, share);
+  const advice = take(parts.advice, share);
+  const uncaught = take(parts.uncaught, share);
+  const details = take(parts.details, share);
+  // In a run that was not shrunk, the messages have nothing to do with a data race.
+  const isRace = problemsOf(story.result)[0]?.kind === "data-race";
+  const repeat = take(parts.repeat);
+  const facts = take(parts.facts, share);
+  const timeline = isRace ? [] : take(shortTimeline(parts.events, left, style));
+  const all = [
+    repeat,
+    cause,
+    timeline,
+    facts,
+    uncaught,
+    source,
+    advice,
+    take(parts.remarks),
+  ];
+  const { length: blanks } = all.filter((part) => part.length > 0);
+  return [...details, ...blanks <= left ? spaced(all) : all.flat()];
+}
+
+/** Puts a blank line before each part. */
+function spaced(parts: readonly (readonly string[])[]): string[] {
+  return parts.flatMap((part) => part.length > 0 ? ["", ...part] : []);
+}
+
+/** The rows of a story, in their order. */
 interface Parts {
+  /** Says that the story is about a repeat of the run. */
+  repeat: string[];
   /** The lines that continue the first problem. */
   details: string[];
-  /** The parts before and after the source. */
-  before: (readonly string[])[];
-  after: (readonly string[])[];
+  cause: string[];
+  events: TimelineEvent[];
+  /** The notes without a label. */
+  facts: string[];
+  uncaught: string[];
+  source(room: number): string[];
+  advice: string[];
+  extras: string[];
+  remarks: string[];
 }
 
 function partsOf(story: Story, style: Style): Parts {
-  const { frame: { title, extras = [] }, found, logs } = story;
+  const {
+    frame: { isComplete, extras = [] },
+    found,
+    logs,
+    options,
+    startedMs,
+  } = story;
   const told = toldRun(story);
-  const { notes, cause, problems, details } = told.diagnosis;
+  const { result, diagnosis } = told;
+  const marks = codeMarksOf(result, diagnosis, found?.lines);
+  // A complete opening has the problems and the notes already.
+  const notes = isComplete ? [] : diagnosis.notes;
+  const details = style.isVerbose ? diagnosis.problems : diagnosis.details;
   const labelled = (...labels: Note["label"][]) =>
     labels.flatMap((wanted) => notes.filter(({ label }) => label === wanted))
       .flatMap((note) => noteRows(note, style));
-  // A repeat keeps no logs.
-  const timeline = timelineRows(
-    eventsOf(told, found?.other ? [] : logs),
-    style,
-  );
+  const sentences = (texts: readonly string[]) =>
+    texts.flatMap((text) => sentenceRows(text, style));
   return {
-    details: (style.isVerbose ? problems : details).map((line) => `  ${line}`),
-    before: [
-      labelled(cause ? "Cause" : "Seen"),
-      title ? [title, ...timeline] : timeline,
-      labelled(undefined),
-    ],
-    after: [
-      // Beside a proven cause, a fact is only a side note.
-      labelled("Fix", ...cause ? ["Seen" as const] : [], "Hint", "Also"),
-      style.isVerbose && extras.length > 0
-        ? [...found?.other ? ["In the first run:"] : [], ...extras]
-        : [],
-    ],
+    repeat: sentences(repeatSentences(story, options)),
+    details: isComplete ? [] : details.map((line) => `  ${line}`),
+    cause: labelled(diagnosis.cause ? "Cause" : "Seen"),
+    // A repeat keeps no logs.
+    events: isComplete ? [] : eventsOf(told, found?.other ? [] : logs),
+    facts: labelled(undefined),
+    uncaught: uncaughtNotes(told).flatMap((note) => noteRows(note, style)),
+    source: (room) => sourceRows(marks, { ...options, startedMs }, room, style),
+    // Beside a proven cause, a fact is only a side note.
+    advice: labelled(
+      "Fix",
+      ...diagnosis.cause ? ["Seen" as const] : [],
+      "Hint",
+      "Also",
+    ),
+    extras: style.isVerbose && extras.length > 0
+      ? [...found?.other ? ["In the first run:"] : [], ...extras]
+      : [],
+    remarks: sentences([
+      ...lockCaveats(result, diagnosis, found?.lines),
+      ...found ? lineCaveats(found.lines, marks) : [],
+      ...isComplete ? [] : remarksOf(story, style),
+    ]),
   };
 }
 
@@ -133,14 +206,6 @@ function noteRows(note: Note, style: Style): string[] {
     ...rows.map((row) => `  ${row}`),
     ...evidence,
   ];
-}
-
-function sentenceRows(text: string, { columns }: Style): string[] {
-  if (columns === undefined) return [text];
-  const [first, ...rest] = wrapped(text, columns);
-  if (rest.length === 0) return [first!];
-  const more = wrapped(text.slice(first!.length).trimStart(), columns - 2);
-  return [first!, ...more.map((row) => `  ${row}`)];
 }
 
 /** Returns the facts about the run as a whole. */

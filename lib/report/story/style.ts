@@ -41,6 +41,21 @@ export function wrapped(text: string, width: number): string[] {
   return [...rows, rest];
 }
 
+/** Wraps a sentence at the width of the terminal, and indents its further rows. */
+export function sentenceRows(
+  text: string,
+  { columns }: Pick<Style, "columns">,
+): string[] {
+  if (columns === undefined) return [text];
+  const [first = "", ...rest] = wrapped(text, columns);
+  if (rest.length === 0) return [first];
+  const more = wrapped(
+    text.slice(first.length).trimStart(),
+    Math.max(1, columns - 2),
+  );
+  return [first, ...more.map((row) => `  ${row}`)];
+}
+
 /** Counts the rows that some lines take on the screen. */
 export function rowsOf(lines: readonly string[], style: Style): number {
   const { columns = SCREEN.columns } = style;

@@ -1,7 +1,13 @@
 /** The result of `gyre test`, `gyre sim` or `gyre leaks` for one program. */
 import { basename, join } from "node:path";
 import type { NodeError } from "../../diagnosis/analysis/node_error.ts";
+import {
+  FILE_LIMITS,
+  FILES_FOLDER,
+  type NodeFiles,
+} from "../../process/node_files.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { plural } from "../../util/plural.ts";
 import { quoted } from "../../util/shell.ts";
 
 /** An outcome of a run, or the reason why it had none. "refused" means that an argument proved wrong. */
@@ -22,6 +28,12 @@ export interface CommandResult {
   headline?: number;
   /** The line of a pass that names its limits. */
   unchecked?: string | undefined;
+  /** The kinds of bugs that a search which passed could not find. */
+  blindSpots?: readonly string[] | undefined;
+  /** A key that failures share if they have the same cause, or else the same symptom. */
+  failureKind?: string | undefined;
+  /** The files of the nodes, which are stored with the run. */
+  files?: NodeFiles | undefined;
   /** The output of `--json`. It is missing if an error came before the verdict. */
   json?: object;
   /** The directory of the stored run, as the user should see it. */
@@ -97,15 +109,43 @@ export function leadLines(
   ].slice(0, isVerbose ? undefined : 1);
 }
 
-/** Returns the line that names the report and the way to repeat the run, if there is a run. */
+/** Returns the lines that name the nodes' files, the report and the way to repeat the run, if there is a run. */
 export function detailsLines(
-  { directory, repeat }: Pick<CommandResult, "directory" | "repeat">,
+  result: Pick<CommandResult, "directory" | "repeat" | "files">,
 ): string[] {
+  const { directory, repeat } = result;
   const parts = [
     ...directory ? [`Details: ${join(directory, "index.html")}`] : [],
     ...repeat ? [`Repeat: ${repeat}`] : [],
   ];
-  return parts.length > 0 ? [parts.join("    ")] : [];
+  return parts.length > 0 ? [...filesLines(result), parts.join("    ")] : [];
+}
+
+/** Says what has become of the files that the nodes wrote. */
+export function filesLines(
+  { directory, files }: Pick<CommandResult, "directory" | "files">,
+): string[] {
+  if (!directory || !files) return [];
+  const { kept: { size }, dropped } = files;
+  const limits = `${FILE_LIMITS.files} readable files and ${
+    FILE_LIMITS.bytes / 1e6
+  } MB`;
+  return [
+    ...size > 0
+      ? [
+        `Kept ${plural(size, "file")} of the nodes in ${
+          join(directory, FILES_FOLDER)
+        }`,
+      ]
+      : [],
+    ...dropped > 0
+      ? [
+        `Deleted ${
+          plural(dropped, "file")
+        } of the nodes: a run keeps up to ${limits}.`,
+      ]
+      : [],
+  ];
 }
 
 /**

@@ -11,6 +11,7 @@ import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../util/listed.ts";
 import { plural } from "../../util/plural.ts";
 import { thousands } from "../../util/thousands.ts";
+import { blindSpotLine } from "./blind_spots.ts";
 import type { Frame } from "./frame.ts";
 import { NOT_CHECKED } from "../terminal/command_result.ts";
 import { limitLines } from "./limits_table.ts";
@@ -34,15 +35,20 @@ const PARTIAL_LATENCIES =
  * Returns the words of a test's verdict, without the story of a failure.
  *
  * @param last The previous run of the challenge.
+ * @param blindSpots The kinds of bugs that virtual time may have hidden.
  */
 export function verdictFrame(
   summary: Diagnosed,
   nodeIds: readonly string[],
   last?: Pick<Summary, "limits" | "traffic">,
+  blindSpots: readonly string[] = [],
 ): Frame {
   const headline = headlineOf(summary, nodeIds);
   if (summary.verdict === "valid") {
-    return { opening: validLines(summary, headline, last), isComplete: true };
+    return {
+      opening: validLines(summary, headline, last, blindSpots),
+      isComplete: true,
+    };
   }
   const { failure } = summary;
   return {
@@ -57,6 +63,7 @@ function validLines(
   summary: Diagnosed,
   headline: string,
   last: Pick<Summary, "limits" | "traffic"> | undefined,
+  blindSpots: readonly string[],
 ): string[] {
   const { limits, figures, gap, traffic, challenge, diagnosis } = summary;
   const cost = costOf(summary);
@@ -79,7 +86,7 @@ function validLines(
       ...table,
       ...errorLines(summary.errorReplies),
       ...notes,
-      ...uncheckedLines(summary),
+      ...uncheckedLines(summary, blindSpots),
       ...end,
     ];
   }
@@ -178,11 +185,16 @@ export function lateLines({ late }: Summary): string[] {
 }
 
 /**
- * Returns the "Not checked" line for a workload with requirements that can't be
- * verified from messages.
+ * Returns the "Not checked" line of a pass. A workload with requirements that
+ * can't be verified from messages has its own, which includes races.
  */
-export function uncheckedLines({ diagnosis, workload }: Diagnosed): string[] {
-  if (diagnosis.unchecked.length === 0) return [];
+export function uncheckedLines(
+  { diagnosis, workload }: Diagnosed,
+  blindSpots: readonly string[],
+): string[] {
+  if (diagnosis.unchecked.length === 0) {
+    return blindSpots.length > 0 ? [blindSpotLine(blindSpots)] : [];
+  }
   const all = [
     ...diagnosis.unchecked,
     `races between threads (use gyre sim -w ${workload})`,

@@ -1,7 +1,7 @@
 /** The worker of `gyre sim --bin`: plays runs, one after the other. */
 import { LockExperiment } from "../../process/lock_experiment.ts";
-import { MachineError } from "../../process/machine.ts";
 import { openMachine } from "../../process/open_machine.ts";
+import { unexpectedText } from "../../report/terminal/unexpected_error.ts";
 import { playRun } from "./play_run.ts";
 import type { Answer } from "../watched_worker.ts";
 import { joinParent } from "../../process/worker_thread.ts";
@@ -20,8 +20,7 @@ const say = joinParent<Task, Answer>(async (task) => {
     const played = await playRun(run, demands, machine, showLife, stallMs);
     say({ done: packed({ ...played, record: experiment?.record }) });
   } catch (error) {
-    const { message, stack = message } = error as Error;
-    say({ error: error instanceof MachineError ? message : stack });
+    say({ error: unexpectedText(error) });
   }
 });
 

@@ -1,0 +1,71 @@
+/** The facts that a watch keeps from one round to the next. */
+import { removeStored } from "../../report/store/store.ts";
+import type { Round, RoundEvent, StepResult } from "./round.ts";
+
+/** A round gets this many changed files and notes at most, because a variable must be short. */
+const MAX_ENTRIES = 100;
+
+export class Memory {
+  /** By challenge: whether its latest test passed. */
+  readonly #tests = new Map<string, boolean>();
+  /** The challenges whose latest search found a failure. */
+  readonly #findings = new Set<string>();
+  /** The latest complete run of each name that this watch has stored. */
+  readonly #kept = new Map<string, string>();
+  readonly #changed = new Set<string>();
+  readonly #said = new Set<string>();
+
+  get facts(): Omit<Round, "journal"> {
+    const names = [...new Set([...this.#tests.keys(), ...this.#findings])];
+    const passed = names.filter((name) =>
+      this.#tests.get(name) && !this.#findings.has(name)
+    );
+    return {
+      passed,
+      failed: names.filter((name) => !passed.includes(name)),
+      changed: [...this.#changed].slice(-MAX_ENTRIES),
+      said: [...this.#said].slice(-MAX_ENTRIES),
+    };
+  }
+
+  addChanges(files: readonly string[]): void {
+    for (const file of files) this.#changed.add(file);
+  }
+
+  /**
+   * Notes a round's events, and removes the runs that are cancelled or superseded.
+   *
+   * @param isWhole Whether the round ran to its end. Otherwise, the user may not have read its notes.
+   */
+  learn(events: readonly RoundEvent[], isWhole: boolean): void {
+    if (isWhole) this.#changed.clear();
+    const stored = new Set(this.#kept.values());
+    for (const event of events) {
+      switch (event.kind) {
+        case "began":
+          stored.add(event.path);
+          break;
+        case "stored":
+          this.#kept.delete(event.name);
+          if (event.path === undefined) break;
+          stored.add(event.path);
+          this.#kept.set(event.name, event.path);
+          break;
+        case "said":
+          if (isWhole) this.#said.add(event.text);
+          break;
+        case "result":
+          this.#noteResult(event);
+      }
+    }
+    for (const path of this.#kept.values()) stored.delete(path);
+    for (const path of stored) removeStored(path);
+  }
+
+  #noteResult({ step, name, outcome }: StepResult): void {
+    if (outcome === "not-run") return;
+    if (step === "test") this.#tests.set(name, outcome === "passed");
+    else if (outcome === "failed") this.#findings.add(name);
+    else this.#findings.delete(name);
+  }
+}

@@ -1,0 +1,71 @@
+/** The terminal of a watch, and the rows that each part of a round may take. */
+import process from "node:process";
+import { format } from "node:util";
+
+interface Screen {
+  columns: number;
+  rows: number;
+}
+
+/** The rows of a round's two last lines, and of the cursor. */
+const END_ROWS = 3;
+/** A verdict gets this many rows, even above a long table. */
+const LEAST_ROWS = 12;
+/** The rows that a finding of the search leaves for the verdict of the test. */
+export const VERDICT_ROWS = 3;
+
+/** Returns the size of the terminal, if all output goes to one that can be cleared. */
+export function screenOf(): Screen | undefined {
+  const { stdout, stderr, env } = process;
+  if (!stdout.isTTY || !stderr.isTTY || env["TERM"] === "dumb") {
+    return undefined;
+  }
+  return { columns: stdout.columns || 80, rows: stdout.rows || 24 };
+}
+
+/** Returns the rows that a verdict may take, or `undefined` in a file or a pipe. */
+export function rowsForVerdict(tableRows: number): number | undefined {
+  const screen = screenOf();
+  return screen && Math.max(LEAST_ROWS, screen.rows - END_ROWS - tableRows);
+}
+
+/** Clears the screen, but not the terminal's scrollback. */
+export function clearScreen(): void {
+  process.stderr.write("\x1b[H\x1b[2J");
+}
+
+/**
+ * Makes the console break long lines at spaces.
+ *
+ * @param gyre The start of the commands that lines may end with.
+ */
+export function wrapConsole(gyre: string): void {
+  for (const name of ["log", "error"] as const) {
+    const print = console[name];
+    console[name] = (...values: unknown[]) => {
+      const columns = screenOf()?.columns ?? Infinity;
+      const lines = format(...values).split("\n");
+      print(lines.flatMap((line) => wordRows(line, columns, gyre)).join("\n"));
+    };
+  }
+}
+
+/** Paths, commands and indented lines stay whole, so that the user can open or copy them. Coloured lines are laid out already. */
+export function wordRows(
+  line: string,
+  columns: number,
+  gyre: string,
+): string[] {
+  if (/^\s/.test(line) || line.includes("\x1b")) return [line];
+  const colon = line.indexOf(`: ${gyre} `);
+  const words = colon === -1
+    ? line.split(" ")
+    : [...line.slice(0, colon + 1).split(" "), line.slice(colon + 2)];
+  const rows = words.splice(0, 1);
+  for (const word of words) {
+    const longer = `${rows.at(-1)} ${word}`;
+    if (longer.length <= columns) rows[rows.length - 1] = longer;
+    else rows.push(`  ${word}`);
+  }
+  return rows;
+}

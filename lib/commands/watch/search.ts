@@ -1,0 +1,100 @@
+/** The short search before each test of a watch. It finds many mistakes sooner, and races that virtual time hides. */
+import {
+  type Arguments,
+  parseFlags,
+  UsageError,
+} from "../../util/command_line.ts";
+import { requestOf, withArguments } from "../challenges/arguments.ts";
+import { attempt } from "../challenges/attempt.ts";
+import type {
+  Output,
+  Searched,
+  Task,
+  Workshop,
+} from "../challenges/command.ts";
+import { printVerdict, withContext } from "../challenges/print_verdict.ts";
+import { type SimCommand, simCommand, type SimOptions } from "../sim.ts";
+import { SIM } from "../sim/flags.ts";
+import type { GradedTest } from "../test_run.ts";
+import { outcomeOf, record, recordResult } from "./round.ts";
+import { VERDICT_ROWS } from "./screen.ts";
+
+/** Four seeds in a row include each style of run. */
+const FLAGS: readonly string[] = ["--seeds", "4", "--shrink-seconds", "0"];
+/** No further seed starts after this time, so that a slow program gets its test, in ms. */
+const MAX_MS = 10_000;
+
+/**
+ * Searches, and prints a finding. In real time, there is no search, because it would take as long as the test.
+ */
+export async function searchBriefly(
+  task: Task<GradedTest>,
+  workshop: Workshop,
+  output: Output,
+): Promise<Searched<GradedTest>> {
+  const { test, samples, round } = task.options;
+  const { name = "" } = task;
+  if (samples || !test.pace || output.isJson) return { task };
+  const command = simCommand(`${workshop.gyre} sim`, workshop.gyre);
+  const search = await prepare(command, task.options, workshop);
+  if (search === undefined) return { task };
+  const result = await withContext(
+    search,
+    (context) =>
+      attempt(command, search, {
+        ...context,
+        isRow: true, // the test replaces store/latest
+        progress: (text) =>
+          context.progress(`Short search of ${name}: ${text}`),
+      }),
+  );
+  record(round, {
+    kind: "stored",
+    name: `search of ${name}`,
+    path: result.directory,
+  });
+  recordResult(round, "search", name, result);
+  const { grade, summary, blindSpots = [] } = result;
+  const isFinding = outcomeOf(result) === "failed";
+  // Without a verdict, the test will probably have the same problem, and explain it.
+  const shown = isFinding ? result : { grade, summary, lines: [summary] };
+  if (isFinding || !output.isRow) {
+    await printVerdict(command, search, shown, {
+      ...output,
+      rows: output.rows && output.rows - VERDICT_ROWS,
+      label: `Short search of ${name}`,
+    });
+  }
+  if (!isFinding && grade !== "valid") return { task };
+  return {
+    task: { ...task, options: { ...task.options, blindSpots } },
+    finding: isFinding ? result : undefined,
+  };
+}
+
+async function prepare(
+  command: SimCommand,
+  { sim, test: { seed, date } }: GradedTest,
+  workshop: Workshop,
+): Promise<Task<SimOptions> | undefined> {
+  const args = withArguments(sim, [
+    ...FLAGS,
+    "--seed",
+    String(seed),
+    ...date ? ["--date", date] : [],
+  ]);
+  try {
+    const parsed = parseFlags(SIM, args) as Arguments<typeof SIM.flags>;
+    // The test has given the same warnings.
+    const task = await command.prepare(requestOf(parsed, args), {
+      ...workshop,
+      warn() {},
+    });
+    task.options.plan.maxMs = MAX_MS;
+    return task;
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    workshop.warn(`the short search can't run: ${error.message}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,114 @@
+/** A watch on a terminal, with learners' mistakes. It needs Linux, Go and Rust. */
+import { deepEqual, doesNotMatch, match, notEqual } from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { inFolder } from "./folder.ts";
+import { ECHO, gyreIn } from "./repository.ts";
+import {
+  LAST_LINE,
+  save,
+  startWatch,
+  watchOnTerminal,
+} from "./running_watch.ts";
+
+const MAIN = "6b/main.go";
+const RACY = Deno.readTextFileSync(
+  new URL("missing_mutex.go", import.meta.url),
+);
+const CORRECT = RACY.replace("go handle(m)", "handle(m)");
+const PROJECT = { "go.mod": "module txn\n\ngo 1.19\n", [MAIN]: RACY };
+const WATCH = "--watch --time-limit 0.5";
+
+/** Each source, and a part of its screen. */
+const MISTAKES: [string, RegExp][] = [
+  [
+    CORRECT.replace('"txn_ok", "in_reply_to"', '"txn_ok", "reply_to"'),
+    /^Fix: /m,
+  ],
+  [
+    CORRECT.replace("store[op[1].(float64)] =", "store[op[3].(float64)] ="),
+    /^ {2}6b\/main.go:\d+[^]*> \d+ \|.*op\[3\]/m,
+  ],
+];
+
+for (const size of [{ columns: 80, rows: 24 }, { columns: 100, rows: 30 }]) {
+  Deno.test(`both verdicts and the lines stay on a screen of ${size.columns} × ${size.rows}`, () =>
+    inFolder(PROJECT, async (cwd) => {
+      await using watch = watchOnTerminal(
+        cwd,
+        `test 6b ${WATCH} --seed 1`,
+        size,
+      );
+      match(
+        await watch.screen(),
+        /^Short search of 6b: .*data race at\s+6b\/main.go[^]*← Data race[^]*^Challenge 6b[^]*search: failed\. Test: passed\.\n$/m,
+      );
+      for (const [source, part] of MISTAKES) {
+        save(join(cwd, MAIN), source);
+        const screen = await watch.screen();
+        match(
+          screen,
+          /^Short search of 6b: Seed 1 fails[^]*^Challenge 6b.*failed/m,
+        );
+        match(screen, part);
+      }
+      save(join(cwd, MAIN), `${CORRECT}\nfunc f() { x := 1 }\n`);
+      match(await watch.screen(), /^6b\/main.go:\d+:\d+: [^]*Test: not run/m);
+    }));
+}
+
+Deno.test("a save keeps the seed of a failure, and Enter changes it", () =>
+  inFolder({ ...PROJECT, [MAIN]: MISTAKES[1]![0] }, async (cwd) => {
+    await using watch = watchOnTerminal(cwd, `test 6b ${WATCH}`);
+    const nextSeed = async () => /Seed \d+/.exec(await watch.screen())![0];
+    const first = await nextSeed();
+    save(join(cwd, "other.go"), "package other");
+    deepEqual(await nextSeed(), first);
+    await watch.type("\n");
+    notEqual(await nextSeed(), first);
+  }));
+
+Deno.test("a finding fails its row, and a changed row runs before it", () =>
+  inFolder({ ...PROJECT, "6a/main.go": CORRECT }, async (cwd) => {
+    await using watch = startWatch(cwd, `test 6b 6a ${WATCH} --seed 1`);
+    match(
+      await watch.until(LAST_LINE),
+      /^6b .*failed the short search[^]*search: 1 failed\. Test: 2 passed/m,
+    );
+    save(join(cwd, "6a/main.go"), `${CORRECT}\n`);
+    doesNotMatch(await watch.until(/Challenge 6a.*passed/), /6b/);
+    match(await watch.until(LAST_LINE), /search: 1 failed, 1 passed\./);
+  }));
+
+Deno.test("a closed terminal leaves no temporary folder", () =>
+  inFolder(
+    { "deno.json": "{}", "echo.js": ECHO, "tmp/empty": "" },
+    async (cwd) => {
+      const TMPDIR = join(cwd, "tmp");
+      await using watch = watchOnTerminal(
+        cwd,
+        "test 1 --watch --time-limit 86400",
+        undefined,
+        { TMPDIR },
+      );
+      await watch.until(/of 86400 s/);
+      using changes = Deno.watchFs(TMPDIR, { recursive: false });
+      const patience = setTimeout(() => changes.close(), 30_000);
+      watch.kill();
+      for await (const _ of changes) {
+        if (readdirSync(TMPDIR).length === 1) break;
+      }
+      clearTimeout(patience);
+      deepEqual(readdirSync(TMPDIR), ["empty"]);
+    },
+  ));
+
+Deno.test("Rust's errors have paths from the working directory, also in a workspace", () =>
+  inFolder({
+    "rust/Cargo.toml": '[workspace]\nmembers = ["echo"]\n',
+    "rust/echo/Cargo.toml": '[package]\nname = "echo"\nversion = "0.1.0"\n',
+    "rust/echo/src/main.rs": "fn main() { missing(); }\n",
+  }, async (cwd) => {
+    const { stderr } = await gyreIn(cwd, "test 1 --bin rust/echo");
+    match(stderr, /--> rust\/echo\/src\/main.rs:1:13/);
+  }));

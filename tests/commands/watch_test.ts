@@ -1,0 +1,64 @@
+/** The order of a watch's rows, and the layout of its screen. */
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { resolve } from "node:path";
+import { orderOf } from "../../lib/commands/watch/order.ts";
+import { wordRows } from "../../lib/commands/watch/screen.ts";
+import { firstLines, shortTimeline } from "../../lib/report/story/fit.ts";
+import { BRIEF, rowsOf } from "../../lib/report/story/style.ts";
+
+const STYLE = { ...BRIEF, columns: 80 };
+
+Deno.test("watch: changed rows come first, and then those that failed", () => {
+  const rows = [
+    { id: "1", program: "/r/echo.py" },
+    { id: "2", program: "/r/cmd/ids" },
+    { id: "4", program: "/r/cmd/counter" },
+  ];
+  const idsAfter = (...files: string[]) => {
+    const changed = files.map((file) => resolve("/r", file));
+    const { first, ordered, searched } = orderOf(rows, {
+      changed,
+      failed: ["2"],
+      passed: ["1", "4"],
+    });
+    assertEquals(first, ordered[0]);
+    return [ordered, searched].map((some) => some.map(({ id }) => id).join());
+  };
+  assertEquals(idsAfter("cmd/counter/main.go"), ["4,2,1", "4,2"]);
+  assertEquals(idsAfter("echo.py"), ["1,2,4", "1,2"]);
+  assertEquals(idsAfter("common/node.go"), ["2,1,4", "2,1,4"]);
+  assertEquals(idsAfter(), ["2,1,4", "2,1,4"]);
+});
+
+Deno.test("watch: wrapping breaks no word and no command", () => {
+  const word = fc.integer({ min: 1, max: 50 }).map((n) => "x".repeat(n));
+  const command = `gyre show ${"a b ".repeat(20)}c`;
+  fc.assert(fc.property(fc.array(word, { minLength: 1 }), (words) => {
+    const line = `${words.join(" ")}: ${command}`;
+    const rows = wordRows(line, 40, "gyre");
+    assertEquals(rows.map((row) => row.trim()).join(" "), line);
+    assertEquals(rows.pop(), `  ${command}`);
+    assert(rows.every((row) => row.length <= 40 || !row.trim().includes(" ")));
+  }));
+});
+
+Deno.test("watch: shortened parts fit their rows, and a timeline keeps the blamed event", () => {
+  const texts = fc.array(fc.nat(200).map((n) => "x".repeat(n)), {
+    maxLength: 30,
+    size: "max",
+  });
+  fc.assert(fc.property(texts, fc.nat(20), fc.nat(30), (lines, rows, at) => {
+    assert(rowsOf(firstLines(lines, rows, STYLE), STYLE) <= rows);
+    const events = lines.toSpliced(at, 0, "blamed").map((text, i) => ({
+      atMs: i,
+      order: i,
+      ends: "n0 → n1",
+      text,
+      isBlamed: text === "blamed",
+    }));
+    const timeline = shortTimeline(events, rows, STYLE);
+    assert(rowsOf(timeline, STYLE) <= rows);
+    assert(rows < 2 || timeline.join().includes("blamed"));
+  }));
+});
