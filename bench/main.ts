@@ -52,6 +52,10 @@ const SUITES: Record<string, [string, () => Promise<{ default: Suite }>]> = {
     "the time until an early failure and its lines; needs Python",
     () => import("./early_failures.ts"),
   ],
+  watch: [
+    "the time from a save to the results of a watch; needs Go",
+    () => import("./watch.ts"),
+  ],
   leaks: [
     "gyre leaks on correct nodes; needs Go, Rust and Python",
     () => import("./leaks.ts"),
