@@ -66,6 +66,18 @@ export async function beyondChallenge(
   ];
 }
 
+/** Returns a line if a run has more clients than its challenge. It plays no further run. */
+export function crowdLines(
+  { result }: Played,
+  { clientsPerNode }: SearchedChallenge,
+): string[] {
+  const clients = mostAtOnce(result.history);
+  if (clients <= clientsPerNode || hasOnlyRaces(result)) return [];
+  return [
+    `This run has ${clients} clients on one node. The test has ${clientsPerNode} per node.`,
+  ];
+}
+
 /** Returns the largest number of clients that wait for one node at the same time. */
 function mostAtOnce(history: readonly HistoryEntry[]): number {
   const entries = history.filter(({ final }) => !final);

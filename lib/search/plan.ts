@@ -12,6 +12,8 @@ export interface SearchPlan extends SeedPlan {
   forNative?: string | undefined;
   /** Whether `--real-time` is the next step if there is no verdict. */
   offersRealTime?: boolean;
+  /** Whether a test follows, which may pass because it has fewer clients. */
+  precedesTest?: boolean;
   /** The grade if there is no verdict. */
   noVerdictGrade: Grade;
   /** Whether to print one line of JSON instead of text. */

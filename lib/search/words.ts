@@ -17,6 +17,7 @@ import {
 import type { TestResult } from "../runner/result.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
 import { plural } from "../util/plural.ts";
+import { crowdLines } from "./beyond_challenge.ts";
 import type { Played, RunProgress } from "./engine.ts";
 import { hasOnlyRaces } from "./judge.ts";
 import type { SearchPlan } from "./plan.ts";
@@ -152,6 +153,9 @@ export function failureFrame(
     : "";
   const title = small.cut === found.cut ? undefined : "Smallest failing run";
   const opening = [`Seed ${small.seed}${total} fails: ${diagnosis.headline}.`];
+  if (plan.precedesTest && plan.challenge) {
+    opening.push(...crowdLines(shown, plan.challenge));
+  }
   const remarks = failureRemarks(failure, seeds);
   if (small.hangs) {
     return { opening: [...opening, ...remarks], isComplete: true };

@@ -91,6 +91,7 @@ async function prepare(
       warn() {},
     });
     task.options.plan.maxMs = MAX_MS;
+    task.options.plan.precedesTest = true;
     return task;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
