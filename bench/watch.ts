@@ -1,5 +1,6 @@
 /** Measures the time from saving a solution of 5b until a watch shows its results. */
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { IDLE, save, startWatch } from "../tests/commands/running_watch.ts";
 import { mainOf } from "./commit.ts";
@@ -8,6 +9,9 @@ import type { Sample, Suite } from "./harness.ts";
 /** The last release without a short search. */
 const BASE = "674ccfe";
 const CHECKOUT = "this checkout";
+
+/** The time in which the user edits the file, in ms. */
+const EDIT_MS = 2000;
 
 const pathOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 const read = (name: string) =>
@@ -31,6 +35,7 @@ async function timesOf(
   const watch = startWatch(cwd, "test 5b --watch", {}, gyre);
   try {
     await watch.until(IDLE);
+    await sleep(EDIT_MS);
     const start = performance.now();
     save(join(cwd, "main.go"), source);
     const times: Sample = {};

@@ -26,7 +26,8 @@ import { type TestCommand, testCommandOf } from "./test_options.ts";
 import { type GradedTest, runTest } from "./test_run.ts";
 import { simArguments } from "./test_to_sim.ts";
 import { typedCommand } from "./typed_command.ts";
-import { joinRound, record, type Round } from "./watch/round.ts";
+import { joinRound } from "./watch/join.ts";
+import { record, type Round, ROUND_VARIABLE } from "./watch/round.ts";
 import { wrapConsole } from "./watch/screen.ts";
 import { programsAmong } from "./watch/sources.ts";
 import { watch } from "./watch/watch.ts";
@@ -55,9 +56,22 @@ export async function main(
   args: readonly string[],
   self: Self,
 ): Promise<number> {
+  if (process.env[ROUND_VARIABLE] === undefined) return testEach(args, self);
+  // Loading the search would slow the start of every other test.
+  const { searchBriefly } = await import("./watch/search.ts");
+  const round = await joinRound();
+  return round
+    ? testEach(round.args, self, { round, search: searchBriefly })
+    : 0;
+}
+
+function testEach(
+  args: readonly string[],
+  self: Self,
+  { round, search }: Pick<typeof TEST_COMMAND, "round" | "search"> = {},
+): Promise<number> {
   const gyre = typedCommand(self.typed, process);
   const closingLines = isNamedMaelstrom() ? maelstromLines : undefined;
-  const round = joinRound();
   if (round && !args.includes("--json")) wrapConsole(gyre);
   return eachChallenge<typeof TEST.flags, GradedTest>({
     ...TEST_COMMAND,
@@ -65,8 +79,7 @@ export async function main(
     gyre,
     closingLines,
     round,
-    // Loading the search would slow the start of every other test.
-    search: round && (await import("./watch/search.ts")).searchBriefly,
+    search,
     findsExercise: !isNamedMaelstrom(),
     prepare: (request, workshop) => prepare(request, workshop, round),
     watch: ({ values }, typed) => watch(self, values, typed),

@@ -2,9 +2,6 @@
 import { removeStored } from "../../report/store/store.ts";
 import type { Round, RoundEvent, StepResult } from "./round.ts";
 
-/** A round gets this many changed files and notes at most, because a variable must be short. */
-const MAX_ENTRIES = 100;
-
 export class Memory {
   /** By challenge: whether its latest test passed. */
   readonly #tests = new Map<string, boolean>();
@@ -15,7 +12,7 @@ export class Memory {
   readonly #changed = new Set<string>();
   readonly #said = new Set<string>();
 
-  get facts(): Omit<Round, "journal"> {
+  get facts(): Omit<Round, "args" | "journal"> {
     const names = [...new Set([...this.#tests.keys(), ...this.#findings])];
     const passed = names.filter((name) =>
       this.#tests.get(name) && !this.#findings.has(name)
@@ -23,8 +20,8 @@ export class Memory {
     return {
       passed,
       failed: names.filter((name) => !passed.includes(name)),
-      changed: [...this.#changed].slice(-MAX_ENTRIES),
-      said: [...this.#said].slice(-MAX_ENTRIES),
+      changed: [...this.#changed],
+      said: [...this.#said],
     };
   }
 

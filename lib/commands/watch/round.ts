@@ -3,20 +3,16 @@
  * own, so a watch can end it at any time, and inherits no state from it.
  */
 import { appendFileSync } from "node:fs";
-import process from "node:process";
 import { onRunFolder } from "../../process/run_folder.ts";
-import {
-  interruptAll,
-  onInterrupt,
-  outlastInterrupts,
-} from "../../process/system/interrupt.ts";
 import type { CommandResult } from "../../report/terminal/command_result.ts";
 import { textOf } from "../../runtimes/shared/folders.ts";
 
-/** The variable that passes a {@linkcode Round} to its process, as JSON. */
+/** This variable tells a process to read a {@linkcode Round} from stdin, as a line of JSON. */
 export const ROUND_VARIABLE = "GYRE_WATCH_ROUND";
 
 export interface Round {
+  /** The arguments of `gyre test`. */
+  args: readonly string[];
   /** The file to which the round appends its events. */
   journal: string;
   /** The challenges that failed their latest search or test, and those that passed. */
@@ -52,24 +48,6 @@ export type RoundEvent =
   | { kind: "stored"; name: string; path: string | undefined }
   | { kind: "said"; text: string }
   | StepResult;
-
-/** Returns the round that this process runs, if any. It is cancelled when its input ends. */
-export function joinRound(): Round | undefined {
-  const text = process.env[ROUND_VARIABLE];
-  if (text === undefined) return undefined;
-  // Nodes must get the same variables as without a watch, or a seed may give another run.
-  delete process.env[ROUND_VARIABLE];
-  const cancel = () => {
-    console.log = console.error = () => {};
-    interruptAll();
-  };
-  onInterrupt(cancel);
-  outlastInterrupts(); // the watch kills a round that takes too long
-  process.stdin.on("end", cancel).resume();
-  const round: Round = JSON.parse(text);
-  recordFolders(round);
-  return round;
-}
 
 /** Lets the watch remove this thread's temporary folders. A round that is killed can't do that. */
 export function recordFolders(round: Round | undefined): void {

@@ -1,6 +1,4 @@
 /** `gyre test --watch`: tests again after each change of the source. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
@@ -21,17 +19,10 @@ import { randomSeed } from "../test_options.ts";
 import { onEnter } from "./enter.ts";
 import { lastLine } from "./last_line.ts";
 import { Memory } from "./memory.ts";
-import {
-  eventsIn,
-  type Round,
-  ROUND_VARIABLE,
-  type StepResult,
-} from "./round.ts";
+import { eventsIn, type StepResult } from "./round.ts";
+import { RoundProcess } from "./round_process.ts";
 import { clearScreen, screenOf } from "./screen.ts";
 import { Sources } from "./sources.ts";
-
-/** A cancelled round gets this long to end its nodes, in ms. Then it is killed, and they end with it. */
-const CANCEL_MS = 2000;
 
 /**
  * Runs rounds until the user interrupts.
@@ -60,10 +51,12 @@ class Watch {
   readonly #journal: string;
   readonly #sources: Sources;
   readonly #memory = new Memory();
+  #next: RoundProcess;
 
   constructor(self: Self, journal: string, sources: Sources) {
     this.#sources = sources;
     this.#self = self;
+    this.#next = new RoundProcess(self);
     this.#journal = journal;
   }
 
@@ -84,6 +77,8 @@ class Watch {
       const added = fixedSeed === undefined ? ["--seed", String(seed)] : [];
       const change = this.#sources.changes(enter.signal);
       const results = await this.#play(withArguments(args, added), change);
+      if (signal.aborted) break;
+      this.#next = new RoundProcess(this.#self);
       if (results) this.#printEnd(results, stopReading !== undefined);
       const files = await change;
       if (signal.aborted) break;
@@ -96,6 +91,7 @@ class Watch {
       console.error(`──── ${reasonText(files, fixedSeed ?? seed)} ────`);
     }
     stopReading?.();
+    await this.#next.end();
   }
 
   /** Runs one round, and cancels it when `cancellation` resolves. Returns its results if it ran to its end. */
@@ -103,22 +99,9 @@ class Watch {
     args: readonly string[],
     cancellation: Promise<unknown>,
   ): Promise<StepResult[] | undefined> {
-    const { file, args: start } = this.#self;
-    const round: Round = { ...this.#memory.facts, journal: this.#journal };
+    const round = { ...this.#memory.facts, args, journal: this.#journal };
     const startMs = Date.now();
-    const child = spawn(file, [...start, "test", ...args], {
-      stdio: ["pipe", "inherit", "inherit"],
-      env: { ...process.env, [ROUND_VARIABLE]: JSON.stringify(round) },
-    });
-    const exit = once(child, "exit");
-    const isWhole = await Promise.race([
-      exit.then(() => true),
-      cancellation.then(() => false),
-    ]);
-    child.stdin.on("error", () => {}).end();
-    const timer = setTimeout(() => child.kill("SIGKILL"), CANCEL_MS);
-    await exit;
-    clearTimeout(timer);
+    const isWhole = await this.#next.play(round, cancellation);
     const events = eventsIn(this.#journal);
     rmSync(this.#journal, { force: true });
     for (const event of events) {
