@@ -117,7 +117,11 @@ export function choose(
   ) {
     requests.map(withClient).forEach(add);
   }
-  if (isShrunken && !isExplained) {
+  // A larger run has lost messages by chance. They explain no wrong output, and no data race.
+  const isLocal = result.faults.length > 0 ||
+    failure.problem.kind === "data-race";
+  const hasNoise = isLocal && requests.length > MAX_OPERATIONS;
+  if (isShrunken && !isExplained && !hasNoise) {
     const all = withoutSetUp(table.messages, table);
     add(all.flatMap(alone));
     const lost = all.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS);

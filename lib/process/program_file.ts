@@ -31,7 +31,7 @@ export function problemWithProgram(path: string): string | undefined {
   }
   if (stat === undefined) return `${path} does not exist`;
   if (stat.isDirectory()) {
-    return `${path} is a directory in which Gyre finds no program: name the program itself`;
+    return `${path} is a directory in which Gyre finds no program: write one there, or name the program itself`;
   }
   if (!stat.isFile()) return `${path} is not a regular file`;
   if (isWebAssembly(path)) return undefined;

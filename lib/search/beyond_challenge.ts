@@ -74,7 +74,7 @@ export function crowdLines(
   const clients = mostAtOnce(result.history);
   if (clients <= clientsPerNode || hasOnlyRaces(result)) return [];
   return [
-    `This run has ${clients} clients on one node. The test has ${clientsPerNode} per node.`,
+    `Here, a node serves up to ${clients} clients at once. In the test, it serves ${clientsPerNode}.`,
   ];
 }
 

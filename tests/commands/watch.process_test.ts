@@ -8,6 +8,7 @@ import { Sources } from "../../lib/commands/watch/sources.ts";
 import { lackOfNative } from "../../lib/process/native/open.ts";
 import { storeSizeLines } from "../../lib/report/store/size.ts";
 import { storedRuns } from "../../lib/report/store/store.ts";
+import { CROWDED } from "../../lib/search/programs/draw_run.ts";
 import { orElse } from "../../lib/util/or_else.ts";
 import { hasPermissions, test } from "../support/permissions.ts";
 import { inFolder } from "./folder.ts";
@@ -178,6 +179,7 @@ test({
       const text = await watch.until(IDLE);
       match(text, /so it runs in real time\.\nChallenge 1, echo: passed/);
       doesNotMatch(text, /--date/);
+      match(await watch.until(LAST_LINE), /search: without a verdict/);
     });
   },
 });
@@ -281,4 +283,23 @@ test({
       const { stdout } = await gyreIn(cwd, "test 1 --virtual-time");
       match(stdout, /passed.*\nNot checked: races.*use gyre sim/);
     }),
+});
+
+test({
+  name: "watch: a finding says if it has more clients than the test",
+  ignore: lacksVirtualTime,
+  fn: () =>
+    inFolder(
+      { "deno.json": "{}", "echo.js": nodeWith("{ echo: 0 }") },
+      async (cwd) => {
+        await using watch = startWatch(
+          cwd,
+          `test 1 --watch --seed ${CROWDED.firstSeed}`,
+        );
+        match(
+          await watch.until(/Details/),
+          /fails.*\n.*up to \d clients at once\. In the test, it serves 1/,
+        );
+      },
+    ),
 });

@@ -57,6 +57,24 @@ for (const size of [{ columns: 80, rows: 24 }, { columns: 100, rows: 30 }]) {
     }));
 }
 
+Deno.test("a finding doesn't blame the messages that a partition has lost by chance", () =>
+  inFolder(PROJECT, async (cwd) => {
+    for (
+      const source of [
+        RACY,
+        CORRECT.replace('"], "txn": txn', '"], "txns": txn'),
+      ]
+    ) {
+      save(join(cwd, MAIN), source);
+      const { stdout } = await gyreIn(
+        cwd,
+        "sim 6b --seed 1 --shrink-seconds 0",
+      );
+      match(stdout, /fails: .*(data race|malformed)[^]*1 fault/);
+      doesNotMatch(stdout, /← lost/);
+    }
+  }));
+
 Deno.test("a save keeps the seed of a failure, and Enter changes it", () =>
   inFolder({ ...PROJECT, [MAIN]: MISTAKES[1]![0] }, async (cwd) => {
     await using watch = watchOnTerminal(cwd, `test 6b ${WATCH}`);

@@ -3,6 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { resolve } from "node:path";
 import { orderOf } from "../../lib/commands/watch/order.ts";
+import { outcomeOf } from "../../lib/commands/watch/round.ts";
 import { wordRows } from "../../lib/commands/watch/screen.ts";
 import { firstLines, shortTimeline } from "../../lib/report/story/fit.ts";
 import { BRIEF, rowsOf } from "../../lib/report/story/style.ts";
@@ -61,4 +62,15 @@ Deno.test("watch: shortened parts fit their rows, and a timeline keeps the blame
     assert(rowsOf(timeline, STYLE) <= rows);
     assert(rows < 2 || timeline.join().includes("blamed"));
   }));
+});
+
+Deno.test("watch: a proven cause counts without a verdict, and an error of Gyre doesn't count", () => {
+  const result = { grade: "unknown", summary: "", lines: ["verdict"] } as const;
+  assertEquals(outcomeOf(result), "no-verdict");
+  assertEquals(outcomeOf({ ...result, failureKind: "a cause" }), "mistake");
+  assertEquals(outcomeOf({ ...result, grade: "failed" }), "failed");
+  assertEquals(
+    outcomeOf({ ...result, grade: "failed", lines: [] }),
+    "no-verdict",
+  );
 });

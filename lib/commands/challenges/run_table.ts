@@ -52,9 +52,8 @@ export async function runTable<T extends Flags, Options>(
     ? orderOf(rows.filter(({ result }) => !result), round)
     : {};
   // The user waits for this verdict and its lines, so no other build comes first.
-  for (
-    const [row, task] of await prepare(first && !output.isJson ? [first] : [])
-  ) {
+  const alone = first && !output.isJson ? [first] : [];
+  for (const [row, task] of await prepare(alone)) {
     Object.assign(row, await runAndPrint(command, task, workshop, output));
     row.isPrinted = true;
   }

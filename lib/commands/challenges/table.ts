@@ -254,13 +254,22 @@ function closingLines(
     id
   );
   return [
-    ...passed.flatMap(({ result }) => result.unchecked ?? []).slice(0, 1),
+    ...uncheckedLines(passed),
     ...others.length > 0
       ? [`For the details of ${listed(others)}: ${command}`]
       : passed.length > 0
       ? [`For the notes on the rows that passed: ${command}`]
       : [],
   ];
+}
+
+/** Says what the first pass did not check, and names its row if the others differ. */
+function uncheckedLines(passed: readonly EndedRow[]): string[] {
+  const first = passed.find(({ result }) => result.unchecked);
+  if (first === undefined) return [];
+  const { id, result: { unchecked = "" } } = first;
+  const isShared = passed.every(({ result }) => result.unchecked === unchecked);
+  return [isShared ? unchecked : `${id}: ${unchecked}`];
 }
 
 /** Failures come first, then rows without a verdict, and then passes. */

@@ -6,6 +6,7 @@ import type { Outcome, StepResult } from "./round.ts";
 /** The words and the colour of each outcome, from the worst to the best. */
 const OUTCOMES: readonly [Outcome, string, Grade][] = [
   ["failed", "failed", "invalid"],
+  ["mistake", "found a mistake", "invalid"],
   ["not-run", "not run", "unknown"],
   ["no-verdict", "without a verdict", "unknown"],
   ["doubtful", "passed with a warning", "unknown"],

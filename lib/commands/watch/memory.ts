@@ -1,6 +1,11 @@
 /** The facts that a watch keeps from one round to the next. */
 import { removeStored } from "../../report/store/store.ts";
-import type { Round, RoundEvent, StepResult } from "./round.ts";
+import {
+  isFinding,
+  type Round,
+  type RoundEvent,
+  type StepResult,
+} from "./round.ts";
 
 export class Memory {
   /** By challenge: whether its latest test passed. */
@@ -62,7 +67,7 @@ export class Memory {
   #noteResult({ step, name, outcome }: StepResult): void {
     if (outcome === "not-run") return;
     if (step === "test") this.#tests.set(name, outcome === "passed");
-    else if (outcome === "failed") this.#findings.add(name);
+    else if (isFinding(outcome)) this.#findings.add(name);
     else this.#findings.delete(name);
   }
 }

@@ -24,11 +24,12 @@ export interface Round {
   said: readonly string[];
 }
 
-/** A "doubtful" pass has a warning in its first line. */
+/** A "doubtful" pass has a warning in its first line. A "mistake" has a proven cause, but no verdict. */
 export type Outcome =
   | "passed"
   | "doubtful"
   | "no-verdict"
+  | "mistake"
   | "not-run"
   | "failed";
 
@@ -71,11 +72,16 @@ export function recordResult(
 
 /** An error of Gyre or of the system says nothing about the program. */
 export function outcomeOf(
-  { grade, shade = grade, lines }: CommandResult,
+  { grade, shade = grade, lines, failureKind }: CommandResult,
 ): Outcome {
   if (grade === "valid") return shade === "valid" ? "passed" : "doubtful";
+  if (grade === "unknown" && failureKind !== undefined) return "mistake";
   const hasFailed = grade === "invalid" || grade === "failed";
   return hasFailed && lines.length > 0 ? "failed" : "no-verdict";
+}
+
+export function isFinding(outcome: Outcome): boolean {
+  return outcome === "failed" || outcome === "mistake";
 }
 
 /** Returns the notes that no earlier round has printed. The caller must print them. */

@@ -16,7 +16,7 @@ import { printVerdict, withContext } from "../challenges/print_verdict.ts";
 import { type SimCommand, simCommand, type SimOptions } from "../sim.ts";
 import { SIM } from "../sim/flags.ts";
 import type { GradedTest } from "../test_run.ts";
-import { outcomeOf, record, recordResult } from "./round.ts";
+import { isFinding, outcomeOf, record, recordResult } from "./round.ts";
 import { VERDICT_ROWS } from "./screen.ts";
 
 /** Four seeds in a row include each style of run. */
@@ -24,9 +24,7 @@ const FLAGS: readonly string[] = ["--seeds", "4", "--shrink-seconds", "0"];
 /** No further seed starts after this time, so that a slow program gets its test, in ms. */
 const MAX_MS = 10_000;
 
-/**
- * Searches, and prints a finding. In real time, there is no search, because it would take as long as the test.
- */
+/** Searches, and prints a finding. In real time, there is no search, because it would take as long as the test. */
 export async function searchBriefly(
   task: Task<GradedTest>,
   workshop: Workshop,
@@ -54,21 +52,23 @@ export async function searchBriefly(
     path: result.directory,
   });
   recordResult(round, "search", name, result);
-  const { grade, summary, blindSpots = [] } = result;
-  const isFinding = outcomeOf(result) === "failed";
-  // Without a verdict, the test will probably have the same problem, and explain it.
-  const shown = isFinding ? result : { grade, summary, lines: [summary] };
-  if (isFinding || !output.isRow) {
+  const { grade, shade = grade, summary, error, blindSpots = [] } = result;
+  const hasFinding = isFinding(outcomeOf(result));
+  // Without a cause, the test will probably have the same problem, and explain it.
+  const shown = hasFinding
+    ? result
+    : { grade, shade, summary, lines: [summary], ...error && { error } };
+  if (hasFinding || !output.isRow) {
     await printVerdict(command, search, shown, {
       ...output,
       rows: output.rows && output.rows - VERDICT_ROWS,
       label: `Short search of ${name}`,
     });
   }
-  if (!isFinding && grade !== "valid") return { task };
+  if (!hasFinding && grade !== "valid") return { task };
   return {
     task: { ...task, options: { ...task.options, blindSpots } },
-    finding: isFinding ? result : undefined,
+    finding: hasFinding ? result : undefined,
   };
 }
 

@@ -20,7 +20,9 @@ export function progressText(
     ? `${count}, final reads in ${Math.ceil(recoveryLeftMs / 1000)} s`
     : nowMs > limitMs
     ? `${count}, waiting for the last replies`
-    : `${Math.floor(nowMs / 1000)} of ${limitMs / 1000} s, ${count}`;
+    : `${Math.floor(nowMs / 1000)} of ${
+      Math.round(limitMs) / 1000
+    } s, ${count}`;
   // Such a reply rarely stops a test, as enough others may be right. The user needn't wait, though.
   if (malformed) {
     return `${phase}, malformed reply to "${malformed.type}": ${malformed.detail}`;
