@@ -68,11 +68,16 @@ export async function beyondChallenge(
 
 /** Returns a line if a run has more clients than its challenge. It plays no further run. */
 export function crowdLines(
-  { result }: Played,
+  { result, options: { concurrency, nodeIds } }: Played,
   { clientsPerNode }: SearchedChallenge,
 ): string[] {
-  const clients = mostAtOnce(result.history);
-  if (clients <= clientsPerNode || hasOnlyRaces(result)) return [];
+  if (result.faults.length > 0 || hasOnlyRaces(result)) return [];
+  // An operation with an unknown outcome stays open, although its client goes on.
+  const clients = Math.min(
+    mostAtOnce(result.history),
+    Math.ceil(concurrency / nodeIds.length),
+  );
+  if (clients <= clientsPerNode) return [];
   return [
     `Here, a node serves up to ${clients} clients at once. In the test, it serves ${clientsPerNode}.`,
   ];
