@@ -120,7 +120,7 @@ export function choose(
   // A larger run has lost messages by chance. They explain no wrong output, and no data race.
   const isLocal = result.faults.length > 0 ||
     failure.problem.kind === "data-race";
-  const hasNoise = isLocal && requests.length > MAX_OPERATIONS;
+  const hasNoise = isShrunken && isLocal && requests.length > MAX_OPERATIONS;
   if (isShrunken && !isExplained && !hasNoise) {
     const all = withoutSetUp(table.messages, table);
     add(all.flatMap(alone));
@@ -130,7 +130,9 @@ export function choose(
       add([...withClient(entry), ...calls(entry)]);
     }
   }
-  if (chosen.size === 0) lastOf(blame, failure).map(alone).forEach(add);
+  if (chosen.size === 0 && !hasNoise) {
+    lastOf(blame, failure).map(alone).forEach(add);
+  }
   return chosen;
 }
 

@@ -13,7 +13,11 @@ import type {
   Workshop,
 } from "../challenges/command.ts";
 import { printVerdict, withContext } from "../challenges/print_verdict.ts";
-import { type SimCommand, simCommand, type SimOptions } from "../sim.ts";
+import {
+  type SimCommand,
+  simCommand,
+  type SimOptions,
+} from "../sim/command.ts";
 import { SIM } from "../sim/flags.ts";
 import type { GradedTest } from "../test_run.ts";
 import { isFinding, outcomeOf, record, recordResult } from "./round.ts";

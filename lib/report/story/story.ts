@@ -1,6 +1,5 @@
 /** Tells a failure in the terminal: its cause, its messages, the source, and the fix. */
 import { stripVTControlCharacters } from "node:util";
-import { problemsOf } from "../../diagnosis/analysis/problems.ts";
 import { type Note, noteText } from "../../diagnosis/words/note.ts";
 import { raceLines } from "../../diagnosis/words/thread_lines.ts";
 import type { TestOptions } from "../../runner/options.ts";
@@ -104,11 +103,9 @@ export function storyWithin(
   const advice = take(parts.advice, share);
   const uncaught = take(parts.uncaught, share);
   const details = take(parts.details, share);
-  // In a run that was not shrunk, the messages have nothing to do with a data race.
-  const isRace = problemsOf(story.result)[0]?.kind === "data-race";
   const repeat = take(parts.repeat);
   const facts = take(parts.facts, share);
-  const timeline = isRace ? [] : take(shortTimeline(parts.events, left, style));
+  const timeline = take(shortTimeline(parts.events, left, style));
   const all = [
     repeat,
     cause,

@@ -1,0 +1,193 @@
+/** Prepares and runs the search of one challenge, for `gyre sim` and for a watch. */
+import { resolve } from "node:path";
+import process from "node:process";
+import { diagnose } from "../../diagnosis/diagnose.ts";
+import {
+  type Invocation,
+  invocationOf,
+} from "../../report/pages/first_screen.ts";
+import { NodeEngine } from "../../search/nodes/engine.ts";
+import { prepareNode } from "../../search/nodes/prepare.ts";
+import type { Task as NodeTask } from "../../search/nodes/tasks.ts";
+import type { ScriptedRun } from "../../search/programs/draw_run.ts";
+import { playRun } from "../../search/programs/play_run.ts";
+import { holdsOf } from "../../search/real_time/runs.ts";
+import { type RunRecord, SHORT_GRADING } from "../../search/record.ts";
+import { Search, type SearchResult } from "../../search/search.ts";
+import { WorkerError } from "../../search/watched_worker.ts";
+import { realTimeLine } from "../../search/words.ts";
+import { Workers } from "../../search/workers.ts";
+import { UsageError, withTrait } from "../../util/command_line.ts";
+import { onAbort } from "../../util/on_abort.ts";
+import type {
+  ChallengeCommand,
+  RunContext,
+  TaskResult,
+} from "../challenges/command.ts";
+import { linesStep, type Repeater } from "../lines_step.ts";
+import { staleBuildOf } from "../program.ts";
+import { argumentsWith, needsBin, SIM, type SimRequest } from "./flags.ts";
+import { nodeSearchOf } from "./node_options.ts";
+import { forProgram, type Prepared } from "./program_search.ts";
+import { USUAL_PACE } from "../test_options.ts";
+
+/**
+ * Overrides for `argumentsWith` that remove flags such as `--seeds` from the
+ * command that repeats a single run.
+ */
+const NOT_REPEATED = Object.fromEntries(
+  withTrait(SIM.flags, "not-repeated").map((name) => [name, undefined]),
+);
+
+/** The time between progress lines if stderr is not a terminal, in ms. A quick search prints none. */
+const LOG_MS = 15_000;
+
+/** A search, and the command line that asked for it. */
+export interface SimOptions extends Prepared {
+  args: readonly string[];
+  invocation: Invocation;
+}
+
+export type SimCommand = ChallengeCommand<typeof SIM.flags, SimOptions>;
+
+/** @param program The shell command that starts a search. */
+export function simCommand(program: string, gyre?: string): SimCommand {
+  return {
+    line: SIM,
+    gyre,
+    needsBin,
+    async prepare(request, workshop) {
+      const { values } = request.parsed;
+      const invocation = invocationOf(
+        workshop.gyre,
+        values.bin ?? values.node,
+        values,
+      );
+      const prepared = request.parsed.given.includes("bin")
+        ? await forProgram(request, workshop)
+        : await forNodes(request);
+      return {
+        options: { ...prepared, args: request.args, invocation },
+        test: prepared.test,
+        staleBuild: values.node
+          ? staleBuildOf(resolve(values.node))
+          : undefined,
+        needs: "machine",
+        errorGrade: prepared.plan.noVerdictGrade,
+      };
+    },
+    run: (options, context) => search(options, program, context),
+  };
+}
+
+async function forNodes(request: SimRequest): Promise<Prepared> {
+  const { plan, settings } = await nodeSearchOf(request);
+  const stallSeconds = request.parsed.values["stall-seconds"];
+  const workers = new Workers<NodeTask>("search/nodes/worker", stallSeconds);
+  const start = async (_: RunContext, cleanUps: (() => void)[]) => {
+    const first = { ...settings.choices, seed: plan.firstSeed };
+    try {
+      const choices = await prepareNode(first, workers, cleanUps);
+      return new NodeEngine({ ...settings, choices }, workers);
+    } catch (error) {
+      return { refusal: `--node: ${(error as Error).message}` };
+    }
+  };
+  return { plan, workers, start };
+}
+
+async function search(
+  { plan, workers, start, forRaces, args, invocation }: SimOptions,
+  program: string,
+  context: RunContext,
+): Promise<TaskResult<SimOptions>> {
+  const { signal, isRow } = context;
+  const cleanUps = [() => workers.end(), onAbort(signal, () => workers.end())];
+  const commandWith = (flags: RunRecord["flags"], start = program) =>
+    `${start} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
+  try {
+    const engine = await start(context, cleanUps);
+    if ("refusal" in engine) {
+      const { refusal: error } = engine;
+      return { grade: "refused", summary: "can't start", lines: [], error };
+    }
+    if (plan.playsAll && plan.seeds > 1 && !plan.json) {
+      // The first seed is random, so say at once how to get the same ones again.
+      const seed = String(plan.firstSeed);
+      const seeds = plan.maxMs === Infinity && { seeds: String(plan.seeds) };
+      const again = argumentsWith(args, { seed, ...seeds });
+      console.log(`Seeds from ${seed}: ${program} ${again}`);
+    }
+    const search = new Search(plan, {
+      engine,
+      width: workers.size,
+      forRaces: forRaces && (() => forRaces(context)),
+      commandWith,
+      invocation,
+      signal,
+      progress: progressOf(context),
+      isRow,
+      directory: process.cwd(),
+    });
+    const result = await search.run();
+    const { record } = search;
+    if (record === undefined) return result;
+    const repeater = {
+      ...repeaterOf(record, result, commandWith(record.flags, "sim")),
+      observed: record.test.stored.diagnosis.needsLines && !signal.aborted
+        ? await engine.observe?.(record.run)
+        : undefined,
+    };
+    return {
+      ...result,
+      ...await linesStep(
+        result.json.run!.directory,
+        record.test,
+        repeater,
+        context,
+      ),
+    };
+  } catch (error) {
+    if (!(error instanceof WorkerError)) throw error;
+    if (error.kind === "usage") throw new UsageError(error.message);
+    if (error.kind === "stalled" && plan.offersRealTime) {
+      error.message += `\n${realTimeLine(commandWith)}`;
+    }
+    throw error;
+  } finally {
+    for (const cleanUp of cleanUps) cleanUp();
+  }
+}
+
+function progressOf({ progress, note }: RunContext): (text: string) => void {
+  if (process.stderr.isTTY) return progress;
+  let loggedMs = performance.now();
+  return (text) => {
+    if (performance.now() - loggedMs < LOG_MS) return;
+    loggedMs = performance.now();
+    note(text);
+  };
+}
+
+function repeaterOf(
+  { test, run: { demands } }: RunRecord,
+  { json, lines, headline = 0 }: SearchResult,
+  args: string,
+): Repeater {
+  return {
+    args,
+    holdMs: holdsOf({ ...test.options as ScriptedRun, pace: USUAL_PACE }),
+    play: async (options, machine, watch) =>
+      (await playRun(options as ScriptedRun, demands, machine, watch)).result,
+    grade: (repeat) => diagnose(repeat, test.options, SHORT_GRADING, 0),
+    jsonWith: (stored) => ({
+      ...json,
+      text: json.text.toSpliced(
+        headline,
+        lines.length - headline,
+        ...stored.text,
+      ),
+      run: { ...json.run, ...stored },
+    }),
+  };
+}
