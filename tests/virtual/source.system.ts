@@ -137,7 +137,7 @@ Deno.test("source: a compiler's error and a missing compiler are wrong arguments
   });
   const { code, stdout, stderr } = await project.gyre("sim 1 --bin go --json");
   assertEquals([code, stdout], [2, ""]);
-  match(stderr, /^#.*\n\.\/main.go:2:15: undefined: missing\ngyre sim: .*\n$/);
+  match(stderr, /^#.*\ngo\/main.go:2:15: undefined: missing\ngyre sim: .*\n$/);
   await assertRefuses(project, "rust", /error\[E0425\][^]*src\/main.rs:1:13/);
   const wasm = await project.gyre("sim 1 --bin go", { GYRE_NATIVE: "off" });
   match(wasm.stderr, /undefined: missing\n.*can't be built with go/);

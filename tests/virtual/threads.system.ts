@@ -164,7 +164,7 @@ Deno.test("threads: a deadlock that Go notices itself is shown in the same way",
   );
   match(
     stdout,
-    /n0 is deadlocked: .*\nOne goroutine of n0 waits for a lock:\n {2}stuck.go:14 {2}main {2}sync.Mutex.Lock\n/,
+    /n0 is deadlocked: .*\n\nOne goroutine of n0 waits for a lock:\n {2}stuck.go:14 {2}main {2}sync.Mutex.Lock\n/,
   );
 });
 
