@@ -48,7 +48,7 @@ export type Build = (
 ) => Promise<string>;
 
 /** Returns a function that builds each program only once, for all challenges of a command. */
-export function builder(note: (line: string) => void = console.error): Build {
+export function builder(note: (line: string) => void): Build {
   const builds = new Map<string, Promise<string>>();
   return (source, purpose, isProbed = false) => {
     const key = JSON.stringify([source.typed, purpose, isProbed]);

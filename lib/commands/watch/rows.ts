@@ -27,12 +27,10 @@ export function recordRows(
 ): void {
   for (const { id: name, result, verdict, isOptional } of rows) {
     if (result === undefined || isOptional) continue;
-    if (verdict === undefined) recordResult(round, "test", name, result);
-    else {record(round, {
-        kind: "result",
-        step: "test",
-        name,
-        outcome: "not-run",
-      });}
+    if (verdict === undefined) {
+      recordResult(round, "test", name, result);
+    } else {
+      record(round, { kind: "result", step: "test", name, outcome: "not-run" });
+    }
   }
 }
