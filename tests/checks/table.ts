@@ -355,6 +355,16 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     stage: "systems",
     ...script("-A tests/mutants/main.ts", "--limit 1", "--limit 3"),
   },
+  "core-mutants": {
+    does:
+      "whether a plain deno test catches each mutant of the reaper, its table and its heap",
+    stage: "systems",
+    ...script(
+      "-A tests/mutants/core/main.ts",
+      "--file heap --only firstDeadline: --nearest",
+      "--file heap --only firstDeadline:",
+    ),
+  },
   "explore": {
     does: "every order of events in small systems",
     stage: "systems",
