@@ -62,6 +62,8 @@ export interface Benchmark {
   variants: readonly string[];
   /** The variant that the others are compared with. */
   base?: string;
+  /** Whether the result also has the mean ratio to the base within a round, and its error. */
+  paired?: boolean;
   notes?: readonly string[];
   /** Whether it runs only if it is named. */
   long?: boolean;

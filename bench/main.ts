@@ -14,7 +14,7 @@ import { machine, markdown } from "./report.ts";
 /** The suites are loaded on demand: some download packages. */
 const SUITES: Record<string, [string, () => Promise<{ default: Suite }>]> = {
   pending: [
-    "the table of pending RPCs, beside a bare Map (default)",
+    "the memory of pending RPCs, and their table (default)",
     () => import("./pending.ts"),
   ],
   pipe: [
@@ -24,6 +24,10 @@ const SUITES: Record<string, [string, () => Promise<{ default: Suite }>]> = {
   rpc: [
     "RPCs in one process: answered, lost and aborted",
     () => import("./rpcs.ts"),
+  ],
+  core: [
+    "the CPU time of echoes and RPCs, beside an earlier commit",
+    () => import("./core.ts"),
   ],
   sim: ["the speed of the simulator", () => import("./sim.ts")],
   raft: ["lin-kv: latencies, messages, failover", () => import("./raft.ts")],
@@ -78,7 +82,7 @@ const FLAGS = {
   },
   rounds: {
     value: "N",
-    help: "runs of each variant (default 5, or 1 if they take minutes)",
+    help: "runs of each variant (default 5 in most suites)",
     parse: numberIn({ min: 1 }),
   },
   scale: {

@@ -50,15 +50,16 @@ async function exists(path: string, hint: string): Promise<void> {
   });
 }
 
+/** Returns the program that runs a `main.ts` as `deno task start` does. */
+export function gyreAt(main: string): NodeProgram {
+  return {
+    command: [...run, "--v8-flags=--max-semi-space-size=8,--expose-gc", main],
+  };
+}
+
 /** All programs, in the order of the tables. */
 export const nodes: Record<string, NodeProgram> = {
-  "gyre": {
-    command: [
-      ...run,
-      "--v8-flags=--max-semi-space-size=8,--expose-gc",
-      "main.ts",
-    ], // as `deno task start` does
-  },
+  "gyre": gyreAt("main.ts"),
   "gyre compiled": {
     command: [`${root}dist/gyre`],
     build: () => exists("dist/gyre", "deno task compile"),

@@ -6,6 +6,7 @@
 import { PendingRpcs } from "../lib/rpc/pending_rpcs.ts";
 import { processCpuMs, threadCpuMs } from "./cpu.ts";
 import type { Sample } from "./harness.ts";
+import { bytesInUse } from "./memory.ts";
 
 /** Calls between two readings of the clock. */
 const GROUP = 32;
@@ -47,16 +48,6 @@ function map(): Table {
       callbacks.delete(id);
     },
   };
-}
-
-const { gc } = globalThis as unknown as { gc: () => void };
-
-/** Bytes in use after garbage collection, including typed arrays. */
-function bytesInUse(): number {
-  gc();
-  gc();
-  const { heapUsed, external } = Deno.memoryUsage();
-  return heapUsed + external;
 }
 
 /** Calls a function `count` times. Returns the CPU time of the slowest group of calls, in ms. */

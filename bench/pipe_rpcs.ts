@@ -1,6 +1,7 @@
 /** Benchmarks of RPCs that are answered, lost or pending. */
 import { processCpuMs } from "./cpu.ts";
 import type { Sample } from "./harness.ts";
+import type { Child } from "./process.ts";
 import { fireForget, lines } from "./requests.ts";
 import { ask, sleep, started } from "./started.ts";
 
@@ -13,12 +14,9 @@ interface Stats {
   reaped?: number;
 }
 
-/** Sends RPCs that never get a reply. */
-export async function lost(variant: string, count: number): Promise<Sample> {
-  const input = lines(count, fireForget);
-  const child = await started(variant);
-  const [cpu, before] = [child.cpuMs, child.memory.now];
-  const writing = child.write(input);
+/** Sends RPCs that never get a reply, and waits up to 5 s until they are reaped. */
+async function lose(child: Child, count: number): Promise<Stats> {
+  const writing = child.write(lines(count, fireForget));
   await child.readLines(2 * count); // the RPCs, and the replies to the requests
   await writing;
   const idleFrom = performance.now();
@@ -27,6 +25,30 @@ export async function lost(variant: string, count: number): Promise<Sample> {
     await sleep(50);
     stats = ask(child, "stats");
   } while (stats.pending > 0 && performance.now() - idleFrom < 5000);
+  return stats;
+}
+
+/** Measures the CPU time of lost RPCs. A short timeout allows many rounds. */
+export async function reapedSoon(
+  variant: string,
+  count: number,
+): Promise<Sample> {
+  const child = await started(variant, "--rpc-timeout", "200");
+  const { cpuMs } = child;
+  const { reaped } = await lose(child, count);
+  const sample = { "CPU, µs/RPC": (child.cpuMs - cpuMs) * 1000 / count };
+  await child.end();
+  if (reaped !== count) {
+    throw new Error(`${reaped} of ${count} RPCs were reaped`);
+  }
+  return sample;
+}
+
+/** Measures the CPU time of lost RPCs, and the memory that they leave behind. */
+export async function lost(variant: string, count: number): Promise<Sample> {
+  const child = await started(variant);
+  const [cpu, before] = [child.cpuMs, child.memory.now];
+  const stats = await lose(child, count);
   const [cpuEnd, reaped] = [child.cpuMs, child.memory];
   await sleep(5000);
   const sample: Sample = {

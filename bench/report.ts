@@ -2,7 +2,11 @@
 /** Formats results as Markdown. */
 import { cpus } from "node:os";
 import { markdownTable } from "npm:markdown-table@3.1.0";
+import { mean, sampleStandardDeviation } from "npm:simple-statistics@7.12.1";
 import { type Benchmark, type Figure, overRounds } from "./harness.ts";
+
+/** With fewer rounds, two standard errors would promise too much. */
+const MIN_PAIRS = 10;
 
 /** Describes the processor, the system and the given versions. */
 export function machine(versions: Record<string, string>): string {
@@ -47,13 +51,35 @@ function cell(value: number | undefined, base: number | undefined): string {
   return `${format(value)} (${format(value / base)} ×)`;
 }
 
+/** Formats each variant's ratio to the base within a round: the geometric mean, and two standard errors around it. */
+export function pairedRatios(
+  { name, samples }: Figure,
+  base: string,
+): string[] {
+  const { [base]: bases = [], ...others } = samples;
+  if (bases.length < MIN_PAIRS) return [];
+  return Object.entries(others).map(([variant, values]) => {
+    const logs = values.map((value, round) => Math.log(value / bases[round]!));
+    const error = 2 * sampleStandardDeviation(logs) / Math.sqrt(logs.length);
+    const [low, ratio, high] = [-error, 0, error].map((offset) =>
+      Math.exp(mean(logs) + offset).toFixed(3)
+    );
+    return `${name}, ${variant} / ${base}: ${ratio} (${low} to ${high})`;
+  });
+}
+
 /** Formats the result of a benchmark. `method` describes the rounds and the machine. */
 export function markdown(
   name: string,
-  { title, base = "", notes = [] }: Benchmark,
+  { title, base = "", notes = [], paired }: Benchmark,
   figures: readonly Figure[],
   method: string,
 ): string {
-  const list = [...notes, method].map((note) => `- ${note}`).join("\n");
+  const ratios = paired
+    ? figures.flatMap((figure) => pairedRatios(figure, base))
+    : [];
+  const list = [...ratios, ...notes, method].map((note) => `- ${note}`).join(
+    "\n",
+  );
   return [`## ${name}`, title, table(figures, base), list].join("\n\n");
 }

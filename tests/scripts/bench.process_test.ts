@@ -7,7 +7,7 @@ import {
   interleave,
   overRounds,
 } from "../../bench/harness.ts";
-import { format, table } from "../../bench/report.ts";
+import { format, pairedRatios, table } from "../../bench/report.ts";
 import { runScript } from "../support/run_script.ts";
 import { test } from "../support/permissions.ts";
 
@@ -54,6 +54,22 @@ Deno.test("table shows medians and their ratio to the base variant", () => {
       ["peer", "1,000 (500 ×)", "12,346", "3"],
     ],
   );
+});
+
+Deno.test("pairedRatios compares within each round, so a slow round adds no error", () => {
+  const ratios = (samples: Figure["samples"]) =>
+    pairedRatios({ name: "CPU", unit: "µs", samples }, "a");
+  const fiveTimes = (...values: number[]) => Array(5).fill(values).flat();
+  const samples = {
+    a: fiveTimes(1, 10),
+    b: fiveTimes(2, 20),
+    c: fiveTimes(0.25, 160),
+  };
+  assertEquals(ratios(samples), [
+    "CPU, b / a: 2.000 (2.000 to 2.000)",
+    "CPU, c / a: 2.000 (0.500 to 8.000)",
+  ]);
+  assertEquals(ratios({ a: [1, 10], b: [2, 20] }), []);
 });
 
 Deno.test("format rounds to three significant digits", () => {

@@ -1,0 +1,46 @@
+/** Compares the CPU time of a node in the working tree with that at an earlier commit. */
+import { mainOf } from "./commit.ts";
+import type { Benchmark, Sample, Suite } from "./harness.ts";
+import { gyreAt, nodes } from "./nodes.ts";
+import { oneAtATime, pump } from "./pipe_echoes.ts";
+import { answered, reapedSoon } from "./pipe_rpcs.ts";
+
+const BASE = "674ccfe";
+
+function cpuOf(
+  what: string,
+  count: number,
+  measure: (variant: string, count: number) => Promise<Sample>,
+): Benchmark {
+  return {
+    title: `${count.toLocaleString("en")} ${what}.`,
+    variants: [BASE, "gyre"],
+    base: BASE,
+    paired: true,
+    async run(variant, scale) {
+      const sample = await measure(variant, Math.ceil(count * scale));
+      return Object.fromEntries(
+        Object.entries(sample).filter(([name]) => name.startsWith("CPU")),
+      );
+    },
+  };
+}
+
+export default {
+  rounds: 40,
+  benchmarks: {
+    "echo": cpuOf("echo requests pumped", 200_000, pump),
+    "one-at-a-time": cpuOf("echo requests, one at a time", 10_000, oneAtATime),
+    "rpc-answered": cpuOf(
+      "RPCs that get a reply, 1,000 in flight",
+      60_000,
+      (variant, count) =>
+        answered(variant, count, { overtake: true, inFlight: 1000 }),
+    ),
+    "rpc-lost": cpuOf("RPCs that are lost and reaped", 60_000, reapedSoon),
+  },
+  prepare() {
+    nodes[BASE] = gyreAt(mainOf(BASE));
+    return Promise.resolve({});
+  },
+} satisfies Suite;
