@@ -101,6 +101,7 @@ export { txnRwRegister } from "./workloads/txn_rw_register.ts";
 export { uniqueIds } from "./workloads/unique_ids.ts";
 export type {
   BodyIds,
+  CheckedBody,
   Exchange,
   HandledReply,
   HandledType,
@@ -111,6 +112,7 @@ export type {
   ReplyOf,
   RequestBody,
   RequestType,
+  RpcReply,
   Surplus,
   SurplusFields,
   TypedResult,

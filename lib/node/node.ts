@@ -41,12 +41,10 @@ import {
 } from "./options.ts";
 import type {
   BodyIds,
+  CheckedBody,
   HandledType,
-  ReplyOf,
-  RequestBody,
-  RequestType,
+  RpcReply,
   Untyped,
-  WithoutProtocol,
 } from "./protocol.ts";
 import { Replier } from "./replier.ts";
 import { checkNoReply, copyOf, type Origin, originOf } from "./replies.ts";
@@ -318,15 +316,9 @@ export class Node<Handled = Untyped, Asked = Handled> {
    * @throws {TypeError} `dest`, or the body's `type` or `in_reply_to`, is invalid.
    * @throws {RangeError} The message is nested deeper than {@linkcode MAX_DEPTH}, or has more than {@linkcode MAX_PARTS}.
    */
-  send(dest: string, body: WithoutProtocol<Asked, SendBody>): number;
-  /**
-   * Sends a request of the node's protocol that expects no reply.
-   *
-   * @returns A number that is unique among this node's messages.
-   */
-  send<T extends RequestType<Asked>>(
+  send<T extends string>(
     dest: string,
-    body: RequestBody<Asked, T>,
+    body: CheckedBody<Asked, T> | CheckedBody<Asked, string>,
   ): number;
   send(dest: string, body: SendBody): number {
     const expiresAt = this.#replier.expiryOfSent(dest, body);
@@ -355,12 +347,13 @@ export class Node<Handled = Untyped, Asked = Handled> {
    * @param dest The node or service to ask.
    * @param body The request. The node adds the `msg_id`.
    * @param options Timeout, deadline and signal.
+   * @typeParam T The fields of the reply. With a protocol, the type of the request.
    */
-  rpc<R = Body>(
+  rpc<const T = Body>(
     dest: string,
-    body: WithoutProtocol<Asked, SendBody>,
+    body: CheckedBody<Asked, T>,
     options?: RpcOptions,
-  ): Promise<R & Body>;
+  ): Promise<RpcReply<Asked, T>>;
   /**
    * Sends an RPC, and calls the callback exactly once, with the reply's body or an
    * {@linkcode RpcError}. It needs no timer and no promise of its own. If the
@@ -375,38 +368,12 @@ export class Node<Handled = Untyped, Asked = Handled> {
    * @throws {RangeError} `timeoutMs` or `deadline` is out of range, or the message is nested deeper than {@linkcode MAX_DEPTH} or has more than {@linkcode MAX_PARTS}.
    * @throws {TypeError} `dest` or the body's `type` is invalid, or the body has an `in_reply_to`.
    * @throws {Error} The node has no transport, or has not been initialized.
+   * @typeParam T The fields of the reply. With a protocol, the type of the request.
    */
-  rpc<R = Body>(
+  rpc<const T = Body>(
     dest: string,
-    body: WithoutProtocol<Asked, SendBody>,
-    callback: RpcCallback<R & Body>,
-    options?: RpcOptions,
-  ): number;
-  /**
-   * Sends an RPC of the node's protocol, and resolves with the reply's body.
-   *
-   * @param dest The node or service to ask.
-   * @param body The request.
-   * @param options Timeout, deadline and signal.
-   */
-  rpc<T extends RequestType<Asked>>(
-    dest: string,
-    body: RequestBody<Asked, T>,
-    options?: RpcOptions,
-  ): Promise<ReplyOf<Asked, T>>;
-  /**
-   * Sends an RPC of the node's protocol, and calls the callback exactly once.
-   *
-   * @param dest The node or service to ask.
-   * @param body The request.
-   * @param callback Called with the outcome.
-   * @param options Timeout, deadline and signal.
-   * @returns The RPC's `msg_id`.
-   */
-  rpc<T extends RequestType<Asked>>(
-    dest: string,
-    body: RequestBody<Asked, T>,
-    callback: RpcCallback<ReplyOf<Asked, T>>,
+    body: CheckedBody<Asked, T>,
+    callback: RpcCallback<RpcReply<Asked, T>>,
     options?: RpcOptions,
   ): number;
   rpc(

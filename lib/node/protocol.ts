@@ -1,5 +1,6 @@
 /** Types for protocols: the requests, their fields, and the fields of their replies. */
 import type { Body } from "../rpc/message.ts";
+import type { SendBody } from "./handler.ts";
 
 /**
  * A type of request in a protocol: the fields of the request's body and of the
@@ -37,7 +38,7 @@ export type RequestBody<P, T> = IsUntyped<P> extends true ? never
   : never;
 
 /** The fields of the reply to a protocol's request. */
-export type ReplyFields<P, T extends keyof P> = P[T] extends
+export type ReplyFields<P, T> = P[Extract<T, keyof P>] extends
   { reply: infer Fields } ? Fields : never;
 
 /** The result of a handler in a protocol: the reply's fields, and optionally its type. */
@@ -89,7 +90,7 @@ export type NoSurplus<F, Fields> = F extends (...args: never) => infer R
   : unknown;
 
 /** The body of a reply that an RPC resolves with. Any body without a protocol. */
-export type ReplyOf<P, T extends keyof P> = IsUntyped<P> extends true ? Body
+export type ReplyOf<P, T> = IsUntyped<P> extends true ? Body
   :
     & ReplyFields<P, T>
     & { type: string }
@@ -97,3 +98,35 @@ export type ReplyOf<P, T extends keyof P> = IsUntyped<P> extends true ? Body
 
 /** `X` for a node without a protocol, otherwise `never`. */
 export type WithoutProtocol<P, X> = P extends Untyped ? X : never;
+
+/**
+ * The body parameter of {@linkcode Node.send} and {@linkcode Node.rpc}. With a
+ * protocol, `T` is the type of the request. If the protocol lacks it, the last
+ * member of the union lets the compiler say so.
+ */
+export type CheckedBody<P, T> =
+  | WithoutProtocol<P, SendBody>
+  | RequestBody<P, T>
+  | (IsUntyped<P> extends true ? never
+    : [T] extends [keyof P] ? never
+    : T extends string ? RequestBody<P, RequestType<P>>
+    : SendBody & {
+      type: "a type of the protocol, which also defines the reply";
+    });
+
+/**
+ * The reply to {@linkcode Node.rpc}. If `T` is a type of request in the protocol,
+ * the protocol defines it. Otherwise it has the fields of `T`.
+ */
+export type RpcReply<P, T> =
+  & (IsUntyped<P> extends true ? T & Body
+    : unknown extends T ? T & Body
+    // This is `unknown`. But while `P` or `T` is generic, the compiler skips the
+    // branch with `any` and picks `generic`, so `rpc<R>` returns an `R` there, too.
+    : [T] extends [keyof P] ? { generic: T & Body; [known: string]: unknown }[
+        // deno-lint-ignore no-explicit-any -- see above
+        [T] extends [keyof P] ? any : "generic"
+      ]
+    // The body is `any`, or was cast to get past the protocol.
+    : T & Body & (Body extends T ? ReplyOf<P, RequestType<P>> : unknown))
+  & ReplyOf<P, T>;
