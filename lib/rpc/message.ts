@@ -104,8 +104,9 @@ function isMsgId(value: unknown): value is number {
  * to below 2^53, and the message is within {@linkcode MAX_DEPTH} and
  * {@linkcode MAX_PARTS}. Ids that are `null` are removed.
  *
- * JavaScript numbers can't represent all integers above 2^53. A message with an
- * integer that would be rounded is rejected, so that no value changes silently.
+ * JavaScript numbers can't represent all integers above 2^53. Such an integer is
+ * accepted if a number equals it, or is written with the same digits, so a node reads
+ * all that a node writes. A message with any other integer is rejected.
  *
  * @example
  * ```ts
@@ -236,8 +237,11 @@ function isDigit(char: number): boolean {
   return char >= ZERO && char <= NINE;
 }
 
+/** Whether the nearest number has other digits and another value. */
 function isRounded(integer: string): boolean {
   const number = Number(integer);
+  // JavaScript writes 2^60, which ends in 6976, as 1152921504606847000.
+  if (String(number) === integer) return false;
   return number === Infinity || BigInt(number) !== BigInt(integer);
 }
 

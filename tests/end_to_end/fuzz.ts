@@ -385,7 +385,7 @@ const withoutStrings = (json: string) =>
 function hasRoundedInteger(json: string): boolean {
   const numbers = withoutStrings(json).match(/\d[\d.eE+-]*/g) ?? [];
   return numbers.some((text) =>
-    /^\d{16,}$/.test(text) &&
+    /^\d{16,}$/.test(text) && JSON.stringify(Number(text)) !== text &&
     (Number(text) === Infinity || BigInt(Number(text)) !== BigInt(text))
   );
 }

@@ -7,6 +7,7 @@ import {
   MAX_PARTS,
   show,
 } from "../../lib/rpc/message.ts";
+import fc from "../support/fast_check.ts";
 
 Deno.test("decode names the problem of an invalid message", () => {
   for (const line of ["null", "1", '"{}"', "[]"]) {
@@ -261,21 +262,62 @@ Deno.test("show doesn't serialize objects and shortens strings", () => {
   assertEquals(show(-0.5), "-0.5");
 });
 
+function echoLine(value: string): string {
+  return `{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":1,"echo":${value}}}`;
+}
+
+/** Integers from 2^53 to beyond 10^21, where JavaScript starts to write exponents. */
+const largeInteger = fc.integer({ min: 53, max: 72 }).map(BigInt).chain((
+  bits,
+) => fc.tuple(fc.constantFrom(1n, -1n), fc.bigInt(1n << bits, 2n << bits))).map(
+  ([sign, size]) => sign * size,
+);
+
+Deno.test("decode reads every finite number that encode writes", () => {
+  const finite = fc.oneof(
+    fc.double({ noNaN: true, noDefaultInfinity: true }),
+    largeInteger.map(Number),
+  );
+  fc.assert(
+    fc.property(finite, (echo) => {
+      const line = encode({
+        src: "n1",
+        dest: "n2",
+        body: { type: "echo", echo },
+      });
+      assertEquals(decode(line).body["echo"], echo + 0); // -0 is written as 0
+    }),
+    { numRuns: 2000 },
+  );
+});
+
+Deno.test("decode accepts a large integer only if it keeps its value or its digits", () => {
+  fc.assert(
+    fc.property(largeInteger, (integer) => {
+      const nearest = Number(integer);
+      const exact = `${BigInt(nearest)}`;
+      assertEquals(decode(echoLine(exact)).body["echo"], nearest);
+      fc.pre(![exact, JSON.stringify(nearest)].includes(`${integer}`));
+      assertThrows(() => decode(echoLine(`${integer}`)), InvalidMessageError);
+    }),
+    { numRuns: 1000 },
+  );
+});
+
 Deno.test("decode rejects integers that a JavaScript number would round", () => {
-  const line = (value: string) =>
-    `{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":1,"echo":${value}}}`;
   for (
     const exact of [
       "9007199254740991",
       "9007199254740992",
       "-1152921504606846976", // -(2^60)
+      "1767204000418000000", // Date.now() * 1e6
       "0.12345678901234567890",
       "1.2345678901234567e30",
       '"9007199254740993"',
       '{"\\"9007199254740993":1}',
     ]
   ) {
-    assertEquals(decode(line(exact)).body["echo"], JSON.parse(exact));
+    assertEquals(decode(echoLine(exact)).body["echo"], JSON.parse(exact));
   }
   for (
     const rounded of ["9007199254740993", "-9007199254740993", "9".repeat(400)]
@@ -283,7 +325,7 @@ Deno.test("decode rejects integers that a JavaScript number would round", () => 
     // At any position in the line.
     for (let spaces = 0; spaces < 17; spaces++) {
       const { message, replyTo } = assertThrows(
-        () => decode(line(`[1,${" ".repeat(spaces)}${rounded}]`)),
+        () => decode(echoLine(`[1,${" ".repeat(spaces)}${rounded}]`)),
         InvalidMessageError,
       );
       const shown = rounded.replace("-", "").slice(0, 40);
