@@ -330,3 +330,80 @@ Deno.test("types: protocols exist for Maelstrom's workloads and services", () =>
     new Node<TxnRwRegisterProtocol>().on("txn", ({ body }) => body);
   });
 });
+
+Deno.test("types: the built-in protocols take the types of their values and keys", () => {
+  void ((node: Node<BroadcastProtocol<number>>, seen: Set<number>) => {
+    node.on("broadcast", ({ body }) => {
+      seen.add(body.message);
+      node.send("n2", body);
+      return {};
+    });
+    node.on("read", () => ({ messages: [...seen] }));
+    // @ts-expect-error the messages are numbers
+    node.on("read", () => ({ messages: ["1"] }));
+  });
+  void ((node: Node<CounterProtocol, KvProtocol<number>>) => {
+    node.on("add", async ({ body: { delta } }) => {
+      const key = "sum";
+      const { value } = await node.rpc("seq-kv", { type: "read", key });
+      await node.rpc("seq-kv", {
+        type: "cas",
+        key,
+        from: value,
+        to: value + delta,
+      });
+      return {};
+    });
+  });
+  void ((
+    node: Node<KvProtocol<number, string>>,
+    store: Map<string, number>,
+  ) => {
+    node.on("write", ({ body: { key, value } }) => {
+      store.set(key, value);
+      return {};
+    });
+  });
+  void ((node: Node<KafkaProtocol<number>>, log: number[]) => {
+    node.on("send", ({ body }) => ({ offset: log.push(body.msg) - 1 }));
+    node.on("poll", () => ({ msgs: { k: log.map((msg, at) => [at, msg]) } }));
+  });
+  void ((
+    node: Node<TxnRwRegisterProtocol<number, number>>,
+    store: Map<number, number>,
+  ) => {
+    node.on("txn", ({ body }) => ({
+      txn: body.txn.map(([f, key, value]) => {
+        if (f === "r") return [f, key, store.get(key) ?? null];
+        store.set(key, value);
+        return [f, key, value];
+      }),
+    }));
+  });
+  void ((
+    node: Node<TxnListAppendProtocol<number, number>>,
+    lists: Map<number, number[]>,
+  ) => {
+    node.on("txn", ({ body: { txn } }) => {
+      for (const operation of txn) {
+        const list = lists.get(operation[1]) ?? [];
+        if (operation[0] === "r") operation[2] = list;
+        else lists.set(operation[1], [...list, operation[2]]);
+      }
+      return { txn };
+    });
+  });
+  void ((
+    node: Node<
+      EchoProtocol<string> & UniqueIdsProtocol<string> & GSetProtocol<number>
+    >,
+  ) => {
+    node.on("echo", ({ body }) => ({ echo: body.echo.trim() }));
+    // @ts-expect-error the ids are strings
+    node.on("generate", () => ({ id: 1 }));
+    // @ts-expect-error the elements are numbers
+    node.send("n2", { type: "add", element: "1" });
+  });
+  // By default, a read of a list may have any value.
+  void ((value: unknown): ListAppendOperation => ["r", value, value]);
+});
