@@ -49,13 +49,14 @@ export class Copy {
     return Deno.readTextFileSync(join(this.#folder, file));
   }
 
-  /** Times tests with the unbroken code. Throws if they fail. */
+  /** Times tests with the unbroken code. Exits if they fail. */
   async baseline(paths: readonly string[]): Promise<Tests> {
     const start = performance.now();
     const { success, stdout, stderr } = await this.#test(paths);
     if (!success) {
       const output = await new Blob([stdout, stderr]).text();
-      throw new Error(`The tests fail without a mutant:\n${output}`);
+      console.error(`The tests fail without a mutant:\n${output}`);
+      Deno.exit(1); // An uncaught error would leave the copy behind.
     }
     const ms = Math.ceil(performance.now() - start);
     return { paths, timeoutMs: TIME_FACTOR * ms + EXTRA_MS };
