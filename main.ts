@@ -1,11 +1,8 @@
-/**
- * The program `gyre`: it feeds stdin through `TextLineStream` to a node. The node's
- * core is in `lib/node/node.ts`, its reaper in `lib/rpc/reaper.ts`, and its default
- * handlers, such as `pending_count`, in `lib/workloads/callbacks.ts`.
- */
+/** The program `gyre`: it feeds stdin through `TextLineStream` to a node. */
 import config from "./deno.json" with { type: "json" };
 import { denoHost } from "./lib/commands/deno_host.ts";
 import { runCommandIn, runNode } from "./lib/commands/dispatcher.ts";
+import { pipe } from "./lib/stdio/pipe.ts";
 
 const host = denoHost(import.meta, config.version);
 
@@ -13,13 +10,18 @@ const host = denoHost(import.meta, config.version);
 const commandCode = await runCommandIn(Deno.args, host);
 if (commandCode !== undefined) Deno.exit(commandCode);
 
-// Where JSR is out of reach, Gyre's own class takes the place of this one.
 const { TextLineStream } = await import("@std/streams/text-line-stream")
-  .catch(() => import("./lib/stdio/text_line_stream.ts"));
+  .catch((error) => {
+    if (error.code !== "ERR_MODULE_NOT_FOUND") throw error;
+    return import("./lib/stdio/text_line_stream.ts"); // JSR is out of reach
+  });
 
-const code = await runNode(Deno.args, host, {
-  input: Deno.stdin,
-  lines: new TextLineStream(),
-  output: Deno.stdout,
-});
+// `runNode` reads the options, and creates a `Node` with a workload's handlers.
+// By default, they are those of `lib/workloads/callbacks.ts`.
+const code = await runNode(
+  Deno.args,
+  host,
+  (node, settings) =>
+    pipe(Deno.stdin, new TextLineStream(), node, Deno.stdout, settings),
+);
 Deno.exit(code);

@@ -13,6 +13,7 @@
  *
  * @module
  */
+export type { NodeHooks } from "./node/hooks.ts";
 export type { LogFacts } from "./node/log_facts.ts";
 export { type Clock, MAX_DELAY_MS, systemClock } from "./util/clock.ts";
 export {
@@ -61,14 +62,14 @@ export {
   type NodeOptions,
   type Transport,
 } from "./node/options.ts";
-export type { PendingRpcsStats, RpcCallback } from "./rpc/pending_rpcs.ts";
+export type { RpcCallback } from "./rpc/pending_rpcs.ts";
 export {
   type Machine,
   Replica,
   type ReplicaOptions,
   type StateMachine,
 } from "./raft/replica.ts";
-export type { ReapReport } from "./rpc/reaper.ts";
+export type { PendingRpcsStats, ReapReport } from "./rpc/rpc_stats.ts";
 export type {
   Answer,
   HedgeOptions,

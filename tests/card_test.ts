@@ -2,6 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { runNode } from "../lib/commands/dispatcher.ts";
 import { callbacks } from "../lib/mod.ts";
+import { pipe } from "../lib/stdio/pipe.ts";
 import { TestNode } from "../lib/testing/mod.ts";
 import { SAMPLES } from "./support/samples.ts";
 import { memoryStreams } from "./support/memory_streams.ts";
@@ -14,7 +15,12 @@ for (const { name, input, expected } of SAMPLES) {
       main: "",
       self: () => ({ typed: [], file: "", args: [] }),
     };
-    const code = await runNode(["--log-level", "error"], host, streams);
+    const code = await runNode(
+      ["--log-level", "error"],
+      host,
+      (node, settings) =>
+        pipe(streams.input, streams.lines, node, streams.output, settings),
+    );
     assertEquals([code, output()], [0, expected]);
   });
 }

@@ -2,7 +2,7 @@
 import { ErrorCode, type RpcError } from "../util/errors.ts";
 import type { Body, Message } from "../rpc/message.ts";
 import type { AnyNode } from "../node/node.ts";
-import type { ReapReport } from "../rpc/reaper.ts";
+import type { ReapReport } from "../rpc/rpc_stats.ts";
 import { listenersOf } from "../util/abort_listeners.ts";
 import { mayAnswer, type ObservedRpc } from "./observed_rpc.ts";
 import type { Sometimes } from "./sometimes.ts";

@@ -1,5 +1,6 @@
 /** Runs `gyre`: one of its commands, or the node of a workload. */
-import { run, type RunOptions } from "../stdio/mod.ts";
+import { runProgram } from "../stdio/run.ts";
+import { type Connect, connectTo } from "../stdio/serve.ts";
 import { type Command, COMMANDS, type Self } from "./commands.ts";
 import { SUBCOMMANDS } from "./nodes.ts";
 
@@ -55,14 +56,13 @@ export async function runCommandIn(
 export async function runNode(
   args: readonly string[],
   host: Host,
-  streams: Pick<RunOptions, "input" | "lines" | "output"> = {},
+  connect: Connect = connectTo({}),
 ): Promise<number> {
-  return await host.beforeNode?.(args) ?? await run(SUBCOMMANDS, {
+  return await host.beforeNode?.(args) ?? await runProgram(SUBCOMMANDS, {
     name: "gyre",
     does: "Maelstrom nodes whose RPC callbacks never leak",
     version: BUILD_COMMIT ? `${host.version} (${BUILD_COMMIT})` : host.version,
     commands: COMMANDS,
     args,
-    ...streams,
-  });
+  }, connect);
 }

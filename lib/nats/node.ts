@@ -6,11 +6,12 @@
  * @module
  */
 import process from "node:process";
-import { type AnyNode, idOf, type LogLevel } from "../node/node.ts";
+import { idOf } from "../node/hooks.ts";
+import type { AnyNode, LogLevel } from "../node/node.ts";
 import { LAUNCHER } from "../raft/status.ts";
 import { currentProcess } from "../stdio/current_process.ts";
 import { stderrLog } from "../stdio/log.ts";
-import { SERVE_DEFAULTS } from "../stdio/serve.ts";
+import { SERVE_DEFAULTS } from "../stdio/options.ts";
 import { checkNames } from "../util/check_names.ts";
 import { deferred } from "../util/deferred.ts";
 import { hearUnhandled } from "../util/unhandled.ts";

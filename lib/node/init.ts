@@ -31,6 +31,7 @@ export class Identity {
   /** Undefined before `init`. */
   nodeId: string | undefined;
   nodeIds: readonly string[] = [];
+  peers: readonly string[] = Object.freeze([]);
   isRestarted = false;
   startsIndependently = false;
   isJournalOutdated = false;
@@ -42,6 +43,7 @@ export class Identity {
       body as LaunchInfo;
     this.nodeId = body["node_id"] as string;
     this.nodeIds = Object.freeze([...body["node_ids"] as string[]]);
+    this.peers = Object.freeze(this.nodeIds.filter((id) => id !== this.nodeId));
     this.isRestarted = restarted ?? id! >= 2 * this.nodeIds.length;
     this.startsIndependently = typeof restarted === "boolean";
     this.isJournalOutdated = journal_outdated ?? false;

@@ -1,12 +1,11 @@
 /**
  * A Maelstrom node. The class follows a message: receive, dispatch, reply, send,
- * RPC. Helpers for handlers come next, and the members for transports and the
- * simulator come last. `rpcs.ts` connects RPCs to the reaper.
+ * RPC. Helpers for handlers come next, and the members for transports come last.
+ * `rpcs.ts` connects RPCs to the reaper.
  */
 import {
   type Body,
   decode,
-  dropNullIds,
   InvalidMessageError,
   type Message,
   show,
@@ -27,9 +26,9 @@ import type {
   SendBody,
 } from "./handler.ts";
 import { Handlers } from "./handlers.ts";
-import { Identity, problemOfInit, SET_UP_MS } from "./init.ts";
+import { connectHooks, NodeHooks } from "./hooks.ts";
+import { Identity, problemOfInit } from "./init.ts";
 import { Kv, type KvService } from "./kv.ts";
-import type { LogFacts } from "./log_facts.ts";
 import { NodeLog } from "./node_log.ts";
 import {
   type HandlerOptions,
@@ -47,12 +46,12 @@ import type {
   Untyped,
 } from "./protocol.ts";
 import { Replier } from "./replier.ts";
-import { checkNoReply, copyOf, type Origin, originOf } from "./replies.ts";
+import { type Origin, originOf } from "./replies.ts";
 import { Rpcs } from "./rpcs.ts";
 import { Sender } from "./sender.ts";
 import type { NodeStats } from "./stats.ts";
 import { Timers } from "./timers.ts";
-import { setWarningLog, warnOfWallClock } from "./wall_clock.ts";
+import { setWarningLog } from "./wall_clock.ts";
 import { reportToWatcher } from "./watcher.ts";
 
 /**
@@ -98,7 +97,7 @@ import { reportToWatcher } from "./watcher.ts";
  * @typeParam Handled The protocol that it handles: see {@linkcode Exchange}. By default any requests.
  * @typeParam Asked The protocol of the requests that it sends. By default the same.
  */
-export class Node<Handled = Untyped, Asked = Handled> {
+export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   /** Returns a random number from 0 to below 1. */
   readonly random: () => number;
   readonly #clock: Clock;
@@ -122,6 +121,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
    * @throws {TypeError} An option is unknown.
    */
   constructor(options: NodeOptions = {}) {
+    super();
     checkNames(options, NODE_OPTIONS, "a Node");
     const {
       clock = NODE_DEFAULTS.clock,
@@ -130,9 +130,8 @@ export class Node<Handled = Untyped, Asked = Handled> {
     } = options;
     const log = new NodeLog(output, (facts) => this.beforeLog(facts));
     const sender = new Sender(options.firstMsgId);
-    const send = (dest: string, body: SendBody): number =>
-      (this as AnyNode).send(dest, body);
-    const parts = { clock, identity: this.#identity, log, sender, send };
+    const identity = this.#identity;
+    const parts = { node: this as AnyNode, clock, identity, log, sender };
     this.random = random;
     this.#clock = clock;
     this.#log = log;
@@ -147,7 +146,13 @@ export class Node<Handled = Untyped, Asked = Handled> {
     this.#timers = new Timers(clock, log);
     reportToWatcher(this.#handlers, this.#rpcs, this.#timers);
     this.#startedAt = clock.now();
-    identities.set(this, this.#identity);
+    connectHooks(this, {
+      identity,
+      sender,
+      rpcs: this.#rpcs,
+      received: () => this.#received,
+      uptimeMs: () => this.#uptimeMs,
+    });
     setWarningLog(this, (text) => log.write("warn", text));
   }
 
@@ -323,17 +328,8 @@ export class Node<Handled = Untyped, Asked = Handled> {
   send(dest: string, body: SendBody): number {
     const expiresAt = this.#replier.expiryOfSent(dest, body);
     if (expiresAt === "overdue") return this.#sender.nextMsgId;
-    const number = this.#sender.takeMsgId();
-    // An RPC has registered its callback under this number.
-    const expectsReply = this.#rpcs.has(number);
-    const sent = copyOf(body);
-    if (expectsReply || sent["msg_id"] !== undefined) {
-      sent["msg_id"] = expectsReply ? number : undefined;
-    }
-    dropNullIds(sent);
     const src = this.#identity.nodeId ?? "";
-    this.#sender.transmit(src, dest, sent, number, expiresAt);
-    return number;
+    return this.#sender.send(src, dest, body, expiresAt);
   }
 
   // RPC
@@ -385,12 +381,12 @@ export class Node<Handled = Untyped, Asked = Handled> {
     // deno-lint-ignore no-explicit-any -- as above
   ): any {
     if (typeof third === "function") {
-      return this.#rpc(dest, body, options, third);
+      return this.#rpcs.start(dest, body, options, third);
     }
     // An executor function would keep the body in memory until the RPC ends.
     const { promise, resolve, reject } = deferred<Body>();
     try {
-      this.#rpc(
+      this.#rpcs.start(
         dest,
         body,
         third,
@@ -400,20 +396,6 @@ export class Node<Handled = Untyped, Asked = Handled> {
       reject(error);
     }
     return promise;
-  }
-
-  /** Registers the callback with its deadline, and sends the request through `send`, which subclasses may override. */
-  #rpc(
-    dest: string,
-    body: SendBody,
-    options: RpcOptions,
-    callback: RpcCallback,
-  ): number {
-    checkNoReply(body);
-    warnOfWallClock(this, options.deadline);
-    const msgId = this.#sender.nextMsgId;
-    this.#rpcs.start(msgId, dest, body, options, callback);
-    return msgId;
   }
 
   /** The number of pending RPC callbacks. */
@@ -433,6 +415,22 @@ export class Node<Handled = Untyped, Asked = Handled> {
   get nodeIds(): readonly string[] {
     if (this.#identity.nodeId === undefined) this.#log.readEarly("nodeIds");
     return this.#identity.nodeIds;
+  }
+
+  /** The ids of the other nodes. Empty before `init`; reading them then logs a warning. */
+  get peers(): readonly string[] {
+    if (this.#identity.nodeId === undefined) this.#log.readEarly("peers");
+    return this.#identity.peers;
+  }
+
+  /** A program may keep a list of its own under this name. Gyre doesn't use that list. */
+  set peers(value: readonly string[]) {
+    Object.defineProperty(this, "peers", {
+      value,
+      writable: true,
+      enumerable: true,
+      configurable: true,
+    });
   }
 
   /**
@@ -511,7 +509,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
 
   /** The default timeout of RPCs, in ms. */
   get rpcTimeoutMs(): number {
-    return this.#rpcs.timeoutMs;
+    return this.#rpcs.defaultTimeoutMs;
   }
 
   /** The time limit for replies to clients, in ms: see {@linkcode NodeOptions.replyLimitMs}. */
@@ -538,64 +536,7 @@ export class Node<Handled = Untyped, Asked = Handled> {
     return Math.round(this.#clock.now() - this.#startedAt);
   }
 
-  // For nodes that restart, or run on a real network
-
-  /**
-   * Whether an earlier process of this node has run, whose memory is lost;
-   * `false` before `init`. The field `restarted` of `init` says so. Without it,
-   * the message number of `init` does: Maelstrom numbers all messages of a run
-   * from 0, and initializes all nodes before it stops one. So only a first `init`
-   * has a number below twice the number of nodes. With neither of them this is
-   * always `false`.
-   */
-  get isRestarted(): boolean {
-    return this.#identity.isRestarted;
-  }
-
-  /**
-   * Whether each node may start at any time, as on a real network; `false` before
-   * `init`. Launchers say so with the field `restarted` of `init`. Maelstrom
-   * doesn't send it. It initializes all nodes before anything else, the first one
-   * last.
-   */
-  get startsIndependently(): boolean {
-    return this.#identity.startsIndependently;
-  }
-
-  /**
-   * Whether the node has run without its journal since it last used it; `false`
-   * before `init`. Launchers say so with the field `journal_outdated` of `init`. A
-   * `Replica` then starts with an empty journal.
-   */
-  get isJournalOutdated(): boolean {
-    return this.#identity.isJournalOutdated;
-  }
-
-  /**
-   * Whether the other nodes have probably started, so that this node may send them
-   * messages on its own. Maelstrom stops reading the output of a node that sends a
-   * message to a node that it has not started. This is `true` once the node has
-   * received more than `init`, or 10 s after it was created; from `init` on if
-   * nodes start independently.
-   */
-  get mayContactPeers(): boolean {
-    return this.#received > 1 || this.startsIndependently ||
-      this.#uptimeMs >= SET_UP_MS;
-  }
-
-  /**
-   * The size of the largest message that other nodes can get, in bytes of UTF-8;
-   * `Infinity` if there is no known limit. The field `max_message_bytes` of `init`
-   * sets it, or the {@linkcode Transport}; the lower one applies.
-   */
-  get maxMessageBytes(): number {
-    return Math.min(
-      this.#identity.maxMessageBytes,
-      this.#sender.transport?.maxMessageBytes ?? Infinity,
-    );
-  }
-
-  // For transports and the simulator
+  // For transports
 
   /** Sets the node's transport. */
   connect(transport: Transport): void {
@@ -683,30 +624,6 @@ export class Node<Handled = Untyped, Asked = Handled> {
       );
     }
   }
-
-  /** The time that the reaper's timer is armed for, in ms on the node's clock; `Infinity` without a timer. For subclasses that observe the node, such as the simulator's. */
-  protected get nextReapAt(): number {
-    return this.#rpcs.nextReapAt;
-  }
-
-  /** Called with the facts of the next log line. For the same subclasses. */
-  protected beforeLog(_facts: LogFacts): void {}
-
-  /** Whether replies start with `type` and end with their ids. Otherwise their fields stay in the handler's order. For the same subclasses. */
-  protected get ordersReplies(): boolean {
-    return true;
-  }
-}
-
-const identities = new WeakMap<object, Identity>();
-
-/**
- * Returns a node's id, or `undefined` before `init`. Unlike
- * {@linkcode Node.nodeId}, it never logs a warning.
- */
-export function idOf(node: AnyNode): string | undefined {
-  // A node of another copy of this module has no entry.
-  return (identities.get(node) ?? node).nodeId || undefined;
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Options of a node and its handlers, their defaults and limits, and the node's transport and log. */
 import { type Clock, systemClock } from "../util/clock.ts";
-import type { ReapReport } from "../rpc/reaper.ts";
+import type { ReapReport } from "../rpc/rpc_stats.ts";
 
 /** Log levels, the most important first. */
 export const LOG_LEVELS = ["error", "warn", "info", "debug"] as const;
@@ -168,6 +168,8 @@ export const NODE_DEFAULTS = {
   firstMsgId: 0,
 } as const satisfies NodeOptions;
 
+/** The highest `maxPending`: more RPCs than fit into memory. */
+export const MAX_PENDING = 1_000_000_000;
 /** The highest `maxRunning`: more handlers than fit into memory. */
 export const MAX_RUNNING = 1_000_000_000;
 /** The highest `firstMsgId`. It leaves 2^52 ids below the largest safe integer. */

@@ -1,176 +1,78 @@
-/** A node's pending RPCs: their deadlines, their signals, and the reaper. */
+/** Joins a node to the table and the reaper: `node.rpc` calls `start`, and each reply goes to `settle`. */
 import { AbortGroups } from "../rpc/abort_groups.ts";
 import type { Message } from "../rpc/message.ts";
-import {
-  MAX_PENDING,
-  PendingRpcs,
-  type PendingRpcsStats,
-  type ReplyOutcome,
-  type RpcCallback,
-} from "../rpc/pending_rpcs.ts";
-import { Reaper, type ReapReport } from "../rpc/reaper.ts";
-import {
-  checkDuration,
-  checkLimit,
-  type Clock,
-  isFrom,
-  shown,
-} from "../util/clock.ts";
-import { ErrorCode, RpcError } from "../util/errors.ts";
-import { plural } from "../util/plural.ts";
+import { PendingRpcs, type RpcCallback } from "../rpc/pending_rpcs.ts";
+import type { Reaper } from "../rpc/reaper.ts";
+import { aborted } from "../rpc/rpc_errors.ts";
+import type { PendingRpcsStats, ReplyOutcome } from "../rpc/rpc_stats.ts";
+import { checkLimit } from "../util/clock.ts";
 import { shuttingDown } from "../util/shut_down.ts";
 import { runInTimeSlices } from "../util/time_slices.ts";
-import { type RpcOptions, warnOfUnknownOptions } from "./call_options.ts";
+import type { RpcOptions } from "./call_options.ts";
 import type { SendBody } from "./handler.ts";
-import type { NodeLog } from "./node_log.ts";
-import { NODE_DEFAULTS, type NodeOptions } from "./options.ts";
-import type { Sender } from "./sender.ts";
+import { createReaper, type ReaperParts } from "./node_reaper.ts";
+import { MAX_PENDING, NODE_DEFAULTS, type NodeOptions } from "./options.ts";
+import { RpcPlanner } from "./rpc_planner.ts";
 
-/** The parts of a node that {@linkcode Rpcs} uses. */
-interface RpcsParts {
-  clock: Clock;
-  log: NodeLog;
-  sender: Sender;
-  /** Sends a request with the node's next message id. */
-  send: (dest: string, body: SendBody) => void;
+interface RpcsParts extends ReaperParts {
+  node: { now(): number; send(dest: string, body: SendBody): void };
 }
 
-/** Sends RPCs, and calls each callback exactly once: with the reply, a timeout or a cancellation. */
 export class Rpcs {
-  /** The default timeout, in ms. */
-  readonly timeoutMs: number;
-  readonly #clock: Clock;
-  readonly #send: (dest: string, body: SendBody) => void;
-  readonly #log: NodeLog;
+  readonly #parts: RpcsParts;
+  readonly #planner: RpcPlanner;
   readonly #pending: PendingRpcs;
   readonly #reaper: Reaper;
   readonly #aborts: AbortGroups;
-  readonly #checkNames: (options: RpcOptions) => void;
   #isClosed = false;
 
-  constructor({ clock, log, sender, send }: RpcsParts, options: NodeOptions) {
-    const {
-      rpcTimeoutMs = NODE_DEFAULTS.rpcTimeoutMs,
-      inputGraceMs = NODE_DEFAULTS.inputGraceMs,
-      maxPending = NODE_DEFAULTS.maxPending,
-      reapIntervalMs,
-      onReap = () => {},
-    } = options;
+  constructor(parts: RpcsParts, options: NodeOptions) {
+    const { maxPending = NODE_DEFAULTS.maxPending } = options;
     checkLimit(maxPending, "maxPending", 0, MAX_PENDING);
-    checkDuration(rpcTimeoutMs, "rpcTimeoutMs");
-    checkDuration(inputGraceMs, "inputGraceMs");
-    if (reapIntervalMs !== undefined) {
-      checkDuration(reapIntervalMs, "reapIntervalMs");
-    }
-    this.timeoutMs = rpcTimeoutMs;
-    this.#clock = clock;
-    this.#send = send;
-    this.#log = log;
-    this.#checkNames = warnOfUnknownOptions((text) => log.write("warn", text));
+    this.#parts = parts;
+    this.#planner = new RpcPlanner(parts, options.rpcTimeoutMs);
     this.#pending = new PendingRpcs(
       maxPending,
-      (error) => log.failed("an RPC callback", error),
+      (error) => parts.log.failed("an RPC callback", error),
     );
-    this.#reaper = new Reaper({
-      pending: this.#pending,
-      clock,
-      intervalMs: reapIntervalMs,
-      graceMs: Math.ceil(inputGraceMs),
-      caughtUp: (lateMs) => sender.transport?.caughtUp?.(lateMs),
-      failed: (error) => log.failed("the transport's caughtUp", error),
-      report: (report) => {
-        logReap(log, report);
-        log.guard("onReap", () => onReap(report));
-      },
+    this.#reaper = createReaper(this.#pending, parts, options);
+    this.#aborts = new AbortGroups(parts.clock, (id, reason) => {
+      this.#pending.cancel(id, reason);
+      this.#reaper.update();
     });
-    this.#aborts = new AbortGroups((signal, ids) => {
-      const reason = aborted(signal);
-      runInTimeSlices(clock, () => {
-        const { done, value: msgId } = ids.next();
-        if (done) return false;
-        this.#pending.cancel(msgId, reason);
-        this.#reaper.update();
-        return true;
-      });
-    });
-  }
-
-  /** The number of pending RPCs. */
-  get size(): number {
-    return this.#pending.size;
-  }
-
-  /** The time that the reaper's timer is armed for, in ms on the clock; `Infinity` without a timer. */
-  get nextReapAt(): number {
-    return this.#reaper.armedFor;
-  }
-
-  /** Whether a callback waits for the reply to a message. */
-  has(msgId: number): boolean {
-    return this.#pending.has(msgId);
-  }
-
-  /** Returns the counters of the pending RPCs. */
-  stats(): PendingRpcsStats {
-    return this.#pending.stats();
   }
 
   /**
-   * Sends an RPC.
-   *
-   * @param msgId The message id that it will have.
-   * @param dest The node or service to ask.
-   * @param body The request.
-   * @param options Timeout, deadline, signal, and who may reply.
-   * @param callback Called exactly once, unless this throws.
+   * Registers a callback, sends the request, and returns its `msg_id`. The
+   * timeout is that of the options, or else the node's: 2 s by default.
    */
   start(
-    msgId: number,
     dest: string,
     body: SendBody,
     options: RpcOptions,
     callback: RpcCallback,
-  ): void {
-    this.#checkNames(options);
-    const { deadline = Infinity, signal, mayForward = false } = options;
-    let { timeoutMs = this.timeoutMs } = options;
-    checkDuration(timeoutMs, "timeoutMs");
-    const now = this.#clock.now();
-    if (deadline !== Infinity) {
-      const leftMs = Math.min(timeoutMs, timeLeft(deadline, now));
-      if (leftMs < 1) {
-        throw new RpcError(ErrorCode.timeout, `no time is left to ask ${dest}`);
-      }
-      body = { ...body, deadline_ms: Math.floor(leftMs) };
-      // In whole ms, RPCs with the same deadline can share their errors.
-      if (leftMs < timeoutMs) timeoutMs = Math.ceil(leftMs);
-    }
+  ): number {
+    const { node, sender, log } = this.#parts;
+    const { request, now, timeoutMs } = this.#planner.plan(dest, body, options);
+    const { signal, mayForward } = options;
     if (this.#isClosed) throw shuttingDown("RPC");
     if (signal?.aborted) throw aborted(signal);
-    this.#pending.register(
-      msgId,
-      dest,
-      now,
-      timeoutMs,
-      signal
-        ? (error, reply) => {
-          this.#aborts.leave(signal, msgId);
-          return callback(error, reply);
-        }
-        : callback,
-      mayForward,
-    );
+    const id = sender.nextMsgId;
+    if (signal) callback = this.#aborts.leavingFirst(signal, id, callback);
+    // Before sending, because a transport may deliver the reply at once.
+    this.#pending.register(id, dest, now, timeoutMs, callback, mayForward);
     try {
-      if (signal) this.#aborts.join(signal, msgId);
-      this.#send(dest, body);
+      if (signal) this.#aborts.join(signal, id);
+      sender.expectReplyTo(id);
+      node.send(dest, request); // subclasses may override `send`
     } catch (error) {
-      if (this.#pending.withdraw(msgId)) {
-        if (signal) this.#aborts.leave(signal, msgId);
-        throw error;
-      }
-      this.#log.failed("the transport", error); // the callback has already run
+      sender.expectNoReply();
+      if (signal) this.#aborts.leave(signal, id);
+      if (this.#pending.withdraw(id)) throw error;
+      log.failed("the transport", error); // the callback has already run
     }
     this.#reaper.update();
+    return id;
   }
 
   /** Calls the callback that a reply belongs to. */
@@ -187,40 +89,26 @@ export class Rpcs {
     const reason = shuttingDown("RPC");
     await new Promise<void>((done) =>
       runInTimeSlices(
-        this.#clock,
+        this.#parts.clock,
         () => this.#pending.cancelFirst(reason),
         done,
       )
     );
   }
-}
 
-function logReap(log: NodeLog, report: ReapReport): void {
-  const { count, oldestAgeMs, remaining } = report;
-  log.writeWithFacts(
-    { kind: "timeouts", count },
-    "info",
-    `reaped ${plural(count, "expired callback")}, the oldest ${
-      Math.round(oldestAgeMs)
-    } ms old; ${remaining} pending`,
-  );
-}
-
-/** Creates the error that all RPCs cancelled by a signal share. */
-function aborted({ reason: cause }: AbortSignal): RpcError {
-  return Object.freeze(
-    new RpcError(ErrorCode.crash, "RPC cancelled: aborted", { cause }),
-  );
-}
-
-/** Returns the time until a deadline, in ms. */
-function timeLeft(deadline: number, now: number): number {
-  if (!isFrom(-Infinity, deadline, Infinity)) {
-    throw new RangeError(
-      `'deadline' must be a time on the node's clock in ms, such as node.now() + 500, got ${
-        shown(deadline)
-      }`,
-    );
+  get size(): number {
+    return this.#pending.size;
   }
-  return deadline - now;
+
+  get defaultTimeoutMs(): number {
+    return this.#planner.defaultTimeoutMs;
+  }
+
+  get nextReapAt(): number {
+    return this.#reaper.wakesAt;
+  }
+
+  stats(): PendingRpcsStats {
+    return this.#pending.stats();
+  }
 }

@@ -1,15 +1,18 @@
 /** Hands a node's messages to its transport. */
-import { type Body, encode } from "../rpc/message.ts";
+import { type Body, dropNullIds, encode } from "../rpc/message.ts";
 import { checkLimit } from "../util/clock.ts";
 import type { SendBody } from "./handler.ts";
 import { NotConnectedError } from "./log_facts.ts";
 import { MAX_FIRST_MSG_ID, NODE_DEFAULTS, type Transport } from "./options.ts";
+import { copyOf } from "./replies.ts";
 
 /** Numbers, encodes and counts outgoing messages. */
 export class Sender {
   /** Undefined until the node is connected. */
   transport: Transport | undefined;
   #nextMsgId: number;
+  /** The number of the latest RPC. */
+  #rpcMsgId: number | undefined;
   #sent = 0;
 
   constructor(firstMsgId: number = NODE_DEFAULTS.firstMsgId) {
@@ -28,6 +31,35 @@ export class Sender {
 
   takeMsgId(): number {
     return this.#nextMsgId++;
+  }
+
+  /**
+   * Marks a message as an RPC, so that `send` gives it a `msg_id`. No argument
+   * can say that: an RPC passes through `Node.send`, which programs may replace.
+   */
+  expectReplyTo(msgId: number): void {
+    this.#rpcMsgId = msgId;
+  }
+
+  /** Removes the mark of an RPC that could not be sent. */
+  expectNoReply(): void {
+    this.#rpcMsgId = undefined;
+  }
+
+  /** Sends a body of `Node.send`, and returns its number. Only an RPC gets a `msg_id`. */
+  send(
+    src: string,
+    dest: string,
+    body: SendBody,
+    expiresAt: number | undefined,
+  ): number {
+    const number = this.takeMsgId();
+    const sent = copyOf(body);
+    if (number === this.#rpcMsgId) sent["msg_id"] = number;
+    else if (sent["msg_id"] !== undefined) sent["msg_id"] = undefined;
+    dropNullIds(sent);
+    this.transmit(src, dest, sent, number, expiresAt);
+    return number;
   }
 
   /**

@@ -1,5 +1,5 @@
 /** The result of `Node.stats`. */
-import type { PendingRpcsStats } from "../rpc/pending_rpcs.ts";
+import type { PendingRpcsStats } from "../rpc/rpc_stats.ts";
 
 /** Counters of a node. */
 export interface NodeStats extends PendingRpcsStats {

@@ -62,13 +62,12 @@ export function reportToWatcher(
     };
   }
   const startRpc = rpcs.start.bind(rpcs);
-  rpcs.start = (msgId, dest, body, options: Started, callback) => {
+  rpcs.start = (dest, body, options: Started, callback) => {
     const start = options[START] ?? startIn(watcher);
-    within(
+    return within(
       options[START]?.calls ?? watcher.startedBy,
       () =>
         startRpc(
-          msgId,
           dest,
           body,
           options,

@@ -31,8 +31,7 @@ import type {
  *
  * const test = new TestNode((node) => {
  *   node.on("sum", async (_, limits) => {
- *     const others = node.nodeIds.filter((id) => id !== node.nodeId);
- *     const answers = await rpcAll<{ n: number }>(node, others, { type: "get" }, limits);
+ *     const answers = await rpcAll<{ n: number }>(node, node.peers, { type: "get" }, limits);
  *     return { sum: answers.reduce((sum, { reply }) => sum + reply.n, 0) };
  *   });
  * });
@@ -101,9 +100,8 @@ export async function rpcAll(
  *
  * const test = new TestNode((node) => {
  *   node.on("campaign", async (_, limits) => {
- *     const others = node.nodeIds.filter((id) => id !== node.nodeId);
  *     const votes = Math.floor(node.nodeIds.length / 2); // plus this node's own
- *     await rpcQuorum(node, others, { type: "vote" }, votes, limits);
+ *     await rpcQuorum(node, node.peers, { type: "vote" }, votes, limits);
  *     return { elected: true };
  *   });
  * }, { nodeIds: ["n1", "n2", "n3"] });

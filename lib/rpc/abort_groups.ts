@@ -1,5 +1,9 @@
+import type { Clock } from "../util/clock.ts";
+import type { RpcError } from "../util/errors.ts";
 import { onAbort } from "../util/on_abort.ts";
-import { tooManyPending } from "./pending_rpcs.ts";
+import { runInTimeSlices } from "../util/time_slices.ts";
+import type { RpcCallback } from "./pending_rpcs.ts";
+import { aborted, tooManyPending } from "./rpc_errors.ts";
 
 /** The pending RPCs of each `AbortSignal`, which are cancelled together. */
 export class AbortGroups {
@@ -7,11 +11,13 @@ export class AbortGroups {
     AbortSignal,
     { readonly ids: Set<number>; readonly stop: () => void }
   > = new Map();
-  readonly #aborted: (signal: AbortSignal, ids: Iterator<number>) => void;
+  readonly #clock: Clock;
+  readonly #cancel: (msgId: number, reason: RpcError) => void;
 
-  /** @param aborted Called with an aborted signal and the ids of its RPCs, in the order in which they joined. RPCs that end meanwhile are skipped. */
-  constructor(aborted: (signal: AbortSignal, ids: Iterator<number>) => void) {
-    this.#aborted = aborted;
+  /** @param cancel Called for each RPC of an aborted signal, in the order in which they joined. RPCs that end meanwhile are skipped. */
+  constructor(clock: Clock, cancel: (msgId: number, reason: RpcError) => void) {
+    this.#clock = clock;
+    this.#cancel = cancel;
   }
 
   /**
@@ -24,7 +30,7 @@ export class AbortGroups {
     let group = this.#groups.get(signal);
     if (group === undefined) {
       const ids = new Set<number>();
-      const stop = onAbort(signal, () => this.#aborted(signal, ids.values()));
+      const stop = onAbort(signal, () => this.#cancelAll(signal, ids.values()));
       group = { ids, stop };
       this.#groups.set(signal, group);
     }
@@ -43,5 +49,26 @@ export class AbortGroups {
     if (group.ids.size > 0) return;
     this.#groups.delete(signal);
     group.stop();
+  }
+
+  /** Wraps an RPC's callback, so that the RPC leaves its group when it ends. */
+  leavingFirst(
+    signal: AbortSignal,
+    msgId: number,
+    callback: RpcCallback,
+  ): RpcCallback {
+    return (error, reply) => {
+      this.leave(signal, msgId);
+      return callback(error, reply);
+    };
+  }
+
+  #cancelAll(signal: AbortSignal, ids: Iterator<number>): void {
+    const reason = aborted(signal);
+    runInTimeSlices(this.#clock, () => {
+      const { done, value: msgId } = ids.next();
+      if (!done) this.#cancel(msgId, reason);
+      return !done;
+    });
   }
 }

@@ -36,8 +36,8 @@ export type {
   SendBody,
   Transport,
 } from "../node/node.ts";
-export type { PendingRpcsStats, RpcCallback } from "../rpc/pending_rpcs.ts";
-export type { ReapReport } from "../rpc/reaper.ts";
+export type { RpcCallback } from "../rpc/pending_rpcs.ts";
+export type { PendingRpcsStats, ReapReport } from "../rpc/rpc_stats.ts";
 export type { Clock } from "../util/clock.ts";
 export type { InvalidMessageError } from "../rpc/message.ts";
 export type { RpcError, RpcErrorOptions } from "../util/errors.ts";

@@ -39,6 +39,8 @@ export interface InboxOptions {
   input: Input;
   decoder: InputDecoder;
   loop: EventLoop;
+  /** The clock that {@linkcode Inbox.readableAt} refers to. */
+  nodeClock: { now(): number };
   /**
    * Absent in a simulation, whose processes are never stopped unawares, and whose
    * writers never wait.
@@ -72,20 +74,26 @@ export class Inbox {
   #waiter: Waiter | undefined;
   #looking: Promise<void> | undefined;
   #readableAt = 0;
+  #isSingleLine = false;
 
   constructor(options: InboxOptions) {
     this.#options = options;
   }
 
-  /** The time at which the latest input became readable, or earlier, in ms on the event loop's clock. */
+  /** The time at which the latest input became readable, or earlier, in ms on the node's clock. */
   get readableAt(): number {
     return this.#readableAt;
+  }
+
+  /** Whether the latest input was exactly one line. */
+  get isSingleLine(): boolean {
+    return this.#isSingleLine;
   }
 
   /** Returns the available input, or waits for some; `undefined` after its end. */
   async read(): Promise<string | undefined> {
     if (this.#ended) return undefined;
-    const { input, decoder, loop, arrivalTimes } = this.#options;
+    const { input, decoder, loop, nodeClock, arrivalTimes } = this.#options;
     this.#begun++;
     this.#reading = true;
     // Not before the first message has been handled: the first timer takes 10 ms.
@@ -101,15 +109,17 @@ export class Inbox {
     const bytes = count ?? 0;
     this.#reading = false;
     this.#ended = count === null;
-    this.#readableAt = arrivalTimes?.end(bytes, now) ?? now;
+    const arrivedAt = arrivalTimes?.end(bytes, now) ?? now;
+    this.#readableAt = nodeClock.now() - (loop.now() - arrivedAt);
     const text = count === null ? decoder.end() : decoder.take(count);
     if (bytes < READ_BYTES) {
       this.#emptied = this.#begun;
       this.#emptiedAt = now;
     }
+    const hasSeveralLines = text.indexOf("\n") < text.length - 1;
+    this.#isSingleLine = text !== "" && !hasSeveralLines;
     // One large message is no backlog.
-    this.#wasBacklog = bytes >= FULL_PIPE_BYTES &&
-      text.indexOf("\n") < text.length - 1;
+    this.#wasBacklog = bytes >= FULL_PIPE_BYTES && hasSeveralLines;
     return text;
   }
 

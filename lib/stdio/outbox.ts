@@ -20,6 +20,13 @@ export interface Output {
  */
 const WRITE_BYTES = 262_144;
 
+/**
+ * No input is read while more bytes than this are unwritten. A larger backlog
+ * costs memory, and CPU time if it survives a garbage collection: 1 MiB costs
+ * 10 % more per echo under full load.
+ */
+const PAUSE_BYTES = 262_144;
+
 /** Handles lines that must not be written after a certain time. */
 export interface Expiry {
   /** The current time, in ms on the clock that expiry times refer to. */
@@ -45,6 +52,7 @@ export class Outbox {
   #scheduled = false;
   #writing: Promise<void> | undefined;
   #writes = 0;
+  #dropped = 0;
   #failure: Error | undefined;
   readonly #failed = deferred<Error>();
 
@@ -67,6 +75,16 @@ export class Outbox {
   /** Number of unwritten bytes, approximately. */
   get waiting(): number {
     return this.#waiting;
+  }
+
+  /** Whether so much is unwritten that no more input should be read. */
+  get isBackedUp(): boolean {
+    return this.#waiting > Math.min(PAUSE_BYTES, this.#maxBytes / 2);
+  }
+
+  /** Number of lines that expired before they could be written. */
+  get dropped(): number {
+    return this.#dropped;
   }
 
   /** Number of completed writes. */
@@ -162,7 +180,9 @@ export class Outbox {
       const now = expiry.now();
       if (this.#firstExpiresAt < now) {
         lines = this.#current(now);
-        expiry.dropped(this.#lines.length - lines.length);
+        const count = this.#lines.length - lines.length;
+        this.#dropped += count;
+        expiry.dropped(count);
       }
     }
     this.#clear();

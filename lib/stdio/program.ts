@@ -6,12 +6,12 @@ import {
   LOG_LEVELS,
   type LogLevel,
   MAX_FIRST_MSG_ID,
+  MAX_PENDING,
   MAX_RUNNING,
   NODE_DEFAULTS,
   type NodeOptions,
 } from "../node/options.ts";
-import { MAX_PENDING } from "../rpc/pending_rpcs.ts";
-import { SERVE_DEFAULTS } from "./serve.ts";
+import { SERVE_DEFAULTS } from "./options.ts";
 import { closestName, didYouMean } from "../util/suggest.ts";
 import {
   type Flag,

@@ -28,9 +28,9 @@ import {
   problemOf,
   show,
 } from "../rpc/message.ts";
+import { idOf } from "../node/hooks.ts";
 import {
   type AnyNode,
-  idOf,
   type LogLevel,
   Node,
   type NodeOptions,

@@ -18,26 +18,30 @@ export function callbacks(node: AnyNode): void {
     if (typeof target !== "string" || target === "") {
       throw malformed(`'target' must be a node id, got ${show(target)}`);
     }
-    if (
-      typeof payload !== "object" || payload === null ||
-      Array.isArray(payload)
-    ) {
-      throw malformed(`'payload' must be an object, got ${show(payload)}`);
-    }
-    const { type, in_reply_to } = payload as Partial<Body>;
-    if (typeof type !== "string") {
-      throw malformed(`'payload.type' must be a string, got ${show(type)}`);
-    }
-    if ((in_reply_to ?? undefined) !== undefined) {
-      throw malformed("'payload' must be a request, but has 'in_reply_to'");
-    }
-    node.rpc(target, payload as SendBody, ignore);
+    checkPayload(payload);
+    node.rpc(target, payload, ignore);
     return { pending: node.pendingCount };
   });
   node.on("stats", () => node.stats());
 }
 
 function ignore(): void {}
+
+function checkPayload(payload: unknown): asserts payload is SendBody {
+  if (
+    typeof payload !== "object" || payload === null ||
+    Array.isArray(payload)
+  ) {
+    throw malformed(`'payload' must be an object, got ${show(payload)}`);
+  }
+  const { type, in_reply_to } = payload as Partial<Body>;
+  if (typeof type !== "string") {
+    throw malformed(`'payload.type' must be a string, got ${show(type)}`);
+  }
+  if (in_reply_to !== undefined && in_reply_to !== null) {
+    throw malformed("'payload' must be a request, but has 'in_reply_to'");
+  }
+}
 
 function malformed(text: string): RpcError {
   return new RpcError(

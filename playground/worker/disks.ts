@@ -1,5 +1,5 @@
 /** Reads the logs that replicas have on their disks while they are down. */
-import { idOf } from "../../lib/node/node.ts";
+import { idOf } from "../../lib/node/hooks.ts";
 import {
   type Intervention,
   Simulation,

@@ -1,6 +1,6 @@
 /** Loads a user's code as a module. Each simulated process loads it anew. */
 import * as gyre from "../../lib/mod.ts";
-import { idOf } from "../../lib/node/node.ts";
+import { idOf } from "../../lib/node/hooks.ts";
 import type { SimulatedProcess, SimulationOptions } from "../../lib/sim/mod.ts";
 import { SetUpProcess } from "../../lib/testing/simulated_process.ts";
 import type { Failure } from "../failure.ts";

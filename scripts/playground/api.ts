@@ -4,14 +4,17 @@ import type { ApiName } from "./api_name.ts";
 const root = new URL("../../", import.meta.url);
 
 /** The classes whose members are completed, by the usual name of their objects. */
-const OBJECTS: Readonly<Record<string, string>> = { Node: "node", Kv: "kv" };
+const OBJECTS: Readonly<Record<string, string>> = {
+  Node: "node",
+  NodeHooks: "node",
+  Kv: "kv",
+};
 /** Members for the code that runs a node, not for the node's own code. */
 const INTERNAL: readonly string[] = [
   "connect",
   "receive",
   "reject",
   "unhandled",
-  "nextReapAt",
 ];
 /** The maximum length of a help text. */
 const MAX_TEXT = 260;
@@ -35,6 +38,7 @@ interface Parameter {
 interface Declaration extends Documented {
   kind: string;
   def: Documented["def"] & {
+    isAbstract?: boolean;
     properties?: Documented[];
     methods?: Documented[];
   };
@@ -73,7 +77,8 @@ export async function readApi(): Promise<ApiName[]> {
         kind: isMethod ? "method" : "property",
       });
     }
-    return [own, ...members.values()];
+    // An abstract class is exported only as a type.
+    return [...first.def.isAbstract ? [] : [own], ...members.values()];
   });
 }
 

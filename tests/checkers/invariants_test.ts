@@ -9,7 +9,7 @@ import type {
   Transport,
 } from "../../lib/node/node.ts";
 import type { RpcCallback } from "../../lib/rpc/pending_rpcs.ts";
-import type { ReapReport } from "../../lib/rpc/reaper.ts";
+import type { ReapReport } from "../../lib/rpc/rpc_stats.ts";
 import {
   callbacksWorkload,
   echoWorkload,

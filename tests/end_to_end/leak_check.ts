@@ -11,16 +11,26 @@ import { PendingRpcs, type RpcCallback } from "../../lib/rpc/pending_rpcs.ts";
 
 const { gc } = globalThis as unknown as { gc: () => void };
 const pending = new PendingRpcs(Infinity, () => {});
-const reaped = { count: 0, oldestAgeMs: 0 };
+const timeout = new RpcError(0, "no reply");
 const callbacks: WeakRef<RpcCallback>[] = [];
 const nameOf = (id: number) => `a destination of its own: ${id}`.padEnd(200);
 
-/** Returns the bytes of the heap, and of typed arrays outside of it. */
-function memory(): [heap: number, external: number] {
-  gc();
-  gc(); // typed arrays whose owners the first one collected
-  const { heapUsed, external } = Deno.memoryUsage();
-  return [heapUsed, external];
+/**
+ * Returns the bytes of the heap, and of typed arrays outside of it. Each is the
+ * lowest of several readings: a leak shows in all of them, while memory that the
+ * runtime holds for a moment does not.
+ */
+async function memory(): Promise<[heap: number, external: number]> {
+  const readings = [];
+  for (let i = 0; i < 5; i++) {
+    await turn();
+    gc();
+    readings.push(Deno.memoryUsage());
+  }
+  return [
+    Math.min(...readings.map(({ heapUsed }) => heapUsed)),
+    Math.min(...readings.map(({ external }) => external)),
+  ];
 }
 
 function register(first: number): void {
@@ -66,13 +76,13 @@ async function keepsBody(): Promise<boolean> {
 }
 
 const keptBody = await keepsBody();
-const [, externalAtFirst] = memory();
+const [, externalAtFirst] = await memory();
 for (const first of [0, 30_000]) { // memory that grows only once
   register(first);
-  while (pending.reapFirst(100, 100, reaped));
+  while (pending.first) pending.expire(pending.first, timeout);
   await turn();
 }
-const [heapBefore] = memory();
+const [heapBefore] = await memory();
 register(60_000);
 for (let id = 60_000; id < 70_000; id++) {
   settle(id);
@@ -84,23 +94,21 @@ for (let id = 90_000; id < 490_000; id++) { // one after the other
   pending.register(id, "n1", 0, 100, () => {});
   settle(id, "n1");
 }
-await turn();
-const [heapLeft] = memory();
+const [heapLeft] = await memory();
 const leftPending = pending.size;
 const leftAlive = alive();
 for (let i = 1; i <= 3000; i++) { // ids that are no small integers
   for (const id of [i * 2 ** 34, i * 2 ** 34 + 2 ** 33]) {
     pending.register(id, "n1", 0, 100, () => {});
   }
-  while (pending.reapFirst(100, 100, reaped));
+  while (pending.first) pending.expire(pending.first, timeout);
 }
 const emptied = new DeadlineHeap();
 for (let id = 0; id < 100_000; id++) {
   emptied.push({ id, position: -1 }, id);
 }
 while (emptied.first) emptied.remove(emptied.first);
-await turn();
-const [heap, external] = memory();
+const [heap, external] = await memory();
 console.log(JSON.stringify({
   keptBody,
   leftPending,

@@ -7,8 +7,8 @@ function warnings(logged: readonly [LogLevel, string][]): string[] {
   return logged.filter(([level]) => level === "warn").map(([, text]) => text);
 }
 
-Deno.test("reading nodeId or nodeIds before init logs one warning", () => {
-  for (const property of ["nodeId", "nodeIds"] as const) {
+Deno.test("reading nodeId, nodeIds or peers before init logs one warning", () => {
+  for (const property of ["nodeId", "nodeIds", "peers"] as const) {
     const { logged } = new TestNode((node) => {
       const ids = [...node[property]];
       assertEquals(ids.length, 0);

@@ -8,7 +8,7 @@ import {
 import { ErrorCode, RpcError } from "../../lib/util/errors.ts";
 import { MAX_DEPTH } from "../../lib/rpc/message.ts";
 import { Node } from "../../lib/node/node.ts";
-import type { ReapReport } from "../../lib/rpc/reaper.ts";
+import type { ReapReport } from "../../lib/rpc/rpc_stats.ts";
 import { TestNode, type TestNodeOptions } from "../../lib/testing/mod.ts";
 import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
 import { callbacks } from "../../lib/workloads/callbacks.ts";

@@ -613,3 +613,10 @@ Deno.test("an RPC passes through a replaced send, and only the RPC gets a msg_id
     msg_id,
   }, { type: "replaced" }]);
 });
+
+Deno.test("a message that takes the number of a failed RPC gets no msg_id", () => {
+  const { node, test } = setUp();
+  assertThrows(() => node.rpc("", { type: "x" }, ignore), TypeError);
+  node.send("n2", { type: "y" });
+  assertEquals(test.sent().map(({ body }) => body), [{ type: "y" }]);
+});

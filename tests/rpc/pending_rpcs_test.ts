@@ -3,14 +3,19 @@ import fc from "../support/fast_check.ts";
 import { RpcError } from "../../lib/util/errors.ts";
 import type { Body } from "../../lib/rpc/message.ts";
 import { PendingRpcs, type RpcCallback } from "../../lib/rpc/pending_rpcs.ts";
+import { TimeoutErrors } from "../../lib/rpc/timeout_errors.ts";
 
 const ignore: RpcCallback = () => {};
 const shutdown = new RpcError(13, "shutdown");
-/** Reaps all RPCs due at `due`; returns their number and the highest age. */
-function reap(pending: PendingRpcs, due: number) {
-  const reaped = { count: 0, oldestAgeMs: 0 };
-  while (pending.reapFirst(due, due, reaped));
-  return reaped;
+const timeouts = new TimeoutErrors();
+/** Expires up to `max` RPCs that are due, as the reaper does, and returns their number. */
+function reap(pending: PendingRpcs, due: number, max = Infinity) {
+  let count = 0;
+  for (; count < max && pending.firstDeadline <= due; count++) {
+    const rpc = pending.first!;
+    pending.expire(rpc, timeouts.get(rpc.dest, rpc.timeoutMs));
+  }
+  return count;
 }
 /** Rethrows errors of callbacks, so that failed assertions fail the test. */
 const rethrow = (error: unknown) => {
@@ -205,9 +210,9 @@ Deno.test("a timeout error has code 0 and names the destination and the timeout"
   const pending = new PendingRpcs(10, rethrow);
   let error: RpcError | undefined;
   pending.register(0, "n2", 0, 1234.5, (e) => error = e);
-  assertEquals(reap(pending, 1234.4), { count: 0, oldestAgeMs: 0 });
-  assertEquals(reap(new PendingRpcs(10, rethrow), 1e15).count, 0);
-  assertEquals(reap(pending, 1300), { count: 1, oldestAgeMs: 1300 });
+  assertEquals(reap(pending, 1234.4), 0);
+  assertEquals(reap(new PendingRpcs(10, rethrow), 1e15), 0);
+  assertEquals(reap(pending, 1300), 1);
   assertEquals([error!.code, error!.message], [
     0,
     "no reply from n2 within 1234.5 ms",
@@ -225,7 +230,7 @@ Deno.test("a callback that throws doesn't stop the callbacks after it", () => {
       if (id < 2) throw id;
     });
   }
-  assertEquals(reap(pending, 100).count, 3);
+  assertEquals(reap(pending, 100), 3);
   assertEquals([called, thrown], [[0, 1, 2], [0, 1]]);
 });
 
@@ -345,13 +350,9 @@ class Play {
       }
       case "reap": {
         const { now } = this; // a callback may advance it
-        const reaped = { count: 0, oldestAgeMs: 0 };
-        let more = true;
-        while (more && reaped.count < command.max) {
-          more = pending.reapFirst(now, now, reaped);
-        }
+        reap(pending, now, command.max);
         assertEquals(
-          more,
+          pending.firstDeadline <= now,
           this.model.some(({ deadline }) => deadline <= now),
         );
         break;

@@ -1,7 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "../support/fast_check.ts";
 import { PendingRpcs } from "../../lib/rpc/pending_rpcs.ts";
-import { Reaper, type ReapReport } from "../../lib/rpc/reaper.ts";
+import { Reaper } from "../../lib/rpc/reaper.ts";
+import type { ReapReport } from "../../lib/rpc/rpc_stats.ts";
 import { nextMacrotask } from "../../lib/testing/macrotask.ts";
 import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
 
@@ -9,6 +10,7 @@ import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
 function setUp(
   options: {
     intervalMs?: number;
+    graceMs?: number;
     caughtUp?: (lateMs: number) => Promise<void> | undefined;
   } = {},
 ) {
@@ -17,15 +19,14 @@ function setUp(
     throw error;
   });
   const reports: ReapReport[] = [];
-  const failures: unknown[] = [];
   const reaper = new Reaper({
     pending,
     clock,
     intervalMs: options.intervalMs,
-    graceMs: 2000,
-    report: (report) => reports.push({ ...report }),
-    caughtUp: options.caughtUp ?? (() => undefined),
-    failed: (error) => failures.push(error),
+    graceMs: options.graceMs ?? 2000,
+    report: (report) => reports.push(report),
+    afterInput: (lateMs, then) =>
+      options.caughtUp?.(lateMs)?.then(then) ?? then(),
   });
   let nextId = 0;
   const timedOut: { id: number; at: number }[] = [];
@@ -53,7 +54,6 @@ function setUp(
     pending,
     reaper,
     reports,
-    failures,
     register,
     settle,
     timedOut,

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { Node } from "../../lib/node/node.ts";
-import { serveOn } from "../../lib/stdio/serve.ts";
+import { pipe } from "../../lib/stdio/pipe.ts";
 import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
 import { deferred } from "../../lib/util/deferred.ts";
 
@@ -37,17 +37,20 @@ for (
       },
     };
     const soon = (fn: () => void) => void setTimeout(fn, 0);
-    const end = serveOn(node, { lines: new TextLineStream(), log: () => {} }, {
-      ...runtime,
-      stdin: input,
-      stdout: output,
-      eventLoop: {
-        now: () => clock.now(),
-        setTimer: (fn, delayMs) => clock.setTimer(fn, delayMs),
-        settled: soon,
-        soon,
+    const end = pipe(input, new TextLineStream(), node, output, {
+      log: () => {},
+      runtime: {
+        ...runtime,
+        stdin: input,
+        stdout: output,
+        eventLoop: {
+          now: () => clock.now(),
+          setTimer: (fn, delayMs) => clock.setTimer(fn, delayMs),
+          settled: soon,
+          soon,
+        },
+        onSignals: () => ({ received: new Promise(() => {}), stop: () => {} }),
       },
-      onSignals: () => ({ received: new Promise(() => {}), stop: () => {} }),
     });
     async function ask(body: object): Promise<string> {
       written = deferred();

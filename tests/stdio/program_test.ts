@@ -2,7 +2,7 @@
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { Node } from "../../lib/node/node.ts";
 import { NODE_DEFAULTS } from "../../lib/node/options.ts";
-import { SERVE_DEFAULTS } from "../../lib/stdio/serve.ts";
+import { SERVE_DEFAULTS } from "../../lib/stdio/options.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import {
   type Input,

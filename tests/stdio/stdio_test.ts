@@ -1,7 +1,7 @@
 import { ArrivalTimes } from "../../lib/stdio/arrivals.ts";
 import { plainEventLoop } from "../../lib/stdio/runtime.ts";
 import { nextTurn, sleep } from "../../lib/stdio/event_loop.ts";
-import { serveOn } from "../../lib/stdio/serve.ts";
+import { pipe } from "../../lib/stdio/pipe.ts";
 import { Inbox } from "../../lib/stdio/inbox.ts";
 import { InputDecoder } from "../../lib/stdio/input_decoder.ts";
 import {
@@ -739,11 +739,14 @@ for (
     };
     input.add(INIT);
     let code: number | undefined;
-    serveOn(node, { lines: new TextLineStream(), log() {} }, {
-      stdin: { read },
-      stdout: output,
-      eventLoop,
-      onSignals: () => ({ received: new Promise(() => {}), stop() {} }),
+    pipe({ read }, new TextLineStream(), node, output, {
+      log() {},
+      runtime: {
+        stdin: { read },
+        stdout: output,
+        eventLoop,
+        onSignals: () => ({ received: new Promise(() => {}), stop() {} }),
+      },
     }).then((result) => code = result);
     await advanceUntil(() => node.nodeId !== "");
     const errors: unknown[] = [];
@@ -771,6 +774,7 @@ function inboxByHand(prompt = false, handlingMs = 0) {
   const texts: string[] = [];
   let now = 0;
   const inbox = new Inbox({
+    nodeClock: performance,
     input: {
       prompt,
       read: (buffer) =>

@@ -1,7 +1,8 @@
 /** Nodes that report their progress. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
-import { type AnyNode, idOf, Node } from "../../node/node.ts";
+import { idOf } from "../../node/hooks.ts";
+import { type AnyNode, Node } from "../../node/node.ts";
 import type { HandlerOptions, NodeOptions } from "../../node/options.ts";
 import type { Handler, SendBody } from "../../node/handler.ts";
 import type { Body } from "../../rpc/message.ts";

@@ -21,7 +21,7 @@ import {
   SCENARIOS,
   WITHOUT_DUPLICATION,
 } from "../../sim/scenarios/scenarios.ts";
-import { SERVE_DEFAULTS } from "../../stdio/serve.ts";
+import { SERVE_DEFAULTS } from "../../stdio/options.ts";
 import type { Demands } from "../judge.ts";
 import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
 import { load, type NodeModule, urlOf } from "./load.ts";

@@ -1,12 +1,12 @@
 /** A simulated process that runs a node. */
 import type { LogFacts } from "../../node/log_facts.ts";
 import { decode } from "../../rpc/message.ts";
-import {
-  type AnyNode,
-  idOf,
-  type LogLevel,
-  type NodeOptions,
-  type Transport,
+import { idOf } from "../../node/hooks.ts";
+import type {
+  AnyNode,
+  LogLevel,
+  NodeOptions,
+  Transport,
 } from "../../node/node.ts";
 import { MemoryJournal } from "../../raft/journal.ts";
 import { type Clock, MAX_DELAY_MS } from "../../util/clock.ts";

@@ -1,6 +1,7 @@
 /** Runs a node on simulated pipes, with the code that reads stdin and writes stdout. */
 import type { AnyNode, Transport } from "../../node/node.ts";
-import { serveOn } from "../../stdio/serve.ts";
+import { pipe } from "../../stdio/pipe.ts";
+import type { ServedNode } from "../../stdio/pipe_parts.ts";
 import type { Envelope } from "./envelope.ts";
 import type { Pipes } from "./pipes.ts";
 import type { ProcessObserver } from "./process_observer.ts";
@@ -27,29 +28,28 @@ export function runOnPipes(
   pipes: Pipes,
   process: PipedProcess,
 ): Promise<number> {
-  return serveOn(
-    {
-      connect: (transport) =>
-        node.connect(observedTransport(transport, pipes, process)),
-      // The pipes know when a line arrived. The inbox would have to estimate it.
-      receive: (line) => {
-        if (!process.isAlive()) return;
-        const envelope = pipes.received(line);
-        if (envelope) process.read({ ...envelope, line });
-      },
-      reject: (start, error) => {
-        if (!process.isAlive()) return;
-        pipes.skipped(start);
-        process.observer.oracle.invalid();
-        node.reject(start, error);
-      },
-      close: (graceMs) => node.close(graceMs),
-      stats: () => node.stats(),
-      now: () => node.now(),
+  const served: ServedNode = {
+    connect: (transport) =>
+      node.connect(observedTransport(transport, pipes, process)),
+    // The pipes know when a line arrived. The inbox would have to estimate it.
+    receive: (line) => {
+      if (!process.isAlive()) return;
+      const envelope = pipes.received(line);
+      if (envelope) process.read({ ...envelope, line });
     },
-    pipes.serveOptions,
-    pipes.runtime,
-  );
+    reject: (start, error) => {
+      if (!process.isAlive()) return;
+      pipes.skipped(start);
+      process.observer.oracle.invalid();
+      node.reject(start, error);
+    },
+    close: (graceMs) => node.close(graceMs),
+    stats: () => node.stats(),
+    now: () => node.now(),
+  };
+  const { runtime, serveOptions: { lines, ...limits } } = pipes;
+  const settings = { ...limits, runtime, log: () => {} };
+  return pipe(runtime.stdin, lines, served, runtime.stdout, settings);
 }
 
 function observedTransport(

@@ -1,6 +1,7 @@
 /** A simulated process's stdin and stdout, which the real inbox and outbox use. */
 import { deferred } from "../../util/deferred.ts";
-import type { FullServeOptions, Runtime } from "../../stdio/serve.ts";
+import type { ServeOptions } from "../../stdio/options.ts";
+import type { Runtime } from "../../stdio/runtime.ts";
 import type { BytesOptions, FullBytesOptions } from "./bytes_options.ts";
 import type { Envelope } from "./envelope.ts";
 import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
@@ -151,7 +152,9 @@ export class Pipes {
   }
 
   /** Options of `serve`. Lines pass one at a time. */
-  get serveOptions(): FullServeOptions {
+  get serveOptions(): ServeOptions & {
+    lines: TransformStream<string, string>;
+  } {
     const { lines, ...limits } = this.#options;
     const { writable, readable } = lines();
     const oneByOne = new TransformStream<string, string>({
@@ -165,7 +168,6 @@ export class Pipes {
     });
     return {
       lines: { writable, readable: readable.pipeThrough(oneByOne) },
-      log: () => {},
       ...limits,
     };
   }

@@ -1,0 +1,112 @@
+/** The members of `Node` for Raft, launchers and the simulator. An ordinary node needs none of them. */
+import { type Identity, SET_UP_MS } from "./init.ts";
+import type { LogFacts } from "./log_facts.ts";
+import type { Rpcs } from "./rpcs.ts";
+import type { Sender } from "./sender.ts";
+
+/** The private parts of a node that its hooks read. */
+interface Parts {
+  identity: Identity;
+  sender: Sender;
+  rpcs: Rpcs;
+  /** Returns the number of messages received. */
+  received(): number;
+  uptimeMs(): number;
+}
+
+/** A protected field could clash with a field of a user's subclass. */
+const partsByNode = new WeakMap<object, Parts>();
+
+/** The constructor of `Node` calls this. */
+export function connectHooks(node: NodeHooks, parts: Parts): void {
+  partsByNode.set(node, parts);
+}
+
+function partsOf(node: NodeHooks): Parts {
+  return partsByNode.get(node)!;
+}
+
+/** The members that a {@linkcode Node} inherits: facts about its launch, and hooks for the simulator. */
+export abstract class NodeHooks {
+  // For nodes that restart, or run on a real network
+
+  /**
+   * Whether an earlier process of this node has run, whose memory is lost;
+   * `false` before `init`. The field `restarted` of `init` says so. Without it,
+   * the message number of `init` does: Maelstrom numbers all messages of a run
+   * from 0, and initializes all nodes before it stops one. So only a first `init`
+   * has a number below twice the number of nodes. With neither of them this is
+   * always `false`.
+   */
+  get isRestarted(): boolean {
+    return partsOf(this).identity.isRestarted;
+  }
+
+  /**
+   * Whether each node may start at any time, as on a real network; `false` before
+   * `init`. Launchers say so with the field `restarted` of `init`. Maelstrom
+   * doesn't send it. It initializes all nodes before anything else, the first one
+   * last.
+   */
+  get startsIndependently(): boolean {
+    return partsOf(this).identity.startsIndependently;
+  }
+
+  /**
+   * Whether the node has run without its journal since it last used it; `false`
+   * before `init`. Launchers say so with the field `journal_outdated` of `init`. A
+   * `Replica` then starts with an empty journal.
+   */
+  get isJournalOutdated(): boolean {
+    return partsOf(this).identity.isJournalOutdated;
+  }
+
+  /**
+   * Whether the other nodes have probably started, so that this node may send them
+   * messages on its own. Maelstrom stops reading the output of a node that sends a
+   * message to a node that it has not started. This is `true` once the node has
+   * received more than `init`, or 10 s after it was created; from `init` on if
+   * nodes start independently.
+   */
+  get mayContactPeers(): boolean {
+    const { received, uptimeMs } = partsOf(this);
+    return received() > 1 || this.startsIndependently ||
+      uptimeMs() >= SET_UP_MS;
+  }
+
+  /**
+   * The size of the largest message that other nodes can get, in bytes of UTF-8;
+   * `Infinity` if there is no known limit. The field `max_message_bytes` of `init`
+   * sets it, or the {@linkcode Transport}; the lower one applies.
+   */
+  get maxMessageBytes(): number {
+    return Math.min(
+      partsOf(this).identity.maxMessageBytes,
+      partsOf(this).sender.transport?.maxMessageBytes ?? Infinity,
+    );
+  }
+
+  // For the simulator
+
+  /** The time that the reaper's timer is armed for, in ms on the node's clock; `Infinity` without a timer. For subclasses that observe the node, such as the simulator's. */
+  protected get nextReapAt(): number {
+    return partsOf(this).rpcs.nextReapAt;
+  }
+
+  /** Called with the facts of the next log line. For the same subclasses. */
+  protected beforeLog(_facts: LogFacts): void {}
+
+  /** Whether replies start with `type` and end with their ids. Otherwise their fields stay in the handler's order. For the same subclasses. */
+  protected get ordersReplies(): boolean {
+    return true;
+  }
+}
+
+/**
+ * Returns a node's id, or `undefined` before `init`. Unlike
+ * {@linkcode Node.nodeId}, it never logs a warning.
+ */
+export function idOf(node: { readonly nodeId: string }): string | undefined {
+  // A node of another copy of this module has no entry.
+  return (partsByNode.get(node)?.identity ?? node).nodeId || undefined;
+}
