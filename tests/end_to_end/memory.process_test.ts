@@ -2,8 +2,10 @@ import { assert, assertEquals } from "@std/assert";
 import { test } from "../support/permissions.ts";
 
 test("the table releases callbacks and destinations after use, and bodies after sending", async () => {
+  // V8's background threads compile and sweep, which makes the heap's size vary.
+  const flags = "--v8-flags=--expose-gc,--single-threaded";
   const { stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "--v8-flags=--expose-gc", "tests/end_to_end/leak_check.ts"],
+    args: ["run", flags, "tests/end_to_end/leak_check.ts"],
     cwd: new URL("../../", import.meta.url),
     stderr: "inherit",
   }).output();
