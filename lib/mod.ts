@@ -79,6 +79,7 @@ export type {
   RpcCaller,
   RpcOptions,
 } from "./node/call_options.ts";
+export type { CheckedBody, RpcReply } from "./node/call_types.ts";
 export { retry } from "./node/retry.ts";
 export { type Key, Kv, type KvService } from "./node/kv.ts";
 export {
@@ -102,7 +103,6 @@ export { txnRwRegister } from "./workloads/txn_rw_register.ts";
 export { uniqueIds } from "./workloads/unique_ids.ts";
 export type {
   BodyIds,
-  CheckedBody,
   Exchange,
   HandledReply,
   HandledType,
@@ -113,7 +113,6 @@ export type {
   ReplyOf,
   RequestBody,
   RequestType,
-  RpcReply,
   Surplus,
   SurplusFields,
   TypedResult,

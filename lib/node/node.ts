@@ -17,6 +17,7 @@ import { deferred } from "../util/deferred.ts";
 import { ErrorCode } from "../util/errors.ts";
 import { isShutDown, own } from "../util/shut_down.ts";
 import type { RpcOptions } from "./call_options.ts";
+import type { CheckedBody, RpcReply } from "./call_types.ts";
 import type {
   CheckedHandler,
   Handler,
@@ -38,13 +39,7 @@ import {
   type NodeOptions,
   type Transport,
 } from "./options.ts";
-import type {
-  BodyIds,
-  CheckedBody,
-  HandledType,
-  RpcReply,
-  Untyped,
-} from "./protocol.ts";
+import type { BodyIds, HandledType, Untyped } from "./protocol.ts";
 import { Replier } from "./replier.ts";
 import { type Origin, originOf } from "./replies.ts";
 import { Rpcs } from "./rpcs.ts";
@@ -323,6 +318,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    */
   send<T extends string>(
     dest: string,
+    // The second type lets a subclass with a protocol override this.
     body: CheckedBody<Asked, T> | CheckedBody<Asked, string>,
   ): number;
   send(dest: string, body: SendBody): number {

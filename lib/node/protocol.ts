@@ -1,6 +1,5 @@
 /** Types for protocols: the requests, their fields, and the fields of their replies. */
 import type { Body } from "../rpc/message.ts";
-import type { SendBody } from "./handler.ts";
 
 /**
  * A type of request in a protocol: the fields of the request's body and of the
@@ -98,35 +97,3 @@ export type ReplyOf<P, T> = IsUntyped<P> extends true ? Body
 
 /** `X` for a node without a protocol, otherwise `never`. */
 export type WithoutProtocol<P, X> = P extends Untyped ? X : never;
-
-/**
- * The body parameter of {@linkcode Node.send} and {@linkcode Node.rpc}. With a
- * protocol, `T` is the type of the request. If the protocol lacks it, the last
- * member of the union lets the compiler say so.
- */
-export type CheckedBody<P, T> =
-  | WithoutProtocol<P, SendBody>
-  | RequestBody<P, T>
-  | (IsUntyped<P> extends true ? never
-    : [T] extends [keyof P] ? never
-    : T extends string ? RequestBody<P, RequestType<P>>
-    : SendBody & {
-      type: "a type of the protocol, which also defines the reply";
-    });
-
-/**
- * The reply to {@linkcode Node.rpc}. If `T` is a type of request in the protocol,
- * the protocol defines it. Otherwise it has the fields of `T`.
- */
-export type RpcReply<P, T> =
-  & (IsUntyped<P> extends true ? T & Body
-    : unknown extends T ? T & Body
-    // This is `unknown`. But while `P` or `T` is generic, the compiler skips the
-    // branch with `any` and picks `generic`, so `rpc<R>` returns an `R` there, too.
-    : [T] extends [keyof P] ? { generic: T & Body; [known: string]: unknown }[
-        // deno-lint-ignore no-explicit-any -- see above
-        [T] extends [keyof P] ? any : "generic"
-      ]
-    // The body is `any`, or was cast to get past the protocol.
-    : T & Body & (Body extends T ? ReplyOf<P, RequestType<P>> : unknown))
-  & ReplyOf<P, T>;

@@ -1,13 +1,40 @@
 /** Builds the parts that `pipe` joins, with their limits and their log. */
 import type { AnyNode } from "../node/node.ts";
-import type { LogLevel } from "../node/options.ts";
+import type { LogLevel, Transport } from "../node/options.ts";
 import { guard } from "../util/guard.ts";
 import { ArrivalTimes } from "./arrivals.ts";
+import type { EventLoop } from "./event_loop.ts";
 import { Inbox, type Input } from "./inbox.ts";
 import { InputDecoder } from "./input_decoder.ts";
 import { SERVE_DEFAULTS, type ServeOptions } from "./options.ts";
 import { Outbox, type Output } from "./outbox.ts";
-import type { Runtime } from "./runtime.ts";
+
+/** The parts of a runtime, such as Deno, that `pipe` needs. */
+export interface Runtime {
+  /** The default input. */
+  stdin: Input;
+  /** The default output. */
+  stdout: Output;
+  /** Listens for signals that end the process, until `stop`. `received` resolves with the name of the first. */
+  onSignals(): { received: Promise<string>; stop: () => void };
+  /** The event loop. */
+  eventLoop: EventLoop;
+  /**
+   * Whether the reply to a single message is written before anything else
+   * happens. Waiting for the event loop takes a tenth of the time of an echo.
+   *
+   * @default {false}
+   */
+  repliesAtOnce?: boolean;
+  /** Called after each read and before each reap, which may use or free memory. */
+  usedMemory?: () => void;
+  /** Advice on invalid lines, for a person who types them. */
+  hintFor?: Transport["hintFor"];
+  /** Whether the process and its pipes are simulated: see {@linkcode InboxOptions}. */
+  isSimulated?: boolean;
+  /** Wraps the streams to make them faster, if possible. */
+  quicker?(input: Input, output: Output): { input: Input; output: Output };
+}
 
 /** The node to serve, or a wrapper around it. */
 export type ServedNode = Pick<

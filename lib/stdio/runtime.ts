@@ -1,37 +1,9 @@
 /** The common interface and functions of all runtimes. */
-import type { Transport } from "../node/options.ts";
 import { systemClock } from "../util/clock.ts";
 import { isOldEngine } from "../util/v8_version.ts";
 import { type EventLoop, sleep } from "./event_loop.ts";
-import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";
-
-/** The parts of a runtime, such as Deno, that `pipe` needs. */
-export interface Runtime {
-  /** The default input. */
-  stdin: Input;
-  /** The default output. */
-  stdout: Output;
-  /** Listens for signals that end the process, until `stop`. `received` resolves with the name of the first. */
-  onSignals(): { received: Promise<string>; stop: () => void };
-  /** The event loop. */
-  eventLoop: EventLoop;
-  /**
-   * Whether the reply to a single message is written before anything else
-   * happens. Waiting for the event loop takes a tenth of the time of an echo.
-   *
-   * @default {false}
-   */
-  repliesAtOnce?: boolean;
-  /** Called after each read and before each reap, which may use or free memory. */
-  usedMemory?: () => void;
-  /** Advice on invalid lines, for a person who types them. */
-  hintFor?: Transport["hintFor"];
-  /** Whether the process and its pipes are simulated: see {@linkcode InboxOptions}. */
-  isSimulated?: boolean;
-  /** Wraps the streams to make them faster, if possible. */
-  quicker?(input: Input, output: Output): { input: Input; output: Output };
-}
+import type { Runtime } from "./pipe_parts.ts";
 
 /** The functions that differ between runtimes. */
 export interface Process extends Omit<Runtime, "usedMemory"> {

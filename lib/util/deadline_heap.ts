@@ -32,7 +32,7 @@ export class DeadlineHeap<Entry extends HeapEntry> {
 
   /** The entry with the earliest deadline; `undefined` if the heap is empty. */
   get first(): Entry | undefined {
-    return this.size === 0 ? undefined : this.#entries[0];
+    return this.#entries[0];
   }
 
   /** The earliest deadline; `Infinity` if the heap is empty. */

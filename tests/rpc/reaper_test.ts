@@ -3,6 +3,7 @@ import fc from "../support/fast_check.ts";
 import { PendingRpcs } from "../../lib/rpc/pending_rpcs.ts";
 import { Reaper } from "../../lib/rpc/reaper.ts";
 import type { ReapReport } from "../../lib/rpc/rpc_stats.ts";
+import { TimeoutErrors } from "../../lib/rpc/timeout_errors.ts";
 import { nextMacrotask } from "../../lib/testing/macrotask.ts";
 import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
 
@@ -10,7 +11,6 @@ import { VirtualClock } from "../../lib/testing/virtual_clock.ts";
 function setUp(
   options: {
     intervalMs?: number;
-    graceMs?: number;
     caughtUp?: (lateMs: number) => Promise<void> | undefined;
   } = {},
 ) {
@@ -23,18 +23,21 @@ function setUp(
     pending,
     clock,
     intervalMs: options.intervalMs,
-    graceMs: options.graceMs ?? 2000,
+    graceMs: 2000,
     report: (report) => reports.push(report),
     afterInput: (lateMs, then) =>
       options.caughtUp?.(lateMs)?.then(then) ?? then(),
   });
   let nextId = 0;
   const timedOut: { id: number; at: number }[] = [];
-  function register(timeoutMs: number, then?: () => void): number {
+  function register(
+    timeoutMs: number,
+    then?: (error: unknown) => void,
+  ): number {
     const id = nextId++;
-    pending.register(id, "n2", clock.now(), timeoutMs, () => {
+    pending.register(id, "n2", clock.now(), timeoutMs, (error) => {
       timedOut.push({ id, at: clock.now() });
-      then?.();
+      then?.(error);
     });
     reaper.update();
     return id;
@@ -318,6 +321,117 @@ Deno.test("after stop, new RPCs set no timer", () => {
   assertEquals([timedOut, clock.timers], [[], 0]);
 });
 
+Deno.test("stop removes the timer, also between two time slices, and reports what was reaped", () => {
+  for (const [stoppedAt, counts] of [[5, []], [10, [1]]] as const) {
+    const { clock, register, reaper, reports } = setUp();
+    register(10, () => clock.busy(3)); // a whole time slice
+    register(10);
+    clock.advance(stoppedAt);
+    reaper.stop();
+    assertEquals([reports.map(({ count }) => count), clock.timers], [
+      counts,
+      0,
+    ]);
+  }
+});
+
+Deno.test("a callback that stops the reaper is the last one, and is reported", () => {
+  const { clock, register, reaper, reports, timedOut } = setUp();
+  register(10, () => reaper.stop());
+  register(10);
+  clock.advance(10);
+  register(10);
+  assertEquals([timedOut.length, clock.timers], [1, 0]);
+  assertEquals(reports, [{ count: 1, oldestAgeMs: 10, remaining: 1 }]);
+});
+
+Deno.test("a stop during the check for input leaves no timer", () => {
+  const { clock, register, reaper } = setUp({
+    caughtUp: () => new Promise(() => reaper.stop()),
+  });
+  register(10);
+  clock.advance(10);
+  assertEquals(clock.timers, 0);
+});
+
+Deno.test("RPCs whose deadlines are not earlier leave the timer alone", () => {
+  for (const options of [{}, { intervalMs: 500 }]) {
+    const { clock, register } = setUp(options);
+    register(100);
+    clock.setTimer = () => {
+      throw new Error("the timer was set again");
+    };
+    register(100);
+    register(200);
+    assertEquals(clock.timers, 1);
+  }
+});
+
+Deno.test("a timer whose RPC was answered doesn't look for input", () => {
+  let looks = 0;
+  const { clock, register, settle, reaper } = setUp({
+    caughtUp: () => void looks++,
+  });
+  const id = register(100);
+  register(200);
+  settle(id);
+  clock.advance(100);
+  assertEquals([looks, reaper.wakesAt], [0, 200]);
+});
+
+Deno.test("if the unread input answers all due RPCs, nothing expires and nothing is reported", () => {
+  const { clock, register, settle, reports, pending } = setUp({
+    caughtUp: () => void settle(0),
+  });
+  register(100);
+  register(200);
+  clock.advance(100);
+  assertEquals([pending.size, reports], [1, []]);
+});
+
+Deno.test("the grace period of a stopped process starts when it wakes", () => {
+  const { clock, register, timedOut } = setUp({
+    caughtUp: () => new Promise(() => {}),
+  });
+  register(100);
+  clock.busy(5000);
+  clock.advance(3000);
+  assertEquals(timedOut, [{ id: 0, at: 7000 }]);
+});
+
+Deno.test("the grace period starts at the deadline if the previous reap lasted until then", () => {
+  const { clock, register, timedOut } = setUp({
+    intervalMs: 500,
+    caughtUp: () => new Promise(() => {}),
+  });
+  register(500);
+  register(2500);
+  clock.advance(6000);
+  assertEquals(timedOut, [{ id: 0, at: 2500 }, { id: 1, at: 4500 }]);
+});
+
+Deno.test("each time slice looks for input with its timer's delay, until the grace period is over", () => {
+  const late: number[] = [];
+  const { clock, register, timedOut } = setUp({
+    caughtUp: (lateMs) => void late.push(lateMs),
+  });
+  register(10, () => clock.busy(3));
+  register(10, () => clock.busy(1990));
+  register(10);
+  clock.advance(10);
+  clock.busy(7);
+  clock.advance(3000);
+  assertEquals([late, timedOut.map(({ at }) => at)], [[0, 7], [10, 20, 2010]]);
+});
+
+Deno.test("a reap that found no unread input has no timer for its grace period", async () => {
+  const { advance, clock, register } = setUp();
+  const timers = new Set<number>();
+  for (let i = 0; i < 20; i++) register(10, () => timers.add(clock.timers));
+  await advance(10);
+  assertEquals([...timers], [0]);
+});
+
 Deno.test("property: RPCs are reaped within 1 ms after their deadline, with at most one timer", async () => {
   const step = fc.oneof(
     fc.record({ timeoutMs: fc.double({ min: 1, max: 50, noNaN: true }) }),
@@ -352,4 +466,33 @@ Deno.test("property: RPCs are reaped within 1 ms after their deadline, with at m
       },
     ),
   );
+});
+
+Deno.test("up to 100 timeout errors are kept for the next reap", async () => {
+  const { advance, clock, register } = setUp();
+  /** Reaps RPCs with different timeouts at once, and returns the first error. */
+  async function reap(count: number) {
+    const errors: unknown[] = [];
+    for (let ms = 1; ms <= count; ms++) {
+      register(ms, (error) => errors.push(error));
+    }
+    clock.busy(count);
+    await advance(0);
+    assertEquals(errors.length, count);
+    return errors[0];
+  }
+  const kept = await reap(100);
+  assert(await reap(101) === kept);
+  const renewed = await reap(1);
+  assert(renewed !== kept);
+  assert(await reap(1) === renewed);
+});
+
+Deno.test("up to 10,000 timeout errors are kept during a reap", () => {
+  const errors = new TimeoutErrors();
+  const first = errors.get("n1", 5);
+  for (let n = 2; n <= 10_000; n++) errors.get(`n${n}`, 5);
+  assert(errors.get("n1", 5) === first);
+  errors.get("one more", 5);
+  assert(errors.get("n1", 5) !== first);
 });

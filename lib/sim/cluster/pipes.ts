@@ -1,7 +1,7 @@
 /** A simulated process's stdin and stdout, which the real inbox and outbox use. */
 import { deferred } from "../../util/deferred.ts";
 import type { ServeOptions } from "../../stdio/options.ts";
-import type { Runtime } from "../../stdio/runtime.ts";
+import type { Runtime } from "../../stdio/pipe_parts.ts";
 import type { BytesOptions, FullBytesOptions } from "./bytes_options.ts";
 import type { Envelope } from "./envelope.ts";
 import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";

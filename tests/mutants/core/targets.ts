@@ -11,10 +11,37 @@ export interface Target {
 export const TARGETS: Readonly<Record<string, Target>> = {
   "lib/util/deadline_heap.ts": {
     nearest: ["tests/util/deadline_heap_test.ts"],
-    equivalent: {},
+    equivalent: {
+      "#place: position > 0 → true":
+        "The root has no parent to precede, so the loop ends at its `break`.",
+      "#place: position > 0 → position >= 0":
+        "The root has no parent to precede, so the loop ends at its `break`.",
+      "#precedes: entry.id < this.#entries[position]!.id → entry.id <= this.#entries[position]!.id":
+        "No two entries have the same id.",
+    },
   },
   "lib/rpc/pending_rpcs.ts": {
     nearest: ["tests/rpc/pending_rpcs_test.ts", "tests/rpc/reaper_test.ts"],
+    equivalent: {
+      "#end: isThenable(result) → true":
+        "A promise of any other result never rejects. It only costs time.",
+    },
+  },
+  "lib/rpc/ended_rpcs.ts": {
+    nearest: ["tests/rpc/pending_rpcs_test.ts"],
+    equivalent: {
+      "classify: ended > 0 → ended >= 0":
+        "An empty slot, which is 0, has returned earlier.",
+      "hash: i < name.length → i <= name.length":
+        "This multiplies each hash by an odd number, so the same names collide.",
+    },
+  },
+  "lib/rpc/timeout_errors.ts": {
+    nearest: ["tests/rpc/reaper_test.ts"],
+    equivalent: {},
+  },
+  "lib/rpc/input_wait.ts": {
+    nearest: ["tests/rpc/reaper_test.ts"],
     equivalent: {},
   },
   "lib/rpc/reaper.ts": {
