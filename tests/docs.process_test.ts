@@ -102,24 +102,27 @@ test({
   },
 });
 
-test("the README's first 55 lines show the reaper, and link its files in reading order", () => {
+test("the README's first 55 lines show the reaper, and a tour that starts there and has the stated length", () => {
   const start = read("README.md").split("\n").slice(0, 55).join("\n");
   assert(start.includes("reaped 1 expired callback"));
-  const paths = Array.from(
-    start.matchAll(/^\d\. \[.*?\]\((.*?)\)/gm),
-    ([, path]) => path!,
+  const [tour, stated] = /This tour has about (\d+) lines.*/s.exec(start)!;
+  const links = [...tour.matchAll(/\[(?:`(\w+)`|.*?)\]\((.*?)\)/g)];
+  assertEquals(links[0]![2], "lib/rpc/reaper.ts");
+  const texts = links.map(([, name, path]) =>
+    name ? functionIn(read(path!), name) : read(path!)
   );
-  assertEquals(paths, [
-    "main.ts",
-    "lib/stdio/serve.ts",
-    "lib/workloads/callbacks.ts",
-    "lib/node/rpcs.ts",
-    "lib/rpc/pending_rpcs.ts",
-    "lib/rpc/reaper.ts",
-    "lib/util/deadline_heap.ts",
-  ]);
-  for (const path of paths) assert(read(path) !== "");
+  const length = texts.join("").split("\n").length - 1;
+  assert(Math.abs(length - Number(stated)) <= 20, `it has ${length} lines`);
 });
+
+/** Returns a function or method with its doc comment. */
+function functionIn(source: string, name: string): string {
+  const pattern = `^( *)(export async function )?${name}\\(.*?^\\1}\n`;
+  const found = new RegExp(pattern, "ms").exec(source);
+  assert(found, `there is no function ${name}`);
+  return source.slice(source.lastIndexOf("/**", found.index), found.index) +
+    found[0];
+}
 
 test("the README's node answers null when its RPC times out, and keeps no callback", async () => {
   const [, source] = /^```ts\n(.*?)^```/ms.exec(read("README.md"))!;
