@@ -1,5 +1,6 @@
 /** Projects that use Gyre pass their own checks. `deno task test:projects` runs this. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { cpSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
@@ -8,7 +9,10 @@ import { seed } from "./support/form.ts";
 import { root } from "./support/root.ts";
 import { assertHasProbe } from "./support/probe.ts";
 import { Project } from "./support/project.ts";
-import { compileOptions } from "./support/official_runtime.ts";
+import {
+  compileOptions,
+  hasOfficialRuntime,
+} from "./support/official_runtime.ts";
 import { succeed } from "./support/succeed.ts";
 import { SAMPLES } from "./support/samples.ts";
 
@@ -92,4 +96,55 @@ Deno.test("a linked project has the embedded files", {
     [Deno.execPath(), "task", "gyre"],
     `${project.dir}/node`,
   );
+});
+
+Deno.test("a project of --copy works in a git clone, after its checkout is gone", async () => {
+  await using home = new Project();
+  await using elsewhere = new Project();
+  const checkout = fileURLToPath(root);
+  const unneeded = [".git", "dist", "store", "coverage", "node_modules"];
+  cpSync(checkout, `${home.dir}/checkout`, {
+    recursive: true,
+    filter: (path) => !unneeded.includes(relative(checkout, path)),
+  });
+  const said = await succeed(
+    [Deno.execPath(), "run", "-A", "checkout/main.ts", "new", "node", "--copy"],
+    home.dir,
+  );
+  assertStringIncludes(said, "The project has its own copy of Gyre in gyre/.");
+
+  const settings = [
+    "user.name=Test",
+    "user.email=test@example.com",
+    "commit.gpgsign=false",
+    "core.autocrlf=false",
+  ]
+    .flatMap((setting) => ["-c", setting]);
+  const git = (...args: string[]) =>
+    succeed(["git", ...settings, ...args], `${home.dir}/node`);
+  await git("init");
+  await git("add", ".");
+  await git("commit", "--quiet", "--message", "Start");
+  await git("clone", ".", elsewhere.dir);
+  for (const name of ["checkout", "node"]) {
+    Deno.removeSync(`${home.dir}/${name}`, { recursive: true });
+  }
+
+  const task = async (line: string, input = "") => {
+    const { code, stdout, stderr } = await elsewhere.deno([
+      "task",
+      ...line.split(" "),
+    ], { input });
+    assertEquals(code, 0, `${line}: ${stdout}${stderr}`);
+    return stdout;
+  };
+  assertStringIncludes(await task("ok"), "3 passed | 0 failed");
+  assertStringIncludes(await task("sim --seed 1"), "\npass; ");
+  assertStringIncludes(await task("start", SAMPLES[0]!.input), "init_ok");
+  assertStringIncludes(
+    await task("gyre test 1 --bin ./main.ts --time-limit 1"),
+    "passed",
+  );
+  // The task of a copy is a plain `deno compile`, which has no other runtime.
+  if (await hasOfficialRuntime()) await task("compile");
 });

@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { isAbsolute, relative, resolve, sep } from "node:path";
 import process from "node:process";
-import { writeFiles } from "../process/files.ts";
+import { type Files, writeFiles } from "../process/files.ts";
 import {
   type CommandLine,
   type Flags,
@@ -14,7 +14,8 @@ import { quoted } from "../util/shell.ts";
 import { COMMANDS, type Self } from "./commands.ts";
 import {
   CHECKOUT,
-  projectFiles,
+  linkedProject,
+  projectWithCopy,
   type Runtime,
   RUNTIMES,
 } from "./new/project.ts";
@@ -26,13 +27,16 @@ const FLAGS = {
       "TypeScript on Deno, or type-checked JavaScript on Node.js 20 and later (default: node with npx, otherwise deno)",
     parse: oneOf(RUNTIMES),
   },
+  copy: {
+    help: "give the project a copy of Gyre instead of a link to the checkout",
+  },
 } as const satisfies Flags;
 
 const NEW: CommandLine<typeof FLAGS> = {
   name: "gyre new",
   does: COMMANDS.new,
   about:
-    "DIR must be new or empty. The project gets a copy of Gyre in DIR/gyre, except that a project for Deno links to the checkout that creates it.",
+    "DIR must be new or empty. The project gets a copy of Gyre in DIR/gyre, so it works wherever it is cloned. The exception is a project for Deno that a checkout creates: it links to that checkout, unless you add --copy.",
   usage: ["DIR [options]"],
   flags: FLAGS,
   notes: [
@@ -66,7 +70,14 @@ export function main(args: readonly string[], self: Self): Promise<number> {
     }
     const { runtime = "Deno" in globalThis ? "deno" : "node" } = values;
     const dir = resolve(userDirectory(), names[0]);
-    const problem = create(dir, runtime, self.version);
+    const link = runtime === "deno" && !values.copy ? CHECKOUT : undefined;
+    const problem = create(
+      dir,
+      () =>
+        link
+          ? linkedProject(dir, link)
+          : projectWithCopy(runtime, self.version),
+    );
     if (problem !== undefined) {
       console.error(`gyre new: ${problem}`);
       return 1;
@@ -80,9 +91,22 @@ export function main(args: readonly string[], self: Self): Promise<number> {
 
   ${[enter, ...steps].join("\n  ")}
 
-${notes} README.md explains the other files.`);
+${notes} README.md explains the other files.
+
+${kindText(link)}`);
     return 0;
   });
+}
+
+/** Says where a project takes Gyre from: a linked checkout, or else its copy. */
+function kindText(link: string | undefined): string {
+  return link
+    ? `The project links to the checkout ${
+      resolve(link)
+    }, and doesn't work without it.
+For a project that works wherever it is cloned, create one with --copy.`
+    : `The project has its own copy of Gyre in gyre/.
+Commit that folder, and the project works wherever it is cloned.`;
 }
 
 /**
@@ -97,11 +121,7 @@ function userDirectory(): string {
 }
 
 /** Creates the project, or returns why it can't. */
-function create(
-  dir: string,
-  runtime: Runtime,
-  version: string,
-): string | undefined {
+function create(dir: string, files: () => Files): string | undefined {
   if (CHECKOUT !== undefined && contains(CHECKOUT, dir)) {
     return `${dir} is inside Gyre's checkout: choose a directory beside it, such as ../my-node`;
   }
@@ -109,7 +129,7 @@ function create(
     if (contents(dir).length > 0) {
       return `${dir} is not empty: choose another directory, or empty it first`;
     }
-    writeFiles(dir, projectFiles(dir, runtime, version));
+    writeFiles(dir, files());
     return undefined;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;

@@ -20,6 +20,8 @@ test("new: the tasks of a new project work, also with the documented second node
   const { code, stdout, stderr } = await project.create(name);
   assertEquals([code, stderr], [0, ""]);
   assertStringIncludes(stdout, "deno task test");
+  assertStringIncludes(stdout, "The project links to the checkout ");
+  assertStringIncludes(stdout, "--copy");
   const files = readdirSync(new URL("templates/deno/", root));
   assertEquals(
     readdirSync(`${project.dir}/${name}`).sort(),

@@ -186,7 +186,7 @@ async function newFiles(gyre: Program, runtime: string) {
   );
 }
 
-// A checkout's project for Deno links to the checkout; `tests/projects.system.ts` checks that one.
+// A checkout's project for Deno is checked by `tests/projects.system.ts`.
 Deno.test("new creates the same projects from a checkout and the binary", async () => {
   const forNode = await newFiles(NPM, "node");
   assert(forNode.has(join("my node", "main.js")));

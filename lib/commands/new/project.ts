@@ -29,20 +29,15 @@ interface DenoConfig {
   tasks: Record<string, { description: string; command: string }>;
 }
 
-/**
- * Returns the files of a project in `dir`. A project for Deno links to the checkout,
- * if there is one. All others get a copy of the package.
- */
-export function projectFiles(
-  dir: string,
-  runtime: Runtime,
-  version: string,
-): Files {
-  if (runtime === "deno" && CHECKOUT !== undefined) {
-    const path = pathTo(CHECKOUT, dir);
-    const templates = readFiles(CHECKOUT, ["templates"]);
-    return fill(templates, runtime, path, (config) => linkTo(path, config));
-  }
+/** Returns the files of a project for Deno in `dir` that links to a checkout. */
+export function linkedProject(dir: string, checkout: string): Files {
+  const path = pathTo(checkout, dir);
+  const templates = readFiles(checkout, ["templates"]);
+  return fill(templates, "deno", path, (config) => linkTo(path, config));
+}
+
+/** Returns the files of a project with its own copy of the package. */
+export function projectWithCopy(runtime: Runtime, version: string): Files {
   const own = ownPackage(version);
   const files = fill(own, runtime, COPY, useCopy);
   for (const [path, bytes] of own) files.set(join(COPY, path), bytes);
