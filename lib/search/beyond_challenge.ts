@@ -5,7 +5,7 @@ import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
 import { listed } from "../util/listed.ts";
 import { plural } from "../util/plural.ts";
 import type { Engine, Played } from "./engine.ts";
-import { hasOnlyRaces } from "./judge.ts";
+import { failureKind, hasOnlyRaces } from "./judge.ts";
 import { Seeds } from "./seeds.ts";
 
 /** The limits of the search that stays within the challenge. */
@@ -13,6 +13,8 @@ const SEEDS = 60;
 const MAX_MS = 10_000;
 /** A seed that has started may take until this time, in ms. */
 const END_MS = 15_000;
+/** The flag that leaves out the faults that no challenge has. */
+const PARTITIONS = { faults: "partition" };
 
 /** The challenge of a search. */
 export interface SearchedChallenge extends ChosenChallenge {
@@ -21,62 +23,159 @@ export interface SearchedChallenge extends ChosenChallenge {
   addedFaults: readonly string[];
 }
 
+/** The differences between a failing run and the challenges. */
+export interface Beyond {
+  /** The words after "Seed 1 fails". */
+  condition?: string;
+  /** The lines between the verdict and its cause. */
+  opening?: readonly string[];
+  /** The lines at the end. */
+  remarks?: readonly string[];
+}
+
+/** The parts of a search that a comparison needs. */
+export interface ComparisonContext {
+  engine: Engine;
+  /** The number of runs that the engine plays at once. */
+  width: number;
+  /** Returns the user's command with other values for some flags, and without those for a single seed. */
+  searchWith(flags: Record<string, string | undefined>): string;
+}
+
 /**
- * Returns a line if a run has more clients or faults than its challenge, and runs
+ * Says so if a run has more clients or faults than its challenge, and runs
  * without them break no check. It only states what was tried, because a rare failure may
  * still happen within the challenge.
- *
- * @param width The number of seeds that run at once.
  */
 export async function beyondChallenge(
-  { result, demands }: Played,
+  run: Played,
   { id, changed, clientsPerNode, addedFaults }: SearchedChallenge,
-  engine: Engine,
-  width: number,
-): Promise<string[]> {
+  context: ComparisonContext,
+): Promise<Beyond> {
   if (changed.length > 0) {
     const flags = listed(changed.map((name) => `--${name}`));
-    return [`This run differs from the official challenge in ${flags}.`];
+    return {
+      remarks: [`This run differs from the official challenge in ${flags}.`],
+    };
   }
-  if (hasOnlyRaces(result) || !engine.withinChallenge) return [];
-  const clients = mostAtOnce(result.history);
+  if (hasOnlyRaces(run.result)) return {};
+  const clients = mostAtOnce(run);
   const faults = addedFaults.filter((kind) =>
-    result.causedFaults.some(({ scripted }) => scripted?.kind === kind)
+    run.result.causedFaults.some(({ scripted }) => scripted?.kind === kind)
   );
   const isCrowded = clients > clientsPerNode;
-  if (!isCrowded && faults.length === 0) return [];
-  const limits = { firstSeed: 1, seeds: SEEDS, maxMs: MAX_MS, playsAll: false };
+  if (!isCrowded && faults.length === 0) return {};
+  const { passes } = await searchWithin(run, 1, context);
+  if (passes === undefined) return {};
+  const extra = isCrowded ? [`${clients} clients on one node`] : [];
+  const has = isCrowded ? [`${plural(clientsPerNode, "client")} per node`] : [];
+  const text = `This run has ${
+    listed([...extra, ...faults.map((kind) => `the fault ${kind}`)])
+  }. Challenge ${id} has ${
+    listed([...has, ...faults.map((kind) => `no ${kind}`)])
+  }, and ${passes} that way.`;
+  if (faults.length === 0) return { remarks: [text] };
+  const command = context.searchWith({ faults: undefined });
+  return { opening: [text, `To search without added faults: ${command}`] };
+}
+
+/**
+ * Compares a run whose seed chose among all faults with runs that have only
+ * partitions. Returns `undefined` if that proves nothing.
+ */
+export async function beyondPartitions(
+  run: Played,
+  context: ComparisonContext,
+): Promise<Beyond | undefined> {
+  const kinds = otherFaultsOf(run);
+  if (kinds.length === 0) return undefined;
+  const { passes, failing } = await searchWithin(run, run.seed, context);
+  if (failing !== undefined) {
+    const command = context.searchWith({ ...PARTITIONS, seed: `${failing}` });
+    return {
+      remarks: [`The node also fails with only partitions: ${command}`],
+    };
+  }
+  if (passes === undefined) return undefined;
+  if (!await needsOtherFaults(run, context.engine)) return undefined;
+  const faults = kinds.length === 1 ? "a fault" : "faults";
+  return {
+    condition: ` under ${faults} that Maelstrom's challenges don't have (${
+      kinds.join(", ")
+    })`,
+    opening: [
+      `With only partitions, ${passes}: ${context.searchWith(PARTITIONS)}`,
+    ],
+  };
+}
+
+/** Returns a way to leave out the faults of a run that no challenge has. It plays no further run. */
+export function partitionsHint(
+  run: Played,
+  { searchWith }: ComparisonContext,
+): string[] {
+  if (otherFaultsOf(run).length === 0) return [];
+  return [
+    `These runs have all kinds of faults. Maelstrom's challenges have only partitions: ${
+      searchWith(PARTITIONS)
+    }`,
+  ];
+}
+
+/** Returns the kinds of a run's faults, except for partitions. */
+function otherFaultsOf({ result }: Played): string[] {
+  const kinds = new Set(result.causedFaults.map(({ kind }) => kind));
+  return [...kinds].filter((kind) => kind !== "partition");
+}
+
+/** Whether a run no longer fails if only its partitions are left. Shrinking may have ended before it tried that. */
+async function needsOtherFaults(
+  { seed, cut, demands, result: { causedFaults } }: Played,
+  engine: Engine,
+): Promise<boolean> {
+  const faults = (cut.faults ?? [...causedFaults.keys()])
+    .filter((_, i) => causedFaults[i]?.kind === "partition");
+  const { result } = await engine.play({
+    seed,
+    cut: { ...cut, faults },
+    demands,
+  });
+  return failureKind(result) === undefined && result.failure === undefined;
+}
+
+/**
+ * Plays seeds within the challenge. Returns their description if none broke a
+ * check, a seed that failed, or neither if one had no verdict or took too long.
+ */
+async function searchWithin(
+  { demands }: Played,
+  firstSeed: number,
+  { engine, width }: ComparisonContext,
+): Promise<{ passes?: string; failing?: number }> {
+  if (!engine.withinChallenge) return {};
+  const limits = { firstSeed, seeds: SEEDS, maxMs: MAX_MS, playsAll: false };
   const plan = { ...limits, demands, cut: undefined };
   const seeds = new Seeds(plan, engine.withinChallenge());
   const timeout = AbortSignal.timeout(END_MS);
-  await seeds.run(width, () => {}, timeout);
+  const found = await seeds.run(width, () => {}, timeout);
   const { passed, failed, onlyRaced } = seeds;
-  if (timeout.aborted || failed.length > onlyRaced) return [];
-  const extra = isCrowded ? [`${clients} clients on one node`] : [];
-  const has = isCrowded ? [`${plural(clientsPerNode, "client")} per node`] : [];
-  const outcome = onlyRaced > 0
+  if (failed.length > onlyRaced) {
+    return found && failureKind(found.result) ? { failing: found.seed } : {};
+  }
+  if (timeout.aborted) return {};
+  const passes = onlyRaced > 0
     ? `${onlyRaced} of ${plural(passed + onlyRaced, "seed")} had a data race`
     : `${plural(passed, "seed")} passed`;
-  return [
-    `This run has ${
-      listed([...extra, ...faults.map((kind) => `the fault ${kind}`)])
-    }. Challenge ${id} has ${
-      listed([...has, ...faults.map((kind) => `no ${kind}`)])
-    }, and ${outcome} that way.`,
-  ];
+  return { passes };
 }
 
 /** Returns a line if a run has more clients than its challenge. It plays no further run. */
 export function crowdLines(
-  { result, options: { concurrency, nodeIds } }: Played,
+  run: Played,
   { clientsPerNode }: SearchedChallenge,
 ): string[] {
-  if (result.faults.length > 0 || hasOnlyRaces(result)) return [];
-  // An operation with an unknown outcome stays open, although its client goes on.
-  const clients = Math.min(
-    mostAtOnce(result.history),
-    Math.ceil(concurrency / nodeIds.length),
-  );
+  if (run.result.faults.length > 0 || hasOnlyRaces(run.result)) return [];
+  const clients = mostAtOnce(run);
   if (clients <= clientsPerNode) return [];
   return [
     `Here, a node serves up to ${clients} clients at once. In the test, it serves ${clientsPerNode}.`,
@@ -84,15 +183,19 @@ export function crowdLines(
 }
 
 /** Returns the largest number of clients that wait for one node at the same time. */
-function mostAtOnce(history: readonly HistoryEntry[]): number {
-  const entries = history.filter(({ final }) => !final);
+function mostAtOnce(
+  { result, options: { concurrency, nodeIds } }: Played,
+): number {
+  const entries = result.history.filter(({ final }) => !final);
   const waitsAt = (ms: number, { invokedAt, completedAt }: HistoryEntry) =>
     invokedAt <= ms &&
     ms < Math.min(completedAt, invokedAt + CLIENT_TIMEOUT_MS - 1);
-  return entries.reduce((most, { node, invokedAt }) =>
+  const open = entries.reduce((most, { node, invokedAt }) =>
     Math.max(
       most,
       entries.filter((one) => one.node === node && waitsAt(invokedAt, one))
         .length,
     ), 0);
+  // An operation with an unknown outcome stays open, although its client goes on.
+  return Math.min(open, Math.ceil(concurrency / nodeIds.length));
 }

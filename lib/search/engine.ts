@@ -39,7 +39,7 @@ export interface Played extends Trial, ShortRun {
   unconfirmed?: TestResult;
 }
 
-/** Whether a run is still of use. An engine for programs keeps asking, before and after its start. */
+/** Whether a run is still of use. An engine may keep asking, before and after its start. */
 export type IsWanted = (hasStarted: boolean) => boolean;
 
 /** A run was not played to its end, as it was no longer wanted. */
@@ -109,7 +109,7 @@ export interface Engine {
   observe?(run: Played): Promise<ObservedRun | undefined>;
   /** Returns the flags that repeat a trial, besides its seed and demands. `undefined` removes a flag. */
   flagsOf(trial: Trial): Record<string, string | undefined>;
-  /** Returns an engine whose runs have only the clients and faults of the challenge. */
+  /** Returns an engine whose runs have only the clients and faults of the challenge, or without one, only partitions. */
   withinChallenge?(): Engine;
   /** Describes the seeds so far, in place of the usual line. `passes` is false if that reveals a failure. */
   statistics?(

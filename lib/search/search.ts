@@ -12,7 +12,13 @@ import { briefErrorsText } from "../report/text/pass_caveats.ts";
 import { isSameRun, isWorthShowing } from "../report/text/short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { plural } from "../util/plural.ts";
-import { beyondChallenge } from "./beyond_challenge.ts";
+import {
+  type Beyond,
+  beyondChallenge,
+  beyondPartitions,
+  type ComparisonContext,
+  partitionsHint,
+} from "./beyond_challenge.ts";
 import type { Engine, Played, Smallest } from "./engine.ts";
 import { failureKind, hasOnlyRaces, keepsCause } from "./judge.ts";
 import type { SearchPlan } from "./plan.ts";
@@ -40,12 +46,9 @@ const RACES_MS = 3000;
 const PROGRESS_MS = 500;
 
 /** The surroundings of a {@linkcode Search}. */
-export interface SearchContext {
-  engine: Engine;
+export interface SearchContext extends ComparisonContext {
   /** Returns an engine that detects data races, if `engine` can't. */
   forRaces?: (() => Promise<Engine | undefined>) | undefined;
-  /** The number of runs that the engine plays at once. */
-  width: number;
   /** Returns the user's command with other values for some flags. */
   commandWith(flags: Record<string, string | undefined>): string;
   invocation: SearchFacts["invocation"];
@@ -231,7 +234,12 @@ export class Search {
 
   #noVerdict(run: Played): void {
     if (!isWorthShowing(run.result)) this.#conclude([noVerdictLine(run)]);
-    else this.#show(run, { frameOf: noVerdictFrame.bind(null, run) });
+    else {
+      const notes = [...run.notes ?? [], ...this.#partitionsHint(run)];
+      this.#show(run, {
+        frameOf: noVerdictFrame.bind(null, { ...run, notes }),
+      });
+    }
   }
 
   async #failed(found: Played): Promise<void> {
@@ -247,11 +255,15 @@ export class Search {
     const again = small === found ? second : await this.#again(small);
     const isRepeatable = again !== undefined && isSameRun(small.result, again);
     const shown = isRepeatable && await this.#findSwitch(small) || small;
-    const beyond = shrinks ? await this.#beyondChallenge(small) : [];
+    const beyond = shrinks && await this.#beyondChallenge(small) ||
+      { remarks: this.#partitionsHint(small) };
     const failure = { found, small, shown, isCutShort, again, beyond };
     this.#show(shown, {
       frameOf: failureFrame.bind(null, failure, this.#seeds, this.#plan),
-      remarks: failureRemarks(failure, this.#seeds),
+      remarks: [
+        ...beyond.opening ?? [],
+        ...failureRemarks(failure, this.#seeds),
+      ],
     });
   }
 
@@ -303,14 +315,23 @@ export class Search {
     return await this.#unlessInterrupted(engine.findSwitch(run, signal));
   }
 
-  async #beyondChallenge(run: Played): Promise<string[]> {
-    const { engine, width, signal } = this.#context;
-    const { challenge } = this.#plan;
-    if (challenge === undefined || signal.aborted) return [];
-    this.#progress(`Seed ${run.seed} fails. Comparing it with the challenge`);
+  async #beyondChallenge(run: Played): Promise<Beyond | undefined> {
+    const context = this.#context;
+    const { challenge, drawsAllFaults } = this.#plan;
+    if (context.signal.aborted || !challenge && !drawsAllFaults) {
+      return undefined;
+    }
+    const other = challenge ? "the challenge" : "runs with only partitions";
+    this.#progress(`Seed ${run.seed} fails. Comparing it with ${other}`);
+    const comparing = challenge
+      ? beyondChallenge(run, challenge, context)
+      : beyondPartitions(run, context);
     // An error in those runs is no reason to lose the failure.
-    return await beyondChallenge(run, challenge, engine, width)
-      .catch(() => []);
+    return await comparing.catch(() => undefined);
+  }
+
+  #partitionsHint(run: Played): string[] {
+    return this.#plan.drawsAllFaults ? partitionsHint(run, this.#context) : [];
   }
 
   /** Makes a run the result, which will be stored with the command that repeats it. */

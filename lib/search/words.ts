@@ -17,7 +17,7 @@ import {
 import type { TestResult } from "../runner/result.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
 import { plural } from "../util/plural.ts";
-import { crowdLines } from "./beyond_challenge.ts";
+import { type Beyond, crowdLines } from "./beyond_challenge.ts";
 import type { Played, RunProgress } from "./engine.ts";
 import { hasOnlyRaces } from "./judge.ts";
 import type { SearchPlan } from "./plan.ts";
@@ -38,8 +38,7 @@ export interface Failure {
   isCutShort: boolean;
   /** The result of playing `small` a second time, if that was done. */
   again: TestResult | undefined;
-  /** Notes on the differences between the run and the challenge. */
-  beyond: readonly string[];
+  beyond: Beyond;
 }
 
 export function progressText(
@@ -147,12 +146,16 @@ export function failureFrame(
   plan: SearchPlan,
   diagnosis: Diagnosis,
 ): Frame {
-  const { found, small, shown } = failure;
+  const { found, small, shown, beyond } = failure;
   const total = plan.firstSeed === 1 && !small.demands.onlyRaces
     ? ofTotal(plan)
     : "";
   const title = small.cut === found.cut ? undefined : "Smallest failing run";
-  const opening = [`Seed ${small.seed}${total} fails: ${diagnosis.headline}.`];
+  const verdict = `Seed ${small.seed}${total} fails${beyond.condition ?? ""}`;
+  const opening = [
+    `${verdict}: ${diagnosis.headline}.`,
+    ...beyond.opening ?? [],
+  ];
   if (plan.precedesTest && plan.challenge) {
     opening.push(...crowdLines(shown, plan.challenge));
   }
@@ -182,7 +185,7 @@ export function failureRemarks(
       : [],
     ...askedAgainLines(small, seeds),
     ...changeLines(found.result, small.result),
-    ...beyond,
+    ...beyond.remarks ?? [],
     ...isCutShort
       ? ["A smaller run may exist: --shrink-seconds allows more time."]
       : [],

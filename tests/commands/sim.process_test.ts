@@ -467,8 +467,7 @@ test("sim: a node that fails under all kinds of faults gets a hint about --fault
     run("--faults", "crash"),
   ]);
   assertEquals([all.code, many.code, chosen.code], [1, 1, 1]);
-  const hint =
-    "Maelstrom's challenges have only partitions: --faults partition";
+  const hint = "Maelstrom's challenges have only partitions: ";
   for (const { stdout } of [all, many]) assertStringIncludes(stdout, hint);
   assert(!chosen.stdout.includes(hint), chosen.stdout);
 });

@@ -254,7 +254,7 @@ test("a failure that needs more clients than the challenge has says so, and no o
   );
 });
 
-test("a failure that needs an added fault says so", async () => {
+test("a failure that needs an added fault says so before its cause", async () => {
   const { text } = await sim("3a --bin BIN --faults crash", () => {
     const messages: unknown[] = [];
     return ({ type, message }) =>
@@ -262,7 +262,7 @@ test("a failure that needs an added fault says so", async () => {
   });
   assertMatch(
     text,
-    /\nThis run has the fault crash\. Challenge 3a has no crash, and \d+ seeds passed that way\.\n/,
+    /^Seed .*\nThis run has the fault crash\. Challenge 3a has no crash, and \d+ seeds passed that way\.\nTo search without added faults: sim 3a --bin BIN --verbose\n/,
   );
 });
 

@@ -102,6 +102,7 @@ export async function sim(
       ...{ engine, width: 2, signal, directory },
       commandWith: (flags) =>
         `sim ${argumentsWith(args, { seeds: undefined, ...flags })}`,
+      searchWith: (flags) => `sim ${argumentsWith(args, flags)}`,
       invocation: {
         gyre: "gyre",
         program: undefined,
@@ -118,7 +119,7 @@ export async function sim(
     const files = STORED.map((name) => `${latestRun(directory)}/${name}`)
       .filter(existsSync).map((path) => Deno.readTextFileSync(path));
     // Commands for Windows have more quotes, which no shell removes here.
-    const text = lines.join("\n").replace(quoted(Deno.execPath()), "BIN")
+    const text = lines.join("\n").replaceAll(quoted(Deno.execPath()), "BIN")
       .replace(/^Details: .*/m, (command) => command.replaceAll('"', ""));
     return { code, text, files, failed };
   } finally {

@@ -39,6 +39,13 @@ const NOT_REPEATED = Object.fromEntries(
   withTrait(SIM.flags, "not-repeated").map((name) => [name, undefined]),
 );
 
+/** Overrides that remove the flags for a single seed from the command of a search. */
+const NOT_SEARCHED = Object.fromEntries([
+  "seed",
+  ...withTrait(SIM.flags, "needs-one-seed"),
+  ...withTrait(SIM.flags, "needs-diagram"),
+].map((name) => [name, undefined]));
+
 /** The time between progress lines if stderr is not a terminal, in ms. A quick search prints none. */
 const LOG_MS = 15_000;
 
@@ -123,6 +130,7 @@ async function search(
       width: workers.size,
       forRaces: forRaces && (() => forRaces(context)),
       commandWith,
+      searchWith: (flags) => commandWith({ ...NOT_SEARCHED, ...flags }),
       invocation,
       signal,
       progress: progressOf(context),

@@ -74,6 +74,7 @@ export async function nodeSearchOf(
     ? challenge?.clientsPerNode
     : undefined;
   const lanes = values["only-nodes"];
+  const node = replay === undefined ? values.node : undefined;
   const isCut = onlyFaults || requests || replay !== undefined;
   return {
     plan: {
@@ -83,6 +84,7 @@ export async function nodeSearchOf(
       cut: isCut ? { faults: onlyFaults, requests } : undefined,
       shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
       challenge,
+      drawsAllFaults: node !== undefined && !faults && !challenge,
       noVerdictGrade: challenge ? "unknown" : "failed",
       json: values.json,
     },
@@ -90,7 +92,7 @@ export async function nodeSearchOf(
       choices: {
         workload: challenge ? test.workload : workload,
         challenge: challenge && { test, clientsPerNode },
-        node: replay === undefined ? values.node : undefined,
+        node,
         nodes,
         needs: values.needs,
         operations: values.ops,

@@ -7,7 +7,9 @@ import { type DiagramOptions, diagrams, type LogLevel } from "../../sim/mod.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
 import {
+  Dropped,
   type Engine,
+  type IsWanted,
   type Played,
   rangesText,
   type ShrinkLimits,
@@ -26,6 +28,8 @@ import { EMPTY_RESULT } from "./test_result.ts";
 const FOLLOW_SECONDS = 5;
 /** Capturing stacks is slow, so only this part of a flood is played again. */
 const OBSERVED_FLOOD = 0.05;
+/** The time between checks that a run is still wanted, in ms. Dropping it costs a new worker, so short runs finish. */
+const POLL_MS = 1000;
 
 /** The simulations that a command line asks for. */
 export interface NodeSettings {
@@ -54,14 +58,16 @@ export class NodeEngine implements Engine {
     this.#workers = workers;
   }
 
-  async play(trial: Trial): Promise<Played> {
+  async play(trial: Trial, isWanted: IsWanted = () => true): Promise<Played> {
     const { isSingle, logLevel, test } = this.#settings;
     const choices = this.#choicesOf(trial);
     const isFirst = isSingle && this.#tables.isEmpty;
     const task = { task: "run", choices, inFull: isFirst } as const;
-    const ran = await this.#workers.use((worker) =>
-      worker.ask<Ran>({ ...task, logLevel: isFirst ? logLevel : undefined })
-        .catch((error: WorkerError) => follow(worker, choices, error))
+    const ran = await this.#useWhile(
+      isWanted,
+      (worker) =>
+        worker.ask<Ran>({ ...task, logLevel: isFirst ? logLevel : undefined })
+          .catch((error: WorkerError) => follow(worker, choices, error)),
     );
     const { cut, demands } = trial;
     const { seed } = typeof ran === "string" ? trial : ran; // a link has its own
@@ -76,11 +82,13 @@ export class NodeEngine implements Engine {
       const options = optionsOf(0, choices.workload ?? "custom");
       return { seed, cut, demands, result, logs: [], options, hangs: true };
     }
-    const { result, logs, nodes, counted, trace } = ran;
+    const { result, logs, nodes, clientsPerNode, counted, trace } = ran;
     this.#tables.add(counted);
     if (isFirst) this.#write(trace);
     const options = optionsOf(nodes, counted.workload);
-    const notes = [...settingsLines(ran), ...this.#notesOn(ran)];
+    if (clientsPerNode) options.concurrency = clientsPerNode * nodes;
+    const notes = settingsLines(ran);
+    if (ran.link !== undefined) notes.push(`Its link: #${ran.link}`);
     return { seed, cut, demands, result, logs, options, notes };
   }
 
@@ -131,11 +139,13 @@ export class NodeEngine implements Engine {
   withinChallenge(): Engine {
     const { choices, test } = this.#settings;
     const clientsPerNode = Math.ceil(test.concurrency / test.nodeIds.length);
-    const challenge = { ...choices.challenge!, clientsPerNode };
+    const challenge = choices.challenge &&
+      { ...choices.challenge, clientsPerNode };
+    const faults = challenge ? undefined : ["partition"] as const;
     return new NodeEngine({
       ...this.#settings,
       isSingle: false,
-      choices: { ...choices, challenge, faults: undefined },
+      choices: { ...choices, challenge, faults },
     }, this.#workers);
   }
 
@@ -155,6 +165,24 @@ export class NodeEngine implements Engine {
     };
   }
 
+  /** @throws {Dropped} The job was no longer wanted. */
+  #useWhile<T>(
+    isWanted: IsWanted,
+    job: (worker: WatchedWorker<Task>) => Promise<T>,
+  ): Promise<T> {
+    let timer: ReturnType<typeof setInterval> | undefined;
+    return this.#workers.use((worker) =>
+      new Promise<T>((resolve, reject) => {
+        timer = setInterval(() => {
+          if (isWanted(true)) return;
+          worker.end();
+          reject(new Dropped());
+        }, POLL_MS);
+        job(worker).then(resolve, reject);
+      })
+    ).finally(() => clearInterval(timer));
+  }
+
   #choicesOf({ seed, cut, demands }: Trial): Choices {
     const { choices } = this.#settings;
     return {
@@ -165,18 +193,6 @@ export class NodeEngine implements Engine {
       onlyFaults: cut.faults,
       onlyOperations: cut.requests,
     };
-  }
-
-  /** Returns the link of a run, or a way to leave out faults that Maelstrom doesn't cause. */
-  #notesOn({ link, result }: Ran): string[] {
-    const { node, faults, challenge } = this.#settings.choices;
-    if (link !== undefined) return [`Its link: #${link}`];
-    const isHard = result.causedFaults.some(({ kind }) => kind !== "partition");
-    return isHard && node !== undefined && !faults && !challenge
-      ? [
-        "These runs have all kinds of faults. Maelstrom's challenges have only partitions: --faults partition",
-      ]
-      : [];
   }
 
   /** Writes the trace and the diagram. A long diagram continues in further files. */

@@ -32,6 +32,8 @@ export type Task =
 export interface Ran extends Omit<ShortRun, "options"> {
   seed: number;
   nodes: number;
+  /** Set in the runs of a challenge, whose clients each stay with one node. */
+  clientsPerNode: number | undefined;
   settings: ChangedSetting[];
   counted: SeedResult;
   /** The link for the playground, if the nodes are Gyre's own and the run did not pass. */

@@ -140,6 +140,7 @@ async function run(
     logs: isShown ? logs : [],
     seed: options.seed,
     nodes: options.nodes ?? 3,
+    clientsPerNode: options.clientsPerNode,
     settings: changedSettings(options),
     counted: seedResult(planned, result),
     link: hasLink ? await linkOf(workload, options) : undefined,
