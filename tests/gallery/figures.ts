@@ -49,15 +49,15 @@ export function wrongFigures(run: StoredRun): string[] {
       /messages per operation\s+#/,
       (ratio) => isRounded(ratio, internal.length / requests),
     ],
-    // The size of a short run leaves out the final requests.
+    // The size of a short run leaves out the final requests and the probes.
     [
       /# requests?,/,
       (count) =>
         +count ===
           (kind === "test"
             ? requests
-            : history.filter(({ final, follows }) =>
-              !final && follows === undefined
+            : history.filter(({ final, probe, follows }) =>
+              !final && !probe && follows === undefined
             ).length),
     ],
     [
