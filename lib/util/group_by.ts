@@ -1,7 +1,7 @@
 /** Groups items by a key. Older engines lack `Map.groupBy`. */
 export function groupBy<T, Key = string>(
   items: readonly T[],
-  keyOf: (item: T) => Key,
+  keyOf: (item: NoInfer<T>) => Key,
 ): Map<Key, T[]> {
   const groups = new Map<Key, T[]>();
   for (const item of items) addToGroup(groups, keyOf(item), item);

@@ -103,7 +103,7 @@ async function buildTarget(
       const isList = inputs[0]!.endsWith(".go");
       const folder = isList ? dirname(inputs[0]!) : inputs[0]!;
       const probe = `${folder}/gyre_probe.go`;
-      const files = kind === "wasm-with-switches"
+      const files: Map<string, string> = kind === "wasm-with-switches"
         // With the same library as the build, Go compiles that only once.
         ? await withOverlay(
           library,
@@ -120,7 +120,7 @@ async function buildTarget(
         kind?.endsWith("observed") &&
         [...files.values()].some((text) => LOCK.test(text))
       ) {
-        const changed = await withOverlay(
+        const changed: Map<string, string> = await withOverlay(
           new Map([...files, ...library]),
           (flags) =>
             filesWithHeldLocks(source, [...flags, ...inputs], {

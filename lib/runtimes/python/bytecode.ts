@@ -25,7 +25,7 @@ export function removeStaleCaches(program: string, env: Variables): void {
   const roots = [dirname(realpathSync(program)), ".", ...imported];
   for (const root of new Set(roots.map((one) => resolve(one)))) {
     for (const file of bytecodeIn(root).filter(isOwnFile)) {
-      orElse(() => mayHideEdit(file) && rmSync(file), false);
+      orElse(() => mayHideEdit(file) && rmSync(file), undefined);
     }
   }
 }
