@@ -786,6 +786,22 @@ test("sim: --node with a challenge says if a failure needs more clients on a nod
   assertStringIncludes(stdout, "This run has 2 clients on one node.");
 });
 
+test("sim: --node counts the clients of the run, even if the whole challenge has fewer", async () => {
+  const file = write(
+    "last echo",
+    `export function setUp(node: any) {
+      let echo: unknown;
+      node.on("echo", async ({ body }: any) => {
+        echo = body.echo;
+        await new Promise((resolve) => node.after(10, resolve));
+        return { echo };
+      });
+    }`,
+  );
+  const { stdout } = await sim("1", "--node", file, "--ops", "20");
+  assertStringIncludes(stdout, "This run has 2 clients on one node.");
+});
+
 test("sim: a user's node has a low maxPending only with that fault, and a failure names its settings", async () => {
   const file = write(
     "eleven_rpcs",
