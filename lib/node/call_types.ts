@@ -24,7 +24,7 @@ export type CheckedBody<P, T> =
     : [T] extends [keyof P] ? never
     : T extends string ? RequestBody<P, RequestType<P>>
     : SendBody & {
-      type: "a type of the protocol, which also defines the reply";
+      type: "a type of the protocol, without a type argument for the reply";
     });
 
 /**

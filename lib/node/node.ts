@@ -154,8 +154,11 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   // Receive
 
   /**
-   * Handles one line of input. It never throws. An invalid message is logged and
-   * counted, and its sender gets an error reply if possible.
+   * Handles one line of input. A reply settles its RPC. A request goes to the
+   * handler of its type, whose result goes to the transport as `<type>_ok`.
+   *
+   * It never throws. An invalid message is logged and counted, and its sender gets
+   * an error reply if possible.
    *
    * @param line One message as JSON. Empty lines are ignored.
    * @param readableAt The time at which the line became readable, in ms on the node's clock ({@linkcode Node.now}); by default now. The time limit for the reply starts then.

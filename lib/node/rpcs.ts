@@ -58,12 +58,12 @@ export class Rpcs {
     if (this.#isClosed) throw shuttingDown("RPC");
     if (signal?.aborted) throw aborted(signal);
     const id = sender.nextMsgId;
-    if (signal) callback = this.#aborts.leavingFirst(signal, id, callback);
+    if (signal) callback = this.#aborts.leaveOnCall(signal, id, callback);
     // Before sending, because a transport may deliver the reply at once.
     this.#pending.register(id, dest, now, timeoutMs, callback, mayForward);
     try {
       if (signal) this.#aborts.join(signal, id);
-      sender.expectReplyTo(id);
+      sender.expectReplyTo(id); // only such a message gets a `msg_id`
       node.send(dest, request); // subclasses may override `send`
     } catch (error) {
       sender.expectNoReply();

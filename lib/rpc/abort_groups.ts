@@ -52,7 +52,7 @@ export class AbortGroups {
   }
 
   /** Wraps an RPC's callback, so that the RPC leaves its group when it ends. */
-  leavingFirst(
+  leaveOnCall(
     signal: AbortSignal,
     msgId: number,
     callback: RpcCallback,

@@ -2,7 +2,7 @@
  * Makes a reap wait for unread input. A busy or paused process finds its timer
  * due while replies that came in time still lie in stdin. Reaping at once would
  * time out RPCs that were answered. But input may never stop, so the wait ends
- * after a grace period.
+ * after a grace period: `graceMs`, by default 2 s on top of the timeout.
  *
  *     idle ──▶ waiting ──▶ reaping ──▶ idle
  *                 ▲            │ 2 ms have passed, and more RPCs are due
@@ -18,7 +18,7 @@ export interface InputWaitOptions {
   graceMs: number;
   /**
    * Calls `then` once the node has handled all input that can be read now.
-   * `lateMs` is the lateness of the caller's timer, a sign of a paused process.
+   * If the caller's timer was late, reads may be late too, so it looks longer.
    */
   afterInput: (lateMs: number, then: () => void) => void;
 }
@@ -63,7 +63,8 @@ export class InputWait {
     const { pending: { firstDeadline }, graceMs } = this.#options;
     let graceFrom = now;
     if (firstDeadline <= this.#lastReapEndedAt) {
-      // This RPC has been waiting during the last reap. Waits must not add up.
+      // This RPC fell due during the last reap. So that waits don't add up, its
+      // grace counts from its deadline, but `MIN_WAIT_MS` of it must remain.
       const earliest = Math.min(now, now + MIN_WAIT_MS - graceMs);
       graceFrom = Math.max(firstDeadline, earliest);
     }
@@ -73,7 +74,7 @@ export class InputWait {
   #wait(reap: Reap, lateMs: number): void {
     const { clock, graceMs, afterInput } = this.#options;
     const giveUp = () => {
-      reap.due = reap.graceFrom; // later deadlines have some grace left
+      reap.due = reap.graceFrom; // later RPCs wait on, for the next reap
       this.#reapSlice(reap);
     };
     const leftMs = Math.ceil(reap.graceFrom + graceMs - clock.now());

@@ -16,6 +16,7 @@ interface ReaperOptions extends InputWaitOptions {
 export class Reaper {
   readonly #options: ReaperOptions;
   readonly #inputWait: InputWait;
+  /** A cache, because errors are slow to create. */
   readonly #errors = new TimeoutErrors();
   #timer: { wakesAt: number; cancel: () => void } | undefined;
 

@@ -116,7 +116,7 @@ export function partitionsHint(
 ): string[] {
   if (otherFaultsOf(run).length === 0) return [];
   return [
-    `These runs have all kinds of faults. Maelstrom's challenges have only partitions: ${
+    `Seeds choose among all kinds of faults. Maelstrom's challenges have only partitions: ${
       searchWith(PARTITIONS)
     }`,
   ];

@@ -39,10 +39,10 @@ async function stdinToLines(
     while (outbox.isBackedUp) await outbox.flush();
     const text = await inbox.read();
     if (text === undefined) return lines.close();
-    // The replies to several lines leave together.
-    if (!(runtime.repliesAtOnce && inbox.isSingleLine)) outbox.gather();
+    // The replies to several lines leave together. A single reply need not wait.
+    if (!(inbox.isSingleLine && runtime.repliesAtOnce)) outbox.gather();
     if (text.length > 0) await lines.write(text);
-    runtime.usedMemory?.();
+    runtime.usedMemory?.(); // collects garbage once the node is idle
   }
 }
 
@@ -58,7 +58,7 @@ async function linesToNode(
     const { done, value: line } = await lines.read();
     if (done || shutdown.hasBegun) return;
     debug?.(`received ${line}`);
-    if (runtime.repliesAtOnce && inbox.isSingleLine) answerAtOnce(line);
+    if (inbox.isSingleLine && runtime.repliesAtOnce) answerAtOnce(line);
     else node.receive(line, inbox.readableAt);
   }
 }
@@ -71,7 +71,7 @@ function nodeToStdout(parts: PipeParts, { log }: Settings): void {
   }
   node.connect({
     send: (line) => send(line),
-    sendReply: send,
+    sendReply: send, // a reply expires when its client has timed out
     caughtUp(lateMs) { // the reaper's `afterInput` waits for this
       runtime.usedMemory?.();
       return inbox.caughtUp(lateMs);

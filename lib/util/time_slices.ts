@@ -1,7 +1,7 @@
 /** Splits long work into slices, so that the event loop runs in between. */
 import type { Clock } from "./clock.ts";
 
-/** Maximum duration of a slice, in ms. */
+/** A slice starts no further step after this many ms. */
 const SLICE_MS = 2;
 
 /**
@@ -11,8 +11,8 @@ const SLICE_MS = 2;
 const STEPS_AT_ONCE = 8;
 
 /**
- * Works step by step for up to {@linkcode SLICE_MS}. The first steps run
- * synchronously.
+ * Works step by step until {@linkcode SLICE_MS} have passed. The first steps
+ * run synchronously.
  *
  * @param step Does one step, given the time in ms. Returns whether there may be more.
  * @param then Called at the end, with whether there may be more steps.

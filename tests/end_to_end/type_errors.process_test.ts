@@ -27,7 +27,7 @@ function* wrongCalls(): Generator<[call: string, expected: string]> {
       yield [`${node}.rpc("n2", ${READ}, ${rest});`, "to write 'timeoutMs'?"];
     }
   }
-  yield [`typed.rpc<{ value: 1 }>("n2", ${READ});`, "defines the reply"];
+  yield [`typed.rpc<{ value: 1 }>("n2", ${READ});`, "without a type argument"];
 }
 
 test("the compiler names the mistake in a wrong rpc or send", async () => {

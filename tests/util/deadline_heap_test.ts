@@ -74,6 +74,19 @@ Deno.test("after each removal, no entry precedes its parent", () => {
   }
 });
 
+Deno.test("a removed entry's place goes to one of its own children, not to an earlier cousin", () => {
+  const heap = new DeadlineHeap<Entry>();
+  // Entry 8 has the children 33 to 36, which are followed by those of entry 9.
+  const early = [0, 2, 9, 37];
+  const entries = Array.from(
+    { length: 40 },
+    (_, id) => ({ deadline: early.includes(id) ? 0 : 1, id, position: -1 }),
+  );
+  for (const entry of entries) heap.push(entry, entry.deadline);
+  heap.remove(entries[8]!);
+  assertEquals(drain(heap).slice(0, early.length), early);
+});
+
 Deno.test("entries that come in the order of their deadlines move no others", () => {
   const heap = new DeadlineHeap();
   const written: number[] = [];

@@ -125,12 +125,12 @@ export function differenceLines(
     }`
   );
   return [
-    `This failure is not repeatable: a second run differed, and ${outcome}.`,
+    `This run is not repeatable: a second run differed, and ${outcome}.`,
     ...index < 0 || runs[1].length === 0
       ? []
       : [`Message ${index + 1} is the first that differs:`, ...messages],
     `The node may depend on something that Gyre doesn't control, such as ${
-      first.causes ? "Math.random() or a global variable" : "a file"
+      first.causes ? "Date.now(), Math.random() or a global variable" : "a file"
     }.`,
   ];
 }
