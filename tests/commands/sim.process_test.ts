@@ -416,7 +416,17 @@ test("sim: an endless loop is ended after --stall-seconds, and the output names 
       `^Seed 1( of 2)? fails: ${begins}${began}${request}\n.*Repeat: .* --seed 1$`;
     assert(RegExp(text, "m").test(stdout), stdout);
   }
-  assertStringIncludes(many.stdout, "\nOther seeds that did not pass: 2\n");
+});
+
+test("sim: --seeds goes on after a wrong reply, and lists the other failing seeds", async () => {
+  const { code, stdout } = await simFile(
+    "always wrong",
+    `export default (node: any) => node.on("echo", () => ({ echo: "?" }));`,
+    ...["--seeds", "4", "--shrink-seconds", "0"],
+  );
+  assertEquals(code, 1);
+  assertStringIncludes(stdout, "\nOther seeds that did not pass: 2, 3, 4\n");
+  assertStringIncludes(stdout, "\nSeed 1 of 4 fails: ");
 });
 
 test("sim: --log-level prints the nodes' log lines of that level", async () => {
