@@ -26,14 +26,14 @@ async function assertRepeats(project: Project, stdout: string) {
 }
 
 Deno.test("threads: a data race in Go fails a search, shrinks and repeats", async () => {
-  using project = withGo("race.go");
+  using project = withGo("harmless_race.go");
   const { code, stdout } = await project.gyre("sim 2 --bin . --seeds 6");
   assertEquals(code, 1);
-  match(stdout, /^Seed \d.* fails: n0 has a data race at race.go:1[01]/);
+  match(stdout, /^Seed \d.* fails: n0 has a data race at harmless_race.go:16/);
   match(stdout, /Smallest failing run: 1 node, 2 requests/);
   match(
     stdout,
-    /data race:\n( {2}race.go:1[01] {2}main.func1 {2}(read|write)\n){2}/,
+    /data race:\n( {2}harmless_race.go:16 {2}main.func1 {2}(read|write)\n){2}/,
   );
   doesNotMatch(stdout, /logged|runtime/);
   assertStringIncludes(
@@ -44,7 +44,10 @@ Deno.test("threads: a data race in Go fails a search, shrinks and repeats", asyn
   const halted = await project.gyre("sim 2 --bin . --shrink-seconds 0", {
     GORACE: "halt_on_error=1",
   });
-  match(halted.stdout, /its race detector ended it[^]*data race:\n {2}race.go/);
+  match(
+    halted.stdout,
+    /its race detector ended it[^]*data race:\n {2}harmless_race.go/,
+  );
 });
 
 Deno.test("threads: ThreadSanitizer fails a search, and is a hint in real and virtual time", async () => {
