@@ -87,12 +87,18 @@ function countingSession(): Session {
   return session;
 }
 
+/** The types of Deno 2.7 lack V8's API for stacks. */
+const v8Error = Error as unknown as {
+  stackTraceLimit: number;
+  prepareStackTrace(error: Error, calls: NodeJS.CallSite[]): unknown;
+};
+
 /** Returns the calls in the node's files. */
 function currentCalls(): RawReport["stacks"][number] {
-  const { prepareStackTrace, stackTraceLimit } = Error;
+  const { prepareStackTrace, stackTraceLimit } = v8Error;
   // A varying number of the event loop's calls come before the asynchronous ones.
-  Error.stackTraceLimit = Infinity;
-  Error.prepareStackTrace = (_, calls) => calls;
+  v8Error.stackTraceLimit = Infinity;
+  v8Error.prepareStackTrace = (_, calls) => calls;
   const calls = new Error().stack as unknown as NodeJS.CallSite[];
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   return calls.filter((call) => call.getFileName()?.endsWith(".cjs")).map((
