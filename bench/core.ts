@@ -1,4 +1,5 @@
-/** Compares the CPU time of a node in the working tree with that at an earlier commit. */
+/** Compares the CPU time and start-up of a node in the working tree with those at an earlier commit. */
+import { thousands } from "../lib/util/thousands.ts";
 import { mainOf } from "./commit.ts";
 import type { Benchmark, Sample, Suite } from "./harness.ts";
 import { gyreAt, nodes } from "./nodes.ts";
@@ -13,14 +14,14 @@ function cpuOf(
   measure: (variant: string, count: number) => Promise<Sample>,
 ): Benchmark {
   return {
-    title: `${count.toLocaleString("en")} ${what}.`,
+    title: `${thousands(count)} ${what}.`,
     variants: [BASE, "gyre"],
     base: BASE,
     paired: true,
     async run(variant, scale) {
       const sample = await measure(variant, Math.ceil(count * scale));
       return Object.fromEntries(
-        Object.entries(sample).filter(([name]) => name.startsWith("CPU")),
+        Object.entries(sample).filter(([name]) => /^(CPU|start-up)/.test(name)),
       );
     },
   };
