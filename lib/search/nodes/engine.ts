@@ -113,7 +113,9 @@ export class NodeEngine implements Engine {
   }
 
   async observe(run: Played): Promise<ObservedRun | undefined> {
-    const floodShare = run.result.failure ? OBSERVED_FLOOD : undefined;
+    const { failure, endlessLoop } = run.result;
+    // A lower limit would end a loop of retries before it counts as endless.
+    const floodShare = failure && !endlessLoop ? OBSERVED_FLOOD : undefined;
     const choices = { ...this.#choicesOf(run), twice: false, floodShare };
     if (run.hangs || choices.node === undefined) return undefined;
     // Nothing here may change the verdict.

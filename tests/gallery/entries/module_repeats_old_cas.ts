@@ -8,7 +8,7 @@ export function setUp(node: Node): void {
     const from = await read();
     const cas = { type: "cas", key: "sum", from, to: from + Number(delta) };
     const request = { ...cas, create_if_not_exists: true };
-    // Bug (not named): each try expects the same old value.
+    // Bug: each try expects the same old value.
     while (!await node.rpc("lin-kv", request).catch(() => false));
     return {};
   });
