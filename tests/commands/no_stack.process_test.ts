@@ -59,10 +59,13 @@ async function outputOf(
 
 test("no command prints a stack in an empty folder", async () => {
   // This server refuses each login, and keeps the commands away from a real cluster.
-  await using server = createServer((socket) => {
+  const server = createServer((socket) => {
     socket.on("error", () => {}).write('INFO {"version":"2.10.0"}\r\n');
     socket.once("data", () => socket.end("-ERR 'Authorization Violation'\r\n"));
   }).listen(0, "127.0.0.1");
+  // A server of Deno 2.7 is not disposable.
+  await using cleanUp = new AsyncDisposableStack();
+  cleanUp.defer(async () => void await once(server.close(), "close"));
   await once(server, "listening");
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   for (const [name, lines] of Object.entries(LINES)) {
