@@ -9,7 +9,7 @@ import { marked } from "./truth.ts";
 
 const FOLDER = new URL("mistakes/", import.meta.url);
 const TEST = "--seed 1 --time-limit 3 --recovery-time 3 --nemesis-interval 1";
-const SIM = "--seed 1 --seeds 20 --stall-seconds 3";
+const SIM = "--seed 1 --seeds 20";
 /** These take long, because Gyre must wait until the nodes' messages or time exceed a limit. */
 const SLOW = [
   "floods.js",
@@ -68,10 +68,12 @@ for (const [i, [runtime, kind]] of Object.entries(KINDS).entries()) {
       const source = Deno.readTextFileSync(new URL(name, FOLDER));
       const [, challenge] = /Challenge (\w+)/.exec(source)!;
       const [line] = marked(source, "named");
+      // On a busy machine, a short limit would also end the slow repeat of a flood.
+      const limit = name === "loops.js" ? " --stall-seconds 3" : "";
       for (
         const command of [
           `test ${challenge} ${kind.test} ${TEST}`,
-          `sim ${challenge} --node ${kind.file} ${SIM}`,
+          `sim ${challenge} --node ${kind.file} ${SIM}${limit}`,
         ]
       ) {
         await t.step(`${name}: gyre ${command}`, async () => {
